@@ -2,7 +2,7 @@ package io.primacy.election.atomix;
 
 import io.atomix.protocols.raft.impl.RaftContext;
 import io.primacy.election.spi.ElectionBackend;
-import java.io.IOException;
+import io.primacy.testing.Processes;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
@@ -14,9 +14,7 @@ final class VoterProcess {
 
   /** Arguments: id, members, data directory, and a lease in milliseconds. */
   public static void main(String[] args) throws Exception {
-    Thread parent = new Thread(VoterProcess::endWithParent, "parent");
-    parent.setDaemon(true);
-    parent.start();
+    Processes.haltWithParent(0);
     ElectionBackend backend =
         TestVoters.open(
             args[0],
@@ -46,16 +44,5 @@ final class VoterProcess {
     return raft.getState() == RaftContext.State.READY && raft.getLeader() != null
         ? "follows"
         : "waits";
-  }
-
-  private static void endWithParent() {
-    try {
-      while (System.in.read() >= 0) {
-        // Nothing is ever sent.
-      }
-    } catch (IOException e) {
-      // The pipe broke: the same.
-    }
-    Runtime.getRuntime().halt(0);
   }
 }

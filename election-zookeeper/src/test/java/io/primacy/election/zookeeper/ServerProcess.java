@@ -1,6 +1,6 @@
 package io.primacy.election.zookeeper;
 
-import java.io.IOException;
+import io.primacy.testing.Processes;
 import java.util.Map;
 import javax.security.auth.login.AppConfigurationEntry;
 import javax.security.auth.login.AppConfigurationEntry.LoginModuleControlFlag;
@@ -15,22 +15,9 @@ final class ServerProcess {
   private ServerProcess() {}
 
   public static void main(String[] args) {
-    Thread parent = new Thread(ServerProcess::endWithParent, "parent");
-    parent.setDaemon(true);
-    parent.start();
+    Processes.haltWithParent(0);
     Configuration.setConfiguration(new Users());
     QuorumPeerMain.main(args);
-  }
-
-  private static void endWithParent() {
-    try {
-      while (System.in.read() >= 0) {
-        // Nothing is ever sent.
-      }
-    } catch (IOException e) {
-      // The pipe is broken: the parent has exited, too.
-    }
-    Runtime.getRuntime().halt(0);
   }
 
   /** The user of SASL, if the configuration of the server has a provider for it. */

@@ -6,13 +6,10 @@ import io.primacy.election.tck.wire.FreePorts;
 import io.primacy.election.tck.wire.PowerLoss;
 import io.primacy.testing.JavaCommand;
 import io.primacy.testing.Processes;
+import io.primacy.testing.ZooKeeperSetup;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
-import java.net.Socket;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -142,20 +139,7 @@ final class TestEnsemble implements AutoCloseable {
   }
 
   String ask(int server, String word) {
-    return askPort(clientPorts.get(server), word);
-  }
-
-  /** The answer of a server to a command of four letters; empty if there is none. */
-  static String askPort(int port, String word) {
-    try (Socket socket = new Socket()) {
-      socket.connect(new InetSocketAddress(InetAddress.getLoopbackAddress(), port), 1_000);
-      socket.setSoTimeout(1_000);
-      socket.getOutputStream().write(word.getBytes(StandardCharsets.US_ASCII));
-      socket.getOutputStream().flush();
-      return new String(socket.getInputStream().readAllBytes(), StandardCharsets.US_ASCII);
-    } catch (IOException e) {
-      return "";
-    }
+    return ZooKeeperSetup.ask(clientPorts.get(server), word);
   }
 
   @Override
@@ -176,31 +160,12 @@ final class TestEnsemble implements AutoCloseable {
     }
     Path own = Files.createDirectories(home.resolve("server" + server));
     Path data = Files.createTempDirectory("zookeeper-data").toAbsolutePath();
-    configure(own.resolve("zoo.cfg"), data, server + 1, clientPorts.get(server), lines);
+    ZooKeeperSetup.configure(
+        own.resolve("zoo.cfg"), data, server + 1, clientPorts.get(server), lines);
   }
 
   /** The line in the configuration of all servers for one of them. */
   static String peer(int number, int port, int electionPort) {
     return "server.%d=127.0.0.1:%d:%d".formatted(number, port, electionPort);
-  }
-
-  /** Writes the configuration of a server and its number. */
-  static void configure(Path file, Path data, int number, int port, List<String> more)
-      throws IOException {
-    Files.writeString(data.resolve("myid"), Integer.toString(number));
-    List<String> lines =
-        new ArrayList<>(
-            List.of(
-                "tickTime=500",
-                "initLimit=20",
-                "syncLimit=4",
-                "dataDir=" + data,
-                "clientPort=" + port,
-                "clientPortAddress=127.0.0.1",
-                "admin.enableServer=false",
-                "maxClientCnxns=0",
-                "4lw.commands.whitelist=srvr,cons,wchp"));
-    lines.addAll(more);
-    Files.write(file, lines);
   }
 }

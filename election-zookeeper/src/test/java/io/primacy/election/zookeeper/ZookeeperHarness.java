@@ -3,6 +3,7 @@ package io.primacy.election.zookeeper;
 import io.primacy.election.spi.ElectionBackend.RecordKey;
 import io.primacy.election.tck.Outage;
 import io.primacy.election.tck.ServersHarness;
+import io.primacy.testing.ZooKeeperSetup;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -31,7 +32,7 @@ final class ZookeeperHarness extends ServersHarness {
         servers().stream()
             .map(s -> TestEnsemble.peer(s.number(), s.port("peers"), s.port("elections")))
             .toList();
-    TestEnsemble.configure(
+    ZooKeeperSetup.configure(
         config(server), server.directory(), server.number(), server.port(), peers);
   }
 
@@ -47,7 +48,7 @@ final class ZookeeperHarness extends ServersHarness {
   /* Asks all servers, because a resumed leader claims its old role until it notices the new one. */
   @Override
   protected boolean isReady(Server server) {
-    List<String> all = servers().stream().map(s -> TestEnsemble.askPort(s.port(), "srvr")).toList();
+    List<String> all = servers().stream().map(s -> ZooKeeperSetup.ask(s.port(), "srvr")).toList();
     return all.stream().allMatch(status -> status.contains("Mode: "))
         && all.stream().filter(status -> status.contains("Mode: leader")).count() == 1;
   }
@@ -55,7 +56,7 @@ final class ZookeeperHarness extends ServersHarness {
   @Override
   protected Server leader() {
     return servers().stream()
-        .filter(s -> TestEnsemble.askPort(s.port(), "srvr").contains("Mode: leader"))
+        .filter(s -> ZooKeeperSetup.ask(s.port(), "srvr").contains("Mode: leader"))
         .findFirst()
         .orElseThrow();
   }
@@ -64,7 +65,7 @@ final class ZookeeperHarness extends ServersHarness {
   protected String version() {
     String version =
         servers().stream()
-            .flatMap(s -> SERVER_VERSION.matcher(TestEnsemble.askPort(s.port(), "srvr")).results())
+            .flatMap(s -> SERVER_VERSION.matcher(ZooKeeperSetup.ask(s.port(), "srvr")).results())
             .findFirst()
             .orElseThrow()
             .group(1);

@@ -13,7 +13,7 @@ record Fault(String name, Impact impact, Action action) {
   }
 
   interface Action {
-    void run(Cluster cluster, Random random) throws Exception;
+    void run(InstancePair cluster, Random random) throws Exception;
   }
 
   /** Replaces both instances. If the leader goes first, the leadership moves twice. */
@@ -65,7 +65,7 @@ record Fault(String name, Impact impact, Action action) {
         (cluster, random) -> {
           Instance leader = cluster.awaitLeader();
           leader.signal("STOP");
-          Thread.sleep((long) (Cluster.LEASE.toMillis() * random.nextDouble(0.6, 1.2)));
+          Thread.sleep((long) (InstancePair.LEASE.toMillis() * random.nextDouble(0.6, 1.2)));
           leader.signal("CONT");
         });
   }
@@ -77,15 +77,15 @@ record Fault(String name, Impact impact, Action action) {
         Impact.REQUESTS_MAY_FAIL,
         (cluster, random) -> {
           server.crash();
-          sleepUpTo(Cluster.LEASE.plusSeconds(1), random);
+          sleepUpTo(InstancePair.LEASE.plusSeconds(1), random);
           server.restart();
         });
   }
 
-  private static void replace(Cluster cluster, Instance instance, String signal, Random random)
+  private static void replace(InstancePair cluster, Instance instance, String signal, Random random)
       throws Exception {
     cluster.stop(instance, signal);
-    sleepUpTo(Cluster.LEASE, random);
+    sleepUpTo(InstancePair.LEASE, random);
     cluster.replenish();
   }
 

@@ -39,7 +39,7 @@ final class LedgerTest {
   @Test
   @Tag("service")
   void oneSeed() throws Exception {
-    try (Cluster cluster = new Cluster(database.url(), broker.url(), EVERY_SECOND)) {
+    try (InstancePair cluster = new InstancePair(database.url(), broker.url(), EVERY_SECOND)) {
       cluster.prepare(2 + STARTS_PER_SEED);
       cluster.replenish();
       new Scenario(cluster, database, broker)
@@ -57,7 +57,7 @@ final class LedgerTest {
   @Test
   @Tag("soak")
   void aDeploymentFailsNoRequestOfFortyClients() throws Exception {
-    try (Cluster cluster = new Cluster(database.url(), broker.url(), EVERY_SECOND)) {
+    try (InstancePair cluster = new InstancePair(database.url(), broker.url(), EVERY_SECOND)) {
       cluster.prepare(4);
       cluster.replenish();
       new Scenario(cluster, database, broker, 40)
@@ -76,7 +76,7 @@ final class LedgerTest {
             Fault.leaderFreezes(),
             Fault.leaderStalls(),
             Fault.databaseRestarts(server));
-    try (Cluster cluster = new Cluster(database.url(), broker.url(), EVERY_SECOND)) {
+    try (InstancePair cluster = new InstancePair(database.url(), broker.url(), EVERY_SECOND)) {
       cluster.replenish();
       cluster.awaitLeader();
       cluster.launcher().archiveLibraries();
@@ -94,7 +94,7 @@ final class LedgerTest {
   void aRecordedRunIsCompletedWithoutWaitingForTheNext() throws Exception {
     InvoiceWorkload invoices = new InvoiceWorkload(database);
     Random random = new Random(FIRST_SEED);
-    try (Cluster cluster = new Cluster(database.url(), broker.url(), "0 * * * * *")) {
+    try (InstancePair cluster = new InstancePair(database.url(), broker.url(), "0 * * * * *")) {
       cluster.replenish();
       for (Fault fault :
           List.of(Fault.leaderStops(), Fault.leaderCrashes(), Fault.leaderFreezes())) {

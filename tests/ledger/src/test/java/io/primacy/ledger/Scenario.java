@@ -11,16 +11,16 @@ import org.awaitility.core.ConditionTimeoutException;
 /** Applies faults to a cluster under load, and judges the outcome. */
 final class Scenario {
 
-  private final Cluster cluster;
+  private final InstancePair cluster;
   private final Database database;
   private final TransferWorkload transfers;
   private final List<Workload> workloads;
 
-  Scenario(Cluster cluster, Database database, JmsBroker broker) {
+  Scenario(InstancePair cluster, Database database, JmsBroker broker) {
     this(cluster, database, broker, Integer.getInteger("ledger.clients", 4));
   }
 
-  Scenario(Cluster cluster, Database database, JmsBroker broker, int transferClients) {
+  Scenario(InstancePair cluster, Database database, JmsBroker broker, int transferClients) {
     this.cluster = cluster;
     this.database = database;
     transfers = new TransferWorkload(database, cluster, transferClients);

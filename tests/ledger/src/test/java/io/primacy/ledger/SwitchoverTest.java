@@ -38,7 +38,8 @@ final class SwitchoverTest {
       patroni.start();
       broker = new JmsBroker(queues, LedgerTest.REDELIVERY_DELAY);
       try (Database database = new Database(patroni.url());
-          Cluster cluster = new Cluster(database.url(), broker.url(), LedgerTest.EVERY_SECOND)) {
+          InstancePair cluster =
+              new InstancePair(database.url(), broker.url(), LedgerTest.EVERY_SECOND)) {
         cluster.replenish();
         Fault switchover =
             new Fault(
@@ -56,7 +57,7 @@ final class SwitchoverTest {
   }
 
   private static void switchOver(
-      Replication replication, Patroni patroni, Cluster cluster, Database database)
+      Replication replication, Patroni patroni, InstancePair cluster, Database database)
       throws Exception {
     try (Downtime primary = new Downtime(patroni::hasPrimary);
         Downtime leader = new Downtime(() -> cluster.leader().isPresent())) {
@@ -65,7 +66,7 @@ final class SwitchoverTest {
       Duration withoutPrimary = primary.stop();
       // The leader from before may just be using up its lease.
       Timeline.waitFor("an instance leads for a whole lease")
-          .during(Cluster.LEASE)
+          .during(InstancePair.LEASE)
           .until(() -> cluster.leader().isPresent());
       Timeline.note(
           "%s switchover: %d ms without a primary, %d ms without a leader, %d new leaderships"

@@ -19,7 +19,7 @@ final class TransferWorkload implements Workload {
   private static final int OPENING_BALANCE = 1_000_000;
 
   private final Database database;
-  private final Cluster cluster;
+  private final InstancePair cluster;
   private final int clients;
   private final int accounts;
   private final AtomicLong ids = new AtomicLong();
@@ -28,7 +28,7 @@ final class TransferWorkload implements Workload {
   private final Queue<String> failed = new ConcurrentLinkedQueue<>();
   private volatile long excusedUpTo;
 
-  TransferWorkload(Database database, Cluster cluster, int clients) {
+  TransferWorkload(Database database, InstancePair cluster, int clients) {
     this.database = database;
     this.cluster = cluster;
     this.clients = clients;

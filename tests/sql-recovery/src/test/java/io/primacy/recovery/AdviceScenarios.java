@@ -1,7 +1,7 @@
 package io.primacy.recovery;
 
-import static io.primacy.recovery.Cluster.OPERATOR;
-import static io.primacy.recovery.Cluster.get;
+import static io.primacy.recovery.CheckedNodes.OPERATOR;
+import static io.primacy.recovery.CheckedNodes.get;
 import static io.primacy.testing.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -9,7 +9,7 @@ import io.primacy.election.Elections;
 import io.primacy.election.ElectionsConfig;
 import io.primacy.election.service.ElectionService;
 import io.primacy.election.service.NodeStatus;
-import io.primacy.recovery.Cluster.Node;
+import io.primacy.recovery.CheckedNodes.Node;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -30,7 +30,7 @@ abstract class AdviceScenarios {
 
   @TempDir Path directory;
   Server primary;
-  Cluster cluster;
+  CheckedNodes cluster;
   private final List<Server> servers = new ArrayList<>();
 
   abstract Server startServer();
@@ -99,7 +99,7 @@ abstract class AdviceScenarios {
     Server laptop = started(startServer());
     primary.dumpInto(laptop);
 
-    try (Cluster local = newCluster("laptop")) {
+    try (CheckedNodes local = newCluster("laptop")) {
       String report = local.start("n1", url(laptop)).awaitReport("did not check in");
       assertThat(report).contains("leave the original running");
       Matcher setting =
@@ -119,7 +119,7 @@ abstract class AdviceScenarios {
     clone.catchUp(primary);
     clone.promote();
 
-    try (Cluster staging = newCluster("staging")) {
+    try (CheckedNodes staging = newCluster("staging")) {
       String report =
           staging.start("n1", url(clone), "recovery", "manual").awaitReport("recovery is manual");
       runAdvisedCommand(find("a copy for .*", report).group(), clone);
@@ -134,7 +134,7 @@ abstract class AdviceScenarios {
     cluster.stopNodes();
     removeData(primary);
 
-    try (Cluster test = newCluster("test");
+    try (CheckedNodes test = newCluster("test");
         Elections command = command(url(primary))) {
       assertThat(get(command.operations().pendingRecovery())).isEmpty();
       test.start("n1", url(primary), "user", "writer", "recovery", "manual");
@@ -221,8 +221,8 @@ abstract class AdviceScenarios {
     return found;
   }
 
-  private Cluster newCluster(String name) throws Exception {
-    return new Cluster(primary.store(), LEASE, directory.resolve(name));
+  private CheckedNodes newCluster(String name) throws Exception {
+    return new CheckedNodes(primary.store(), LEASE, directory.resolve(name));
   }
 
   final Server started(Server server) {

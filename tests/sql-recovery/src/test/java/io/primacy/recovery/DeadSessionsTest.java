@@ -1,6 +1,6 @@
 package io.primacy.recovery;
 
-import static io.primacy.recovery.Cluster.get;
+import static io.primacy.recovery.CheckedNodes.get;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 

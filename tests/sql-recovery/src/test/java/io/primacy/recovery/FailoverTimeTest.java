@@ -54,7 +54,8 @@ final class FailoverTimeTest {
 
   /* The longer nodes have been without a server, the longer they pause between their attempts. */
   private Duration failOver(Server primary, Server replica, int round) throws Exception {
-    try (Cluster cluster = new Cluster(primary.store(), LEASE, directory.resolve("h" + round))) {
+    try (CheckedNodes cluster =
+        new CheckedNodes(primary.store(), LEASE, directory.resolve("h" + round))) {
       for (String name : List.of("n1", "n2", "n3")) {
         cluster.start(name, primary.url(primary.address(), replica.address()));
       }
@@ -63,7 +64,7 @@ final class FailoverTimeTest {
       replica.stopReplication();
       cluster.changeLeader(); // The replica never learns of this token.
       primary.crash();
-      Cluster.pass(LEASE.multipliedBy(round % 4).dividedBy(2));
+      CheckedNodes.pass(LEASE.multipliedBy(round % 4).dividedBy(2));
 
       long before = cluster.lastToken();
       replica.promote();

@@ -59,12 +59,12 @@ class ManyRecordsTest {
                 ? new Postgres(PostgresServer.start())
                 : new Mysql(MysqlServer.start());
         Elections node = open(server, lease)) {
-      Cluster.get(node.operations().reap("nobody", "0")); // Creates the tables.
+      CheckedNodes.get(node.operations().reap("nobody", "0")); // Creates the tables.
       addOldSessions(server, sessions);
 
       long begun = System.nanoTime();
       Duration cpuBefore = cpuTime();
-      Cluster.get(node.operations().accept(Cluster.OPERATOR, true));
+      CheckedNodes.get(node.operations().accept(CheckedNodes.OPERATOR, true));
       System.out.printf(
           "%s, %d old sessions: %.1f s with a lease of %d s; %.1f s of CPU in this process; load %.1f%n",
           store,
@@ -76,8 +76,8 @@ class ManyRecordsTest {
 
       assertThat(steps.subList(steps.indexOf("raise"), steps.indexOf("finish")))
           .containsOnlyOnce("inspect");
-      long floor = Cluster.get(node.operations().lastRecovery()).orElseThrow().floor();
-      assertThat(Cluster.get(node.operations().node("payments-" + sessions)).incarnation())
+      long floor = CheckedNodes.get(node.operations().lastRecovery()).orElseThrow().floor();
+      assertThat(CheckedNodes.get(node.operations().node("payments-" + sessions)).incarnation())
           .isEqualTo(floor);
     }
   }

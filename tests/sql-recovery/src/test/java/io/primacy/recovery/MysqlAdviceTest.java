@@ -2,7 +2,7 @@ package io.primacy.recovery;
 
 import io.primacy.mysql.MysqlServer;
 import io.primacy.mysql.NeedsMysql;
-import io.primacy.recovery.Cluster.Node;
+import io.primacy.recovery.CheckedNodes.Node;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 

@@ -1,13 +1,13 @@
 package io.primacy.recovery;
 
-import static io.primacy.recovery.Cluster.get;
+import static io.primacy.recovery.CheckedNodes.get;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
 import io.primacy.mysql.MysqlServer;
 import io.primacy.mysql.NeedsMysql;
-import io.primacy.recovery.Cluster.Node;
+import io.primacy.recovery.CheckedNodes.Node;
 import java.util.Optional;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;

@@ -1,8 +1,8 @@
 package io.primacy.recovery;
 
-import static io.primacy.recovery.Cluster.ELECTION;
-import static io.primacy.recovery.Cluster.OPERATOR;
-import static io.primacy.recovery.Cluster.get;
+import static io.primacy.recovery.CheckedNodes.ELECTION;
+import static io.primacy.recovery.CheckedNodes.OPERATOR;
+import static io.primacy.recovery.CheckedNodes.get;
 import static io.primacy.testing.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -10,7 +10,7 @@ import io.primacy.election.Candidacy;
 import io.primacy.election.Elections;
 import io.primacy.election.ElectionsConfig;
 import io.primacy.postgres.PostgresServer;
-import io.primacy.recovery.Cluster.Node;
+import io.primacy.recovery.CheckedNodes.Node;
 import java.time.Duration;
 import java.util.Optional;
 import org.junit.jupiter.api.Tag;

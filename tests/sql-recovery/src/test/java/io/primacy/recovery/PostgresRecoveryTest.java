@@ -3,7 +3,7 @@ package io.primacy.recovery;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.primacy.postgres.PostgresServer;
-import io.primacy.recovery.Cluster.Node;
+import io.primacy.recovery.CheckedNodes.Node;
 import org.junit.jupiter.api.Test;
 
 final class PostgresRecoveryTest extends RecoveryScenarios {

@@ -1,8 +1,8 @@
 package io.primacy.recovery;
 
-import static io.primacy.recovery.Cluster.ELECTION;
-import static io.primacy.recovery.Cluster.OPERATOR;
-import static io.primacy.recovery.Cluster.get;
+import static io.primacy.recovery.CheckedNodes.ELECTION;
+import static io.primacy.recovery.CheckedNodes.OPERATOR;
+import static io.primacy.recovery.CheckedNodes.get;
 import static io.primacy.testing.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -12,7 +12,7 @@ import io.primacy.election.ElectionsConfig;
 import io.primacy.election.HeldLock;
 import io.primacy.election.Leadership;
 import io.primacy.postgres.PostgresServer;
-import io.primacy.recovery.Cluster.Node;
+import io.primacy.recovery.CheckedNodes.Node;
 import io.primacy.testing.LogCapture;
 import java.time.Duration;
 import java.util.Set;
@@ -57,7 +57,7 @@ final class PostgresSuccessorTest extends SuccessorScenarios {
   void theLeaderAndItsLockSurviveThePromotionOfTheSynchronousStandby() throws Exception {
     other.crash();
     Duration lease = Duration.ofSeconds(15);
-    try (Cluster patient = new Cluster("postgres", lease, directory.resolve("patient"))) {
+    try (CheckedNodes patient = new CheckedNodes("postgres", lease, directory.resolve("patient"))) {
       String both = primary.url(primary.address(), successor.address());
       patient.start("n1", both);
       patient.start("n2", both);
@@ -66,7 +66,7 @@ final class PostgresSuccessorTest extends SuccessorScenarios {
       HeldLock lock = lock(leader);
 
       failOver();
-      Cluster.pass(lease.plusSeconds(1));
+      CheckedNodes.pass(lease.plusSeconds(1));
 
       assertThat(leadership.isHeld()).isTrue();
       assertThat(lock.isHeld()).isTrue();

@@ -1,8 +1,8 @@
 package io.primacy.recovery;
 
-import static io.primacy.recovery.Cluster.ELECTION;
-import static io.primacy.recovery.Cluster.OPERATOR;
-import static io.primacy.recovery.Cluster.get;
+import static io.primacy.recovery.CheckedNodes.ELECTION;
+import static io.primacy.recovery.CheckedNodes.OPERATOR;
+import static io.primacy.recovery.CheckedNodes.get;
 import static io.primacy.testing.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -18,7 +18,7 @@ import io.primacy.election.LastRecovery;
 import io.primacy.election.LeaderElection;
 import io.primacy.election.Leadership;
 import io.primacy.election.tck.wire.TcpProxy;
-import io.primacy.recovery.Cluster.Node;
+import io.primacy.recovery.CheckedNodes.Node;
 import io.primacy.testing.ThreadShortage;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -33,7 +33,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What can happen to each kind of database. {@link Cluster} checks the history of each test. */
+/**
+ * What can happen to each kind of database. {@link CheckedNodes} checks the history of each test.
+ */
 @Tag("service")
 abstract class RecoveryScenarios {
 
@@ -45,7 +47,7 @@ abstract class RecoveryScenarios {
   @TempDir Path directory;
 
   Server primary;
-  Cluster cluster;
+  CheckedNodes cluster;
   private final List<Server> servers = new ArrayList<>();
 
   abstract Server startServer();
@@ -53,7 +55,7 @@ abstract class RecoveryScenarios {
   @BeforeEach
   final void start() throws Exception {
     primary = started(startServer());
-    cluster = new Cluster(primary.store(), LEASE, directory.resolve("history"));
+    cluster = new CheckedNodes(primary.store(), LEASE, directory.resolve("history"));
   }
 
   @AfterEach
@@ -148,7 +150,7 @@ abstract class RecoveryScenarios {
 
       String report = second.awaitReport("did not check in");
       assertThat(report).contains("serving n1 ");
-      Cluster.pass(LEASE.multipliedBy(2));
+      CheckedNodes.pass(LEASE.multipliedBy(2));
       await("the old primary serves n1").until(() -> first.held().isPresent());
       assertTrue(replica.isMarked());
       assertEquals(Optional.empty(), second.held());
@@ -179,7 +181,7 @@ abstract class RecoveryScenarios {
 
       String report = first.awaitReport("may lack commits");
       await("n2 leads").until(() -> second.held().isPresent());
-      Cluster.pass(LEASE.multipliedBy(2));
+      CheckedNodes.pass(LEASE.multipliedBy(2));
       assertEquals(Optional.empty(), first.held(), report);
       first.awaitReport("or a former primary");
       assertFalse(primary.isMarked());
@@ -221,7 +223,7 @@ abstract class RecoveryScenarios {
       secondToAbandoned.heal();
 
       second.awaitReport("serving n1 ");
-      Cluster.pass(LEASE.multipliedBy(2));
+      CheckedNodes.pass(LEASE.multipliedBy(2));
       assertTrue(abandoned.isMarked());
       assertEquals(Optional.empty(), second.held());
       cluster.stopNodes();

@@ -1,6 +1,6 @@
 package io.primacy.recovery;
 
-import static io.primacy.recovery.Cluster.get;
+import static io.primacy.recovery.CheckedNodes.get;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.primacy.election.Directives.Directive;
@@ -10,7 +10,7 @@ import io.primacy.election.HeldLock;
 import io.primacy.election.LastRecovery;
 import io.primacy.election.jdbc.RecoverySql;
 import io.primacy.election.tck.wire.TcpProxy;
-import io.primacy.recovery.Cluster.Node;
+import io.primacy.recovery.CheckedNodes.Node;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -24,7 +24,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A new server that looks as if it had every commit. {@link Cluster} checks that tokens rise. */
+/**
+ * A new server that looks as if it had every commit. {@link CheckedNodes} checks that tokens rise.
+ */
 @Tag("service")
 abstract class SuccessorScenarios {
 
@@ -32,7 +34,7 @@ abstract class SuccessorScenarios {
 
   Server primary;
   Server successor;
-  Cluster cluster;
+  CheckedNodes cluster;
   final List<AutoCloseable> resources = new ArrayList<>();
 
   /** Starts the primary and its successor. */
@@ -49,7 +51,8 @@ abstract class SuccessorScenarios {
   @BeforeEach
   final void start() throws Exception {
     startServers();
-    cluster = new Cluster(primary.store(), RecoveryScenarios.LEASE, directory.resolve("history"));
+    cluster =
+        new CheckedNodes(primary.store(), RecoveryScenarios.LEASE, directory.resolve("history"));
   }
 
   @AfterEach
@@ -107,7 +110,7 @@ abstract class SuccessorScenarios {
     assertThat(recovery.cause()).contains("never received");
     assertThat(get(leader.election().jobs(Set.of("pay")).refresh())).isPresent();
     cluster.awaitAll();
-    Cluster.pass(RecoveryScenarios.LEASE.multipliedBy(2));
+    CheckedNodes.pass(RecoveryScenarios.LEASE.multipliedBy(2));
     assertThat(get(leader.elections.operations().lastRecovery())).contains(recovery);
   }
 
@@ -116,15 +119,19 @@ abstract class SuccessorScenarios {
   final void aRaiseByACommandDoesNotPutTheNextFloorAheadOfTheClock() throws Exception {
     leadOnce();
     copy();
-    Cluster.pass(Duration.ofSeconds(3));
+    CheckedNodes.pass(Duration.ofSeconds(3));
     failOver();
     try (Elections command = cluster.openCommand(url(successor))) {
       get(
           command
               .operations()
-              .clear(Cluster.ELECTION, Directive.Kind.PAUSE, Optional.empty(), Cluster.OPERATOR));
+              .clear(
+                  CheckedNodes.ELECTION,
+                  Directive.Kind.PAUSE,
+                  Optional.empty(),
+                  CheckedNodes.OPERATOR));
 
-      get(command.operations().accept(Cluster.OPERATOR, true));
+      get(command.operations().accept(CheckedNodes.OPERATOR, true));
 
       LastRecovery recovery = get(command.operations().lastRecovery()).orElseThrow();
       Instant ofFloor = RecoverySql.ZERO.plusMillis(recovery.floor() / versionsPerMilli());

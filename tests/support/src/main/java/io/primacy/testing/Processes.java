@@ -1,6 +1,7 @@
 package io.primacy.testing;
 
 import java.io.IOException;
+import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.lang.ProcessBuilder.Redirect;
 import java.nio.file.Files;
@@ -65,6 +66,23 @@ public final class Processes {
   /** Sends SIGKILL, and waits until the process has ended. */
   public static void kill(Process process) {
     awaitExit(process.destroyForcibly());
+  }
+
+  /** Halts this JVM when its standard input ends, which it does even if the parent is killed. */
+  public static void haltWithParent(int exitCode) {
+    Thread watch =
+        new Thread(
+            () -> {
+              try {
+                System.in.transferTo(OutputStream.nullOutputStream());
+              } catch (IOException e) {
+                // A broken pipe means the same.
+              }
+              Runtime.getRuntime().halt(exitCode);
+            },
+            "parent-watch");
+    watch.setDaemon(true);
+    watch.start();
   }
 
   /* Ignores interrupts, so that a test that has timed out still cleans up. */

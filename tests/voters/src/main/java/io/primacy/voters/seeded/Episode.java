@@ -19,7 +19,7 @@ final class Episode {
 
   private static final int SCENES = 4;
 
-  private final Cluster cluster;
+  private final EpisodeVoters cluster;
   private final SplittableRandom random;
   private final List<String> all;
 
@@ -30,7 +30,7 @@ final class Episode {
   /** The minority that has missed writes, and the majority: one voter, and the keepers. */
   private record Roles(List<String> behind, String other, List<String> keepers) {}
 
-  Episode(Cluster cluster, SplittableRandom random) {
+  Episode(EpisodeVoters cluster, SplittableRandom random) {
     this.cluster = cluster;
     this.random = random;
     this.all = cluster.ids();

@@ -29,7 +29,7 @@ public abstract class SeededFaults {
   private void play(long seed) {
     SplittableRandom random = new SplittableRandom(seed);
     Trace trace = new Trace();
-    try (Cluster cluster = new Cluster(this::open, seed % 4 == 0 ? 5 : 3, trace)) {
+    try (EpisodeVoters cluster = new EpisodeVoters(this::open, seed % 4 == 0 ? 5 : 3, trace)) {
       if (Boolean.getBoolean("voters.powerCuts")) {
         cluster.mountDisks();
       }

@@ -1,6 +1,6 @@
 package io.primacy.lab.cluster;
 
-import java.io.IOException;
+import io.primacy.testing.Processes;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.util.Arrays;
@@ -28,15 +28,6 @@ public final class ParentWatch {
   }
 
   static void begin() {
-    Threads.daemon("parent-watch", ParentWatch::awaitEnd).start();
-  }
-
-  private static void awaitEnd() {
-    try {
-      while (System.in.read() >= 0) {}
-    } catch (IOException e) {
-      // Treated as the end of input.
-    }
-    Runtime.getRuntime().halt(EXIT_CODE);
+    Processes.haltWithParent(EXIT_CODE);
   }
 }

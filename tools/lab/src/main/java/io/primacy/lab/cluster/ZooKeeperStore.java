@@ -3,13 +3,11 @@ package io.primacy.lab.cluster;
 import io.primacy.election.Timing;
 import io.primacy.election.node.backends.InstalledBackends;
 import io.primacy.election.tck.wire.FreePorts;
+import io.primacy.testing.ZooKeeperSetup;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
-import java.net.Socket;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -26,7 +24,6 @@ public final class ZooKeeperStore implements ClusterStore {
   /* The class is named in a string, because no backend is on this module's compile class path. */
   private static final String SERVER = "org.apache.zookeeper.server.quorum.QuorumPeerMain";
   private static final int PORTS_EACH = 3; // For clients, for replication, for elections.
-  private static final int REPLY_MILLIS = 1000;
 
   private static final int SHORT_TICK = 500; // Allows sessions of one second.
 
@@ -153,24 +150,17 @@ public final class ZooKeeperStore implements ClusterStore {
   private Path writeConfig(int number, Cluster cluster) {
     Path data = cluster.directory().resolve("zookeeper-" + number);
     List<String> lines = new ArrayList<>();
-    lines.add("dataDir=" + data);
     lines.add("clientPortAddress=" + cluster.address(name(number)));
-    lines.add("clientPort=" + ports.get(number - 1));
     lines.add("tickTime=" + tickMillis);
     lines.add("initLimit=10");
-    lines.add("syncLimit=4");
-    lines.add("maxClientCnxns=0");
-    lines.add("admin.enableServer=false");
-    lines.add("4lw.commands.whitelist=srvr");
     for (int i = 1; i <= size && size > 1; i++) {
       int port = ports.get(i - 1);
       String address = cluster.address(name(i));
       lines.add("server." + i + "=" + address + ":" + (port + 1) + ":" + (port + 2));
     }
     try {
-      Files.createDirectories(data);
-      Files.writeString(data.resolve("myid"), Integer.toString(number));
-      return Files.write(cluster.directory().resolve("zoo-" + number + ".cfg"), lines);
+      Path file = cluster.directory().resolve("zoo-" + number + ".cfg");
+      return ZooKeeperSetup.configure(file, data, number, ports.get(number - 1), lines);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
@@ -178,14 +168,6 @@ public final class ZooKeeperStore implements ClusterStore {
 
   /* The reply to ZooKeeper's command srvr; empty if there is none. */
   private String status(ClusterProcess server) {
-    try (Socket socket = new Socket()) {
-      socket.connect(addresses.get(servers.indexOf(server)), REPLY_MILLIS);
-      socket.setSoTimeout(REPLY_MILLIS);
-      socket.getOutputStream().write("srvr".getBytes(StandardCharsets.US_ASCII));
-      socket.shutdownOutput();
-      return new String(socket.getInputStream().readAllBytes(), StandardCharsets.US_ASCII);
-    } catch (IOException e) {
-      return "";
-    }
+    return ZooKeeperSetup.ask(addresses.get(servers.indexOf(server)), "srvr");
   }
 }

@@ -32,7 +32,7 @@ import java.util.stream.Stream;
 /**
  * The voters of an episode, each with a client that keeps writing, and what can be done to them.
  */
-final class Cluster implements AutoCloseable {
+final class EpisodeVoters implements AutoCloseable {
 
   private static final Duration WRITE_EVERY = Duration.ofMillis(150);
 
@@ -73,7 +73,7 @@ final class Cluster implements AutoCloseable {
     }
   }
 
-  Cluster(Store store, int size, Trace trace) throws IOException {
+  EpisodeVoters(Store store, int size, Trace trace) throws IOException {
     this.store = store;
     this.trace = trace;
     this.invariants = new Invariants(trace);

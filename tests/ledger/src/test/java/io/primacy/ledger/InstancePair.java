@@ -14,7 +14,7 @@ import java.util.Random;
 import java.util.concurrent.CopyOnWriteArrayList;
 
 /** Two instances of the example application. */
-final class Cluster implements AutoCloseable {
+final class InstancePair implements AutoCloseable {
 
   static final Duration LEASE = Duration.ofSeconds(Long.getLong("ledger.lease", 5));
 
@@ -25,7 +25,7 @@ final class Cluster implements AutoCloseable {
   private final List<String> arguments;
   private int launched;
 
-  Cluster(String databaseUrl, String brokerUrl, String cron) throws IOException {
+  InstancePair(String databaseUrl, String brokerUrl, String cron) throws IOException {
     directory = Files.createTempDirectory(Path.of("target").toAbsolutePath(), "ledger-");
     Timeline.note("The instances' logs are in " + directory);
     launcher = new Launcher(directory);

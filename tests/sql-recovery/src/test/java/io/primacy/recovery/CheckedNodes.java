@@ -27,7 +27,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.locks.LockSupport;
 
 /** Whole nodes in one election. Closing it checks that no two led at once, and that tokens rose. */
-final class Cluster implements AutoCloseable {
+final class CheckedNodes implements AutoCloseable {
 
   static final String ELECTION = "ledger";
   static final Actor OPERATOR = new Actor("alice", "the old server is off");
@@ -89,7 +89,7 @@ final class Cluster implements AutoCloseable {
     }
   }
 
-  Cluster(String store, Duration lease, Path file) throws IOException {
+  CheckedNodes(String store, Duration lease, Path file) throws IOException {
     this.store = store;
     this.lease = lease;
     this.file = file;
