@@ -8,6 +8,7 @@ import io.primacy.election.internal.Advice;
 import io.primacy.election.node.config.CandidacyConfig;
 import io.primacy.election.node.config.NodeConfig;
 import io.primacy.election.node.config.NodeConfig.WitnessConfig;
+import io.primacy.election.node.config.StopMode;
 import io.primacy.election.node.console.CommandException;
 import io.primacy.election.node.console.EventPrinter;
 import io.primacy.election.node.console.EventSink;
@@ -27,6 +28,7 @@ import io.primacy.election.node.run.SupervisorConnection;
 import io.primacy.election.node.run.WitnessProcess;
 import io.primacy.election.node.supervise.Supervisor;
 import io.primacy.election.service.ElectionService;
+import io.primacy.election.spi.Excerpt;
 import io.primacy.election.spi.Secrets;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -151,6 +153,15 @@ final class RunCommands {
                 + " configuration file.")
     private List<String> command = List.of();
 
+    @Option(
+        names = "--stop-mode",
+        paramLabel = "MODE",
+        description =
+            "How a stop treats the program's pipelines: in-order lets their later stages finish, and"
+                + " together aborts them. Default: primacy.exec.stop-mode, or else together with"
+                + " --once and in-order without.")
+    private @Nullable String stopMode;
+
     @Mixin private final OnceArguments onceArguments = new OnceArguments();
 
     @Mixin private final StoreOptions store = new StoreOptions();
@@ -171,6 +182,9 @@ final class RunCommands {
       if (!command.isEmpty()) {
         node = node.with(node.elections(), node.exec().withCommand(command));
       }
+      if (stopMode != null) {
+        node = node.with(node.elections(), node.exec().withStopMode(parseStopMode(stopMode)));
+      }
       requireFixedLease(node);
       requireOneElection(node);
       requireProgram(node.exec().command());
@@ -183,6 +197,15 @@ final class RunCommands {
       return System.getProperty(SupervisorConnection.PROPERTY) == null
           ? supervise(node, once, events)
           : lead(node, once, events);
+    }
+
+    private static StopMode parseStopMode(String text) {
+      try {
+        return StopMode.parse(text);
+      } catch (IllegalArgumentException e) {
+        throw new CommandException(
+            ExitCode.USAGE, "--stop-mode '" + Excerpt.of(text) + "': " + e.getMessage() + ".");
+      }
     }
 
     private int supervise(NodeConfig node, Optional<OnceOptions> once, EventSink events)

@@ -99,6 +99,18 @@ class ExecScriptsTest {
   }
 
   @Test
+  void theOptionOverridesTheStopModeOfTheFile() throws Exception {
+    settings += ", exec.stop-mode = together";
+    Process node = exec("n1", "service | archive", "--once", "--quiet", "--stop-mode", "in-order");
+    awaitFile("up");
+    node.destroy();
+
+    assertThat(exitCode(node)).isEqualTo(143);
+    assertArchived();
+    assertThat(directory.resolve("n1.log")).content().containsOnlyOnce("primacy.exec.stop-mode");
+  }
+
+  @Test
   @Tag("soak")
   void aStopCommandDeliversAllOutput() throws Exception {
     settings += ", exec.stop-command = [sh, -c, \"kill $PRIMACY_PID\"]";

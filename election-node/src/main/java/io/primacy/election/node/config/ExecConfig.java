@@ -13,6 +13,7 @@ import java.util.Set;
  *
  * @param command the program and its arguments; empty if the command line names them
  * @param stopCommand asks the program to stop; empty for SIGTERM
+ * @param stopMode if empty, it depends on whether the program runs only once
  * @param killBefore how long before the end of the lease the program is killed
  * @param ready when the program counts as started; if empty, immediately
  * @param passSecrets whether the program inherits Primacy's passwords in its environment
@@ -20,10 +21,18 @@ import java.util.Set;
 public record ExecConfig(
     List<String> command,
     List<String> stopCommand,
+    Optional<StopMode> stopMode,
     Duration killBefore,
     Optional<ReadyConfig> ready,
     boolean passSecrets) {
 
+  private static final Setting<StopMode> STOP_MODE =
+      Setting.of(
+              "stop-mode",
+              "how the program's processes are stopped",
+              StopMode.FORM,
+              StopMode::parse)
+          .optional();
   private static final Setting<Duration> KILL_BEFORE =
       Setting.duration("kill-before", "how long before the lease expires the program is killed")
           .optional();
@@ -34,16 +43,23 @@ public record ExecConfig(
   static ExecConfig read(Section primacy, Duration lease) {
     Section section = primacy.section("exec", "for example { command = [java, -jar, node.jar] }");
     section.refuseUnknownKeys(
-        List.of("command", "stop-command", "ready", KILL_BEFORE.name(), PASS_SECRETS.name()));
+        List.of(
+            "command",
+            "stop-command",
+            "ready",
+            STOP_MODE.name(),
+            KILL_BEFORE.name(),
+            PASS_SECRETS.name()));
     ExecConfig usual = ExecConfig.ofLease(lease);
     List<String> command = section.words("command");
     List<String> stopCommand = section.words("stop-command");
+    Optional<StopMode> stopMode = section.read(STOP_MODE);
     Optional<ReadyConfig> ready =
         section.find("ready", "for example { port = 8080 }").flatMap(ReadyConfig::read);
     Duration killBefore = section.read(KILL_BEFORE).orElse(usual.killBefore());
     section.requireWithin(KILL_BEFORE, killBefore, Duration.ofMillis(10), lease.dividedBy(2));
     boolean passSecrets = section.read(PASS_SECRETS).orElse(usual.passSecrets());
-    return new ExecConfig(command, stopCommand, killBefore, ready, passSecrets);
+    return new ExecConfig(command, stopCommand, stopMode, killBefore, ready, passSecrets);
   }
 
   /**
@@ -64,7 +80,8 @@ public record ExecConfig(
 
   /** The default for a lease, without a program. */
   public static ExecConfig ofLease(Duration lease) {
-    return new ExecConfig(List.of(), List.of(), lease.dividedBy(4), Optional.empty(), false);
+    return new ExecConfig(
+        List.of(), List.of(), Optional.empty(), lease.dividedBy(4), Optional.empty(), false);
   }
 
   /** Removes Primacy's passwords from a program's environment. */
@@ -77,8 +94,13 @@ public record ExecConfig(
     }
   }
 
+  /** The same settings with another way to stop. */
+  public ExecConfig withStopMode(StopMode other) {
+    return new ExecConfig(command, stopCommand, Optional.of(other), killBefore, ready, passSecrets);
+  }
+
   /** The same settings for another program. */
   public ExecConfig withCommand(List<String> other) {
-    return new ExecConfig(other, stopCommand, killBefore, ready, passSecrets);
+    return new ExecConfig(other, stopCommand, stopMode, killBefore, ready, passSecrets);
   }
 }

@@ -50,6 +50,18 @@ public final class ProgramEvents {
         .with("limitMillis", limitMillis);
   }
 
+  /** A stop in order leaves the later stages of a pipeline running. */
+  static NodeEvent pipelineFinishing(String election, long token) {
+    return NodeEvent.of(
+            "program-pipeline-finishing",
+            "lets the later stages of a pipeline of "
+                + election
+                + " finish with the input that they have. To abort them instead, set"
+                + " primacy.exec.stop-mode = together")
+        .with("election", election)
+        .with("token", token);
+  }
+
   /** The program has exited by itself, and is not meant to run only once. */
   public static NodeEvent restarts(String election, long token, long inMillis) {
     return NodeEvent.of(

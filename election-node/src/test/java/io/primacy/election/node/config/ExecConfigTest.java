@@ -32,6 +32,7 @@ class ExecConfigTest {
         new ExecConfig(
             List.of("sh", "-c", "echo a,b"),
             List.of("stop", "5"),
+            Optional.empty(),
             Duration.ofSeconds(1),
             Optional.of(ready),
             false),
@@ -85,6 +86,19 @@ class ExecConfigTest {
     assertRefused("There is no program.", "ledger");
     assertRefused("The program 'jawa' does not exist", "ledger", "--", "jawa", "-jar", "x");
     assertRefused("The file lists the elections ledger.", "leger", "--", "java");
+  }
+
+  @Test
+  void anUnknownStopModeIsRefused() throws IOException {
+    assertEquals(
+        List.of("node.conf:4: primacy.exec.stop-mode = 'all': write in-order or together."),
+        problems("exec.stop-mode = all"));
+    assertRefused(
+        "--stop-mode 'all': write in-order or together.",
+        "ledger",
+        "--stop-mode=all",
+        "--",
+        "java");
   }
 
   @Test

@@ -160,6 +160,88 @@ class ProgramRunnerTest {
     assertThat(directory.resolve("alive")).exists();
   }
 
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "dump | cat | upload",
+        "dump | tee log | upload",
+        "dump | tee >(upload) >log",
+        "(dump) > >(upload); true",
+        "mkfifo fifo; upload fifo & (dump) >fifo; true",
+        "trap 'exit 1' TERM; dump | upload & wait"
+      })
+  void aJobThatIsStoppedCommitsNothing(String script) throws Exception {
+    stopOnceStarted(once(bash(script), new CountDownLatch(1)));
+
+    assertThat(directory.resolve("backup")).doesNotExist();
+    assertThat(kinds()).doesNotContain("program-killed", "program-pipeline-finishing");
+  }
+
+  @Test
+  @Tag("slow")
+  void aJobWhoseScriptKeepsWaitingCommitsNothing() throws Exception {
+    String script = bash("trap true TERM; mkfifo fifo; (upload <fifo &); (dump) >fifo");
+    settings = "election.timing.drain-limit = 4s";
+    stopOnceStarted(once(script, new CountDownLatch(1)));
+
+    assertThat(directory.resolve("backup")).doesNotExist();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"'', true", "exec.stop-mode = together, false"})
+  void theStopModeDecidesWhetherThePipelineOfAServiceFinishes(String mode, boolean finishes)
+      throws Exception {
+    settings = mode;
+    stopOnceStarted(runner(bash("dump | upload")));
+
+    assertEquals(finishes, Files.exists(directory.resolve("backup")));
+    assertThat(kinds()).filteredOn("program-pipeline-finishing"::equals).hasSize(finishes ? 1 : 0);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"job | tee log", "exec > >(cat >log); (job); true"})
+  void theTrapOfAnAbortedJobCanStillPrint(String script) throws Exception {
+    stopOnceStarted(once(bash(script), new CountDownLatch(1)));
+
+    assertThat(directory.resolve("log")).content().contains("cleaned");
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "trap 'exit 0' TERM; nap; wait",
+        "dump | (nap; cat >log)",
+        "trap 'kill $(<pid); wait; exit' TERM; (echo $BASHPID >pid; nap; wait) | cat & wait"
+      })
+  void anOrphanedSleepDoesNotDelayTheStop(String script) throws Exception {
+    stopOnceStarted(runner(bash(script)));
+
+    assertThat(kinds()).doesNotContain("program-killed");
+  }
+
+  /** Also sets a drain limit so long that a test times out if it waits for a later round. */
+  private String bash(String script) throws IOException {
+    settings += "\nelection.timing.drain-limit = 1h";
+    Files.writeString(
+        directory.resolve("script"),
+        """
+        idle() { while :; do sleep 0.05; done; }
+        started_if() { until "$@"; do sleep 0.01; done; echo 1 >started; }
+        dump() { echo row; started_if test -s part; idle; }
+        upload() { cat "$@" >part && : >backup; }
+        job() { trap 'echo cleaned; exit' TERM; echo row; started_if test -s log; idle; }
+        nap() { sleep 3600 & started_if grep -q sleep /proc/$!/comm; }
+        """
+            + script);
+    return "exec bash script";
+  }
+
+  private void stopOnceStarted(ProgramRunner runner) throws Exception {
+    runner.granted(leadership);
+    awaitStart();
+    runner.revoked(leadership, EndReason.CLOSED);
+  }
+
   @Test
   void aSingleRunIsPublished() throws Exception {
     assertThat(once("true", new CountDownLatch(1)).adjust(Candidacy.plain()).attributes())
