@@ -109,6 +109,41 @@ final class OwnThreadsTest {
   }
 
   @Test
+  @Tag("slow")
+  void onlyATransactionPassesGrantedAfterOneHasBlockedTheStart(CapturedOutput output) {
+    var transactions =
+        new TransactionTemplate(
+            new JdbcTransactionManager(new DriverManagerDataSource("jdbc:h2:mem:")));
+    transactions.executeWithoutResult(status -> {}); // Loads the driver before the limit counts.
+    Executable poll = () -> transactions.executeWithoutResult(status -> app.pay("transaction"));
+    var limits =
+        new LifecycleSettings(Duration.ofSeconds(3), Duration.ofMinutes(1), WhenStuck.REPORT);
+    app.customizer = builder -> builder.lifecycle(limits);
+    app.granted =
+        () -> {
+          poller(); // It is first in line.
+          Pipe database = Pipe.open();
+          try (var rowLock = database.sink();
+              var socket = database.source()) {
+            thread(
+                () -> {
+                  poll.execute();
+                  rowLock.write(ByteBuffer.allocate(1));
+                });
+            socket.read(ByteBuffer.allocate(1));
+          }
+        };
+    app.startAndLead("primacy.election.timing.lease=10s"); // The back-off grows with the lease.
+    await("the poller").until(() -> app.trace.contains("poller"));
+
+    app.revoked = () -> thread(poll).onceWaitingOrDone();
+    app.beginHandover().join();
+
+    assertThat(app.trace).containsExactly("revoked", "transaction", "granted", "poller", "revoked");
+    assertThat(output).containsOnlyOnce("listener of Granted " + GUESS);
+  }
+
+  @Test
   void aPollerIsSkippedAfterTheContextHasClosed() {
     app.startAndLead();
     app.close();

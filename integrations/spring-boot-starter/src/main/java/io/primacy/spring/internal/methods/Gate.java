@@ -32,11 +32,13 @@ final class Gate {
           Gate.class.getClassLoader());
 
   private final Leadership leadership;
+  private final StartAttempt start;
+  private final Set<Object> reportedPasses = ConcurrentHashMap.newKeySet();
   private final Set<Object> reportedTransactions = ConcurrentHashMap.newKeySet();
   private final Set<Object> reported = ConcurrentHashMap.newKeySet();
 
   /*
-   * The calls of a source all get the same verdict, so only the first in line polls. There can be
+   * The waiting calls of a source all get the same verdict, so only the first in line polls. There can be
    * thousands on virtual threads, and before Java 24 each would pin a carrier thread in wait().
    */
   private final Map<Source, Semaphore> lines = new ConcurrentHashMap<>();
@@ -44,8 +46,9 @@ final class Gate {
   private volatile Admission stage = Admission.STARTING;
   private volatile @Nullable ListenerWatch watch; // Null unless an event's listeners are running.
 
-  Gate(Leadership leadership) {
+  Gate(Leadership leadership, StartAttempt start) {
     this.leadership = leadership;
+    this.start = start;
   }
 
   Admission stage() {
@@ -80,6 +83,13 @@ final class Gate {
       }
     }
     Source source = caller.get();
+    if (start.admitsTransactions() && hasTransaction()) {
+      T admitted = admitDuringStart(source, register);
+      if (admitted != null) {
+        warnOfPass(name);
+        return admitted;
+      }
+    }
     Verdict verdict;
     do {
       synchronized (this) {
@@ -93,6 +103,13 @@ final class Gate {
     return null;
   }
 
+  private synchronized <T> @Nullable T admitDuringStart(
+      Source source, Function<Admission, T> register) {
+    return stage == Admission.STARTING && verdictOn(source) == Verdict.WAIT
+        ? register.apply(stage)
+        : null;
+  }
+
   private Verdict verdictOn(Source source) {
     Verdict verdict = leadership.isHeld() ? stage.verdictOn(source) : Verdict.REFUSE;
     ListenerWatch present = watch;
@@ -103,7 +120,19 @@ final class Gate {
 
   /** Returns false if the thread is interrupted. */
   private boolean await(Object name, Source source) {
-    warnOfTransaction(name);
+    if (!hasTransaction()) {
+      return awaitInLine(name, source);
+    }
+    start.transactionWaits(System.nanoTime());
+    try {
+      warnOfTransaction(name);
+      return awaitInLine(name, source);
+    } finally {
+      start.transactionContinues(System.nanoTime());
+    }
+  }
+
+  private boolean awaitInLine(Object name, Source source) {
     Semaphore line = lines.computeIfAbsent(source, same -> new Semaphore(1, true));
     try {
       line.acquire();
@@ -132,11 +161,27 @@ final class Gate {
     return verdictOn(source) == Verdict.WAIT;
   }
 
+  private static boolean hasTransaction() {
+    return HAS_TRANSACTIONS && TransactionSynchronizationManager.isActualTransactionActive();
+  }
+
+  private void warnOfPass(Object name) {
+    if (reportedPasses.add(name)) {
+      LOG.log(
+          Level.WARNING,
+          "A listener of Granted may be waiting for {0}, which calls {1} inside a transaction. The"
+              + " previous start of {2} reached its limit while such a call waited, so these calls"
+              + " now run although the listener has not returned, and can see its state half done."
+              + " Put @LeaderOnly on the method that begins the transaction.",
+          Thread.currentThread(),
+          name,
+          leadership.election());
+    }
+  }
+
   /* A listener that waits for one of its rows only seems to be reading from the database. */
   private void warnOfTransaction(Object name) {
-    if (HAS_TRANSACTIONS
-        && TransactionSynchronizationManager.isActualTransactionActive()
-        && reportedTransactions.add(name)) {
+    if (reportedTransactions.add(name)) {
       LOG.log(
           Level.WARNING,
           "{0} waits inside a transaction to call {1}, while the leadership of {2} begins or ends."

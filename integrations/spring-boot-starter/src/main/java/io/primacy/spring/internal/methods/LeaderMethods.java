@@ -46,8 +46,8 @@ public final class LeaderMethods {
   }
 
   /** Begins to admit calls. */
-  RunningWork lead(Leadership leadership) {
-    RunningWork begun = new RunningWork(leadership);
+  RunningWork lead(Leadership leadership, StartAttempt start) {
+    RunningWork begun = new RunningWork(leadership, start);
     work = begun;
     return begun;
   }

@@ -33,6 +33,8 @@ public final class LeaderSequence implements Component, TimeLimited {
   private final Duration drainLimit;
   private volatile @Nullable RunningWork started;
   private volatile Duration callLimit = Duration.ZERO;
+  private volatile long callDeadline;
+  private volatile boolean lastStartWasBlocked;
 
   public LeaderSequence(
       LeaderMethods methods, ApplicationEventPublisher events, Duration drainLimit) {
@@ -50,17 +52,20 @@ public final class LeaderSequence implements Component, TimeLimited {
   @Override
   public void nextCallMayTake(Duration limit) {
     callLimit = limit;
+    // Taken before the caller begins to count, so it has passed when the call is interrupted.
+    callDeadline = System.nanoTime() + limit.toNanos();
   }
 
   @Override
   public void start(Activation activation) {
     Leadership leadership = activation.leadership();
-    RunningWork work = methods.lead(leadership);
+    StartAttempt attempt = new StartAttempt(callDeadline, lastStartWasBlocked);
+    RunningWork work = methods.lead(leadership, attempt);
     started = work;
     // The leadership can end while the thread that starts or stops it is in application code.
     leadership.ended().thenAccept(reason -> work.interrupt(why(reason), false));
     try {
-      methods.publish(events, new LeadershipEvent.Granted(leadership), callLimit);
+      publishGranted(leadership, attempt);
       if (!activation.isCancelled()) {
         work.gate().enter(Admission.OPEN);
         startListeners(work);
@@ -68,6 +73,14 @@ public final class LeaderSequence implements Component, TimeLimited {
     } catch (RuntimeException | Error e) {
       undoStart(work, e);
       throw e;
+    }
+  }
+
+  private void publishGranted(Leadership leadership, StartAttempt attempt) {
+    try {
+      methods.publish(events, new LeadershipEvent.Granted(leadership), callLimit);
+    } finally {
+      lastStartWasBlocked = attempt.wasBlocked(System.nanoTime());
     }
   }
 

@@ -119,9 +119,9 @@ public final class RunningWork {
     }
   }
 
-  RunningWork(Leadership leadership) {
+  RunningWork(Leadership leadership, StartAttempt start) {
     this.leadership = leadership;
-    this.gate = new Gate(leadership);
+    this.gate = new Gate(leadership, start);
   }
 
   Leadership leadership() {
