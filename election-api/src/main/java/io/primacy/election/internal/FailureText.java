@@ -54,7 +54,9 @@ public final class FailureText {
   }
 
   public static String redact(String text) {
-    return Secrets.redact(CREDENTIAL.matcher(text).replaceAll("$1***"));
+    // Credentials come before the rest of a URL, because a quoted one can continue past its end.
+    String hidden = CREDENTIAL.matcher(UrlRedaction.withoutLogins(text)).replaceAll("$1***");
+    return Secrets.redact(UrlRedaction.reduce(hidden));
   }
 
   /* Later lines tend to quote statements and rows. */

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class FailureTextTest {
@@ -17,6 +18,13 @@ class FailureTextTest {
         "amqp://clerk:hunter2@broker/",
         "GET /rates?api_key=hunter2",
         "Authorization: Basic hunter2",
+        "GET /rates?sig=hunter2",
+        "Illegal character in path at index 11: https://h/a b.csv?sig=hunter2",
+        "jdbc:postgresql://db/ledger?password='a hunter2'",
+        "{\"url\":\"https://h/\",\"password\": \"hunter2\"}",
+        "amqp://clerk:a@hunter2/b@broker",
+        "amqp://clerk:a@hunter2.x/b@broker",
+        "https://hunter2/b@host",
         "sent Bearer hunter2",
         "{\"password\": \"a hunter2\"}",
         "jdbc:oracle:thin:clerk/hunter2@db:1521/x",
@@ -27,6 +35,34 @@ class FailureTextTest {
 
     assertThat(text).contains("no start", "IOException").doesNotContain("hunter2");
     assertThat(FailureText.of(text)).isEqualTo(text);
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          503 for URL: http://127.0.0.1:81/a.csv?key=S&sig=S | 503 for URL: http://127.0.0.1:81
+          POST "https://hooks.example/T0/B0/S": timeout      | POST "https://hooks.example": timeout
+          https://hooks.example:8443/S@S/S                   | https://hooks.example:8443
+          https://S@git.example/a.git                        | https://git.example
+          https://x-access-token:S@git/a.git                 | https://git
+          redis://:S@S@my_cache:6379/0                       | redis://my_cache:6379
+          amqp://clerk:S/S@broker                            | amqp://***
+          amqp://clerk:12/S@broker                           | amqp://***
+          (wss://[::1]:80#S), then HTTP://bücher?S.          | (wss://[::1]:80), then HTTP://bücher.
+          jdbc:postgresql://a:1,b:2/S                        | jdbc:postgresql://a:1,b:2
+          jdbc:sqlserver://db:1433;key=S;password=S@S        | jdbc:sqlserver://db:1433
+          https://a/?next=https://b/S                        | https://a
+          https:\\/\\/host\\/S                               | https:\\/\\/host
+          no such file: https:/host/S                        | no such file: https:/host
+          file:///S                                          | file://
+          cannot read C:/data or /var/data: why?             | cannot read C:/data or /var/data: why?
+          """)
+  void aUrlIsReducedToItsSchemeHostAndPort(String message, String published) {
+    assertThat(FailureText.of(message)).isEqualTo(published);
+    assertThat(FailureText.redact(message)).isEqualTo(published);
+    assertThat(FailureText.of(published)).isEqualTo(published);
   }
 
   @Test

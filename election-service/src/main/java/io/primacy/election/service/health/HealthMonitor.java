@@ -1,6 +1,7 @@
 package io.primacy.election.service.health;
 
 import io.primacy.election.ConfigurationException;
+import io.primacy.election.internal.FailureText;
 import io.primacy.election.service.internal.ElectionSnapshot;
 import io.primacy.election.spi.Environment;
 import io.primacy.election.spi.EventLoop;
@@ -120,12 +121,14 @@ public final class HealthMonitor implements AutoCloseable {
     }
 
     private String detail(HealthCheck.Result result) {
+      // The status page shows it without a login.
+      String detail = result.healthy() ? result.detail() : FailureText.redact(result.detail());
       if (condition.against() == 0) {
-        return result.detail();
+        return detail;
       }
       int enough = result.healthy() ? named.schedule().rise() : named.schedule().fall();
       String word = result.healthy() ? "well" : "failed";
-      return word + " " + condition.against() + " of " + enough + ": " + result.detail();
+      return word + " " + condition.against() + " of " + enough + ": " + detail;
     }
 
     private Instant now() {

@@ -69,6 +69,15 @@ class HealthMonitorTest {
   }
 
   @Test
+  void theStatusOfAFailedCheckHasNoSecretOfAUrl() {
+    Script check = new Script(new IllegalStateException("503 from https://rates/a?sig=hunter2"));
+    HealthMonitor started = start(named("rates", check));
+    time.advance(Duration.ofMinutes(1));
+
+    assertThat(started.checks().get(0).detail()).endsWith("503 from https://rates");
+  }
+
+  @Test
   void aCheckWithoutAnAnswerIsNotHealthy() {
     HealthMonitor started = start(named("slow", new Script(Duration.ofMillis(1500))));
 
