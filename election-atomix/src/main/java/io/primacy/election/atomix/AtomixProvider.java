@@ -79,6 +79,12 @@ public final class AtomixProvider implements ElectionProvider {
     private JavaAccess() {}
 
     static void require() {
+      // Without it, a voter starts but never answers.
+      if (ModuleLayer.boot().findModule("jdk.unsupported").isEmpty()) {
+        throw new BackendException(
+            "Atomix needs the JDK module jdk.unsupported. Add 'requires jdk.unsupported;' to your"
+                + " module-info.java, or add the module to your runtime image.");
+      }
       // This does not initialise the class.
       Module library = Serializer.class.getModule();
       require(

@@ -30,6 +30,16 @@ final class JavaAccessTest {
   }
 
   @Test
+  void aMissingJdkModuleIsNamed() throws Exception {
+    JavaCommand command = JavaCommand.of(WithoutTheFlag.class).options("--limit-modules=java.se");
+    Process process = command.toProcessBuilder().redirectErrorStream(true).start();
+
+    assertThat(process.getInputStream().readAllBytes())
+        .asString(StandardCharsets.UTF_8)
+        .contains("requires jdk.unsupported;");
+  }
+
+  @Test
   void theFlagAllowsTwoVoters() {
     JavaAccess.require();
   }

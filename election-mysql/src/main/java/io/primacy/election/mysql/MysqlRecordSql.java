@@ -1,6 +1,5 @@
 package io.primacy.election.mysql;
 
-import io.primacy.election.core.store.RecordUpdate.Found;
 import io.primacy.election.jdbc.RecordSql;
 import io.primacy.election.jdbc.SqlConnection;
 import io.primacy.election.spi.BackendException;

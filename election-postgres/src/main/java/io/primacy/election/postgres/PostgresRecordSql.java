@@ -1,6 +1,5 @@
 package io.primacy.election.postgres;
 
-import io.primacy.election.core.store.RecordUpdate.Found;
 import io.primacy.election.jdbc.RecordSql;
 import io.primacy.election.spi.BackendException;
 import io.primacy.election.spi.BlockingBackend.Write;

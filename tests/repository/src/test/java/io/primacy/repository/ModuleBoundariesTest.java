@@ -15,11 +15,7 @@ import com.tngtech.archunit.library.dependencies.SliceAssignment;
 import com.tngtech.archunit.library.dependencies.SliceIdentifier;
 import com.tngtech.archunit.library.dependencies.SlicesRuleDefinition;
 import io.primacy.election.spi.jdbc.MysqlDurability;
-import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.Test;
@@ -203,20 +199,10 @@ class ModuleBoundariesTest {
 
   /* A missing export would show only in an application on the module path. */
   @Test
-  void theHelpersAreExportedToEachOfOurNamedModules() throws IOException {
-    Path root = Path.of("../..");
-    String exports = Files.readString(root.resolve("election-api/src/main/java/module-info.java"));
-    Pattern name = Pattern.compile("<automatic.module.name>(.+)</");
-    for (Path folder : List.of(root, root.resolve("integrations"))) {
-      try (Stream<Path> modules = Files.list(folder)) {
-        for (Path pom :
-            modules.map(each -> each.resolve("pom.xml")).filter(Files::exists).toList()) {
-          name.matcher(Files.readString(pom))
-              .results()
-              .forEach(found -> assertThat(exports).containsPattern(found.group(1) + "[,;]"));
-        }
-      }
-    }
+  void theHelpersAreExportedToTheClassPathToo() {
+    assertThat(Path.of("../../election-api/src/main/java/module-info.java"))
+        .content()
+        .contains("exports io.primacy.election.internal;");
   }
 
   @Test
