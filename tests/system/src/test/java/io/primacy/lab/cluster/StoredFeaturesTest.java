@@ -16,6 +16,7 @@ import io.primacy.election.StoreMove;
 import io.primacy.election.core.record.RaiseRecord;
 import io.primacy.election.internal.Administration;
 import io.primacy.election.internal.ElectionDetails;
+import io.primacy.election.internal.WorkFailure;
 import io.primacy.election.internal.WorkState;
 import io.primacy.election.node.config.NodeConfig;
 import io.primacy.fence.jdbc.LockFence;
@@ -213,6 +214,27 @@ class StoredFeaturesTest {
       get(n3.election("legacy").campaign(Candidacy.plain(), Contender.withoutWork()));
 
       assertThat(get(records.details("legacy")).retiredBy()).isEmpty();
+    }
+  }
+
+  @Test
+  void failedWorkTheFailbackPolicyAndAFinishedRunAreRead() throws Exception {
+    StoredDataTest.restore(postgres.url(), dump("3f7f01c8", "failures-postgres.sql"));
+    try (Elections n3 = open(store("demo"))) {
+      Administration records = Administration.of(n3);
+      assertThat(get(records.details("billing")).finished()).isPresent();
+      ElectionDetails ledger = get(records.details("ledger"));
+      assertThat(ledger.failures()).containsOnlyKeys("n2");
+      WorkFailure failure = ledger.failures().get("n2");
+      assertThat(failure.error()).isEqualTo("the program ended with exit code 3");
+      assertThat(failure.rulesOutSuccession()).isTrue();
+      assertThat(ledger.failedTokens()).hasSize(1);
+      assertThat(ledger.failback().orElseThrow().policy())
+          .isEqualTo(new Candidacy.Failback(Duration.ofSeconds(5), 3));
+
+      assertThat(lead(n3)).isGreaterThan(ledger.view().token().orElseThrow().value());
+
+      assertThat(get(records.details("ledger")).failedTokens()).isEqualTo(ledger.failedTokens());
     }
   }
 

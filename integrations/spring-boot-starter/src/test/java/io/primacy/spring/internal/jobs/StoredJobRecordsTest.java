@@ -7,9 +7,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
+import io.primacy.election.Elections;
 import io.primacy.election.ElectionsConfig;
 import io.primacy.election.JobRun;
 import io.primacy.election.JobRun.Result;
+import io.primacy.election.internal.Administration;
+import io.primacy.election.service.internal.JobSnapshot;
 import io.primacy.election.spi.ElectionBackend;
 import io.primacy.election.spi.ElectionBackend.RecordKey;
 import io.primacy.election.spi.ElectionBackend.WriteOutcome;
@@ -20,9 +23,11 @@ import io.primacy.spring.LeaderOnly;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -31,6 +36,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.context.annotation.Configuration;
@@ -49,7 +55,7 @@ final class StoredJobRecordsTest {
   private static final Pattern JOB =
       Pattern.compile(
           "job name=(\\S+) node=(\\S+) token=(\\d+) at=(\\d+) result=(\\w+) took=(\\d+)ms"
-              + " missed=(\\d+) settled=(\\d+)(?: schedule=(\\S+) next=(\\d+))?");
+              + " missed=(\\d+) settled=(\\d+)(?: schedule=(\\S+))?(?: next=(\\d+))?");
 
   @AutoClose private final SimulatedStore store = SimulatedStore.in(Environment.system());
   private final Map<String, JobRun> stored = new TreeMap<>();
@@ -103,8 +109,8 @@ final class StoredJobRecordsTest {
   @Import({LeaderJobsTest.Scheduling.class, Payments.class})
   static class Application {}
 
-  private void restore(String release) throws Exception {
-    Path records = STORED.resolve(release).resolve("jobs/records");
+  private void restore(String folder) throws Exception {
+    Path records = STORED.resolve(folder).resolve("records");
     ElectionsConfig config =
         ElectionsConfig.builder().node("tool").namespace("payments").provider(store).build();
     try (ElectionBackend tool = store.open(config.backendContext(Environment.system()));
@@ -139,9 +145,9 @@ final class StoredJobRecordsTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"6e0bcf04", "98c6c141"})
-  void onTheSameDayNoJobRunsAgainAndTheInterruptedRunIsUnfinished(String release) throws Exception {
-    restore(release);
+  @ValueSource(strings = {"6e0bcf04/jobs", "98c6c141/jobs"})
+  void onTheSameDayNoJobRunsAgainAndTheInterruptedRunIsUnfinished(String folder) throws Exception {
+    restore(folder);
     try (Instance next = startAfter(Duration.ofHours(1))) {
       Payments payments = next.bean(Payments.class);
       await("the result").until(() -> has(next, "payments.pay", Result.UNFINISHED));
@@ -170,9 +176,9 @@ final class StoredJobRecordsTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"6e0bcf04", "98c6c141"})
-  void twoDaysLaterEachJobRunsOnceAndHasMissedOneRun(String release) throws Exception {
-    restore(release);
+  @ValueSource(strings = {"6e0bcf04/jobs", "98c6c141/jobs", "3f7f01c8/removed-jobs"})
+  void twoDaysLaterEachJobRunsOnceAndHasMissedOneRun(String folder) throws Exception {
+    restore(folder);
     try (Instance next = startAfter(Duration.ofHours(49))) {
       for (Map.Entry<String, JobRun> before : stored.entrySet()) {
         String job = before.getKey();
@@ -186,6 +192,27 @@ final class StoredJobRecordsTest {
         assertThat(run.token()).as(run::toString).isGreaterThan(before.getValue().token());
       }
       assertEquals(List.of("clean", "export", "pay", "report"), next.bean(Payments.class).runs());
+    }
+  }
+
+  @Test
+  void removedJobsAreStillKnownAsRemoved() throws Exception {
+    restore("3f7f01c8/removed-jobs");
+    try (Elections operator =
+        Elections.open(
+            ElectionsConfig.builder()
+                .node("operator")
+                .namespace("payments")
+                .provider(store)
+                .build())) {
+      assertThat(Administration.of(operator).jobs("payments").toCompletableFuture().get())
+          .isEqualTo(stored)
+          .allSatisfy(
+              (job, run) ->
+                  assertThat(
+                          new JobSnapshot(job, run, Optional.empty(), false, Instant.now())
+                              .isRemoved())
+                      .isTrue());
     }
   }
 
