@@ -28,7 +28,8 @@ import org.jspecify.annotations.Nullable;
 /** Plays all scenarios on a store and two nodes, and checks each of them. */
 final class Demo {
 
-  private static final Duration STORE_LIMIT = Duration.ofSeconds(20);
+  /* A busy machine starts servers slowly, and the demo promises nothing about this time. */
+  private static final Duration STORE_LIMIT = Duration.ofMinutes(2);
 
   private final ClusterStore store;
   private final Optional<ClusterMove> move;
@@ -147,19 +148,12 @@ final class Demo {
     }
     List<Timeline.Event> all = timeline.events();
     ScenarioEvents events =
-        new ScenarioEvents(
-            all.subList(0, scenarioBegin), all.subList(scenarioBegin, all.size()), electionTime());
+        new ScenarioEvents(all.subList(0, scenarioBegin), all.subList(scenarioBegin, all.size()));
     ScenarioResult result =
         new ScenarioResult(
             scenario, begin, timeline.now(), events, scenario.check(events), failure);
     output.scenarioEnded(result);
     return result;
-  }
-
-  /* During a move, a node can be a voter of either store. */
-  private Duration electionTime() {
-    Duration ofNext = move.map(each -> each.to().electionTime(TIMING)).orElse(Duration.ZERO);
-    return store.electionTime(TIMING).plus(ofNext);
   }
 
   private List<Check> checkLedger() {

@@ -197,7 +197,7 @@ enum Scenario {
       return List.of(
           events.oneLeader(),
           events.otherNodeLeads(),
-          events.gapWithinTenthOf(DemoCluster.TIMING.lease()),
+          events.supervisorClosedSession(),
           events.fasterThanWithoutSupervisor(),
           events.candidatesAgain(1),
           events.nothingRefused());

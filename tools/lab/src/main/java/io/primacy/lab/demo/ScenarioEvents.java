@@ -28,9 +28,8 @@ import java.util.stream.Stream;
  *
  * @param before all events before the scenario
  * @param during the events of the scenario
- * @param storeElection how long the store may be unavailable when a node dies
  */
-record ScenarioEvents(List<Event> before, List<Event> during, Duration storeElection) {
+record ScenarioEvents(List<Event> before, List<Event> during) {
 
   /** Leadership is stable when this number of consecutive appends come from one leader. */
   static final int STABLE_APPENDS = 10;
@@ -165,11 +164,21 @@ record ScenarioEvents(List<Event> before, List<Event> during, Duration storeElec
         gap.map(Timeline::text).orElse("no new leader"));
   }
 
-  /** The time without a leader is at most a tenth of the lease, plus an election of the store. */
-  Check gapWithinTenthOf(Duration lease) {
-    return gapWithin(
-        lease.dividedBy(10).plus(storeElection),
-        "lease/10" + (storeElection.isZero() ? "" : " + election"));
+  /**
+   * The supervisor of the former leader closed its session. Had the other node waited for the
+   * lease, it would have closed the session itself, and the outcome would differ.
+   */
+  Check supervisorClosedSession() {
+    String leader = lastBefore().map(append -> append.entry().node()).orElse("");
+    Optional<String> outcome =
+        Timeline.only(during, NodeEvent.class)
+            .filter(event -> event.node().equals(leader) && event.name().equals("session-closed"))
+            .map(event -> event.details().path("outcome").asText())
+            .findFirst();
+    return new Check(
+        "the supervisor closed the leader's session",
+        outcome.equals(Optional.of("closed")),
+        outcome.orElse("not reported"));
   }
 
   /** The time without a leader is shorter than after the first kill, which had no supervisor. */

@@ -15,7 +15,6 @@ public final class TestTimeline {
   private final List<Timeline.Event> before = new ArrayList<>();
   private final List<Timeline.Event> during = new ArrayList<>();
   private List<Timeline.Event> current = before;
-  private Duration storeElection = Duration.ZERO;
   private long sequence;
   private long highest;
 
@@ -72,14 +71,9 @@ public final class TestTimeline {
     return this;
   }
 
-  /** Sets how long the store may be unavailable when a node dies. */
-  public TestTimeline onStoreThatElectsIn(Duration time) {
-    storeElection = time;
-    return this;
-  }
-
-  public Duration storeElection() {
-    return storeElection;
+  /** Adds the report of a supervisor that tried to close the session of its dead node. */
+  public TestTimeline sessionClosed(String node, String outcome, long at) {
+    return node(node, "session-closed", Json.object().put("outcome", outcome), at);
   }
 
   public List<Timeline.Event> before() {

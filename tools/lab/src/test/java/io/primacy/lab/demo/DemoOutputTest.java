@@ -105,7 +105,7 @@ class DemoOutputTest {
   }
 
   private DemoResult result() {
-    ScenarioEvents events = new ScenarioEvents(timeline.before(), timeline.during(), Duration.ZERO);
+    ScenarioEvents events = new ScenarioEvents(timeline.before(), timeline.during());
     ScenarioResult frozen =
         new ScenarioResult(
             Scenario.FREEZE,

@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import io.primacy.lab.cluster.Check;
 import io.primacy.lab.cluster.TestTimeline;
 import io.primacy.lab.cluster.Timeline.Action;
-import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -123,40 +122,37 @@ class ScenarioTest {
   }
 
   @Test
-  void supervisedKillFailsWhenItTakesLongerThanATenthOfTheLease() {
+  void supervisedKillPassesOnlyIfTheSupervisorClosedTheSession() {
     assertEquals(
-        List.of(),
+        List.of(), failedAfterTakeover(killedBefore().sessionClosed("n2", "closed", 7500)));
+
+    List<String> notClosed = List.of("the supervisor closed the leader's session");
+    assertEquals(notClosed, failedAfterTakeover(killedBefore()));
+    assertEquals(
+        notClosed, failedAfterTakeover(killedBefore().sessionClosed("n2", "not-open", 7500)));
+    assertEquals(
+        notClosed, failedAfterTakeover(killedBefore().sessionClosed("n1", "closed", 7500)));
+  }
+
+  private static List<String> failedAfterTakeover(TestTimeline killed) {
+    return failed(Scenario.SUPERVISED_KILL, killed.leads("n1", 3, 8500).candidate("n2", 2, 9000));
+  }
+
+  @Test
+  void supervisedKillFailsWhenTheNextLeaderIsLateOrMissing() {
+    assertEquals(
+        List.of("faster than without a supervisor", "the node is a candidate again"),
         failed(
             Scenario.SUPERVISED_KILL,
-            killedBefore().leads("n1", 3, 7600).candidate("n2", 2, 8000)));
-    assertEquals(
-        List.of("at most 500 ms without a leader (lease/10 + 200 ms)"),
-        failed(
-            Scenario.SUPERVISED_KILL,
-            killedBefore().leads("n1", 3, 8000).candidate("n2", 2, 8100)));
-    Duration third = Duration.ofSeconds(1);
-    assertEquals(
-        List.of(),
-        failed(
-            Scenario.SUPERVISED_KILL,
-            killedBefore()
-                .onStoreThatElectsIn(third)
-                .leads("n1", 3, 8900)
-                .candidate("n2", 2, 9000)));
-    assertEquals(
-        List.of("at most 1.50 s without a leader (lease/10 + election + 200 ms)"),
-        failed(
-            Scenario.SUPERVISED_KILL,
-            killedBefore()
-                .onStoreThatElectsIn(third)
-                .leads("n1", 3, 9000)
-                .candidate("n2", 2, 9000)));
+            killedBefore().sessionClosed("n2", "closed", 7500).leads("n1", 3, 11_000)));
     assertEquals(
         List.of(
-            "at most 500 ms without a leader (lease/10 + 200 ms)",
-            "faster than without a supervisor",
-            "the node is a candidate again"),
-        failed(Scenario.SUPERVISED_KILL, killedBefore().leads("n1", 3, 11_000)));
+            "exactly one leader",
+            "the other node leads with a higher token",
+            "faster than without a supervisor"),
+        failed(
+            Scenario.SUPERVISED_KILL,
+            killedBefore().sessionClosed("n2", "closed", 7500).candidate("n2", 2, 9000)));
   }
 
   @Test
@@ -239,8 +235,7 @@ class ScenarioTest {
   }
 
   private static List<String> failed(Scenario scenario, TestTimeline timeline) {
-    ScenarioEvents events =
-        new ScenarioEvents(timeline.before(), timeline.during(), timeline.storeElection());
+    ScenarioEvents events = new ScenarioEvents(timeline.before(), timeline.during());
     return scenario.check(events).stream()
         .filter(check -> !check.held())
         .map(Check::claim)
