@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 
 /** One clear error for everything that can be wrong; nothing is overwritten. */
 @Tag("service")
@@ -115,21 +116,32 @@ final class BadInputTest extends RefusedVoters<TestVoters> {
 
   @Test
   void peersThatAreNotThere() throws IOException {
-    Map<String, String> settings = settings("snapshot-after", "4096");
-    settings.put(
-        "members",
-        "n1=127.0.0.1:"
-            + FreePorts.inRows(1, TestVoters.PORTS_EACH).get(0)
-            + ",n2=127.0.0.1:9,w=127.0.0.1:19");
-    long start = System.nanoTime();
-    try (ElectionBackend alone = TestVoters.open("n1", settings, Duration.ofMillis(700))) {
-      long opened = System.nanoTime() - start;
-      assertThat(opened).as(() -> "waited " + opened).isLessThan(Duration.ofSeconds(2).toNanos());
+    try (ElectionBackend alone = TestVoters.open("n1", withoutPeers(), Duration.ofMillis(700))) {
       BackendException refused =
           (BackendException)
               assertThrows(RuntimeException.class, () -> TestVoters.read(alone, "x")).getCause();
       assertThat(refused.getMessage()).contains("A majority");
     }
+  }
+
+  /* The peers never come, and the voter's timeouts outlast the test's. */
+  @Test
+  @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+  void aVoterOpensWithoutWaitingForItsPeers() throws IOException {
+    Duration timeout = Duration.ofMinutes(10);
+    try (ElectionBackend alone = TestVoters.open("n1", withoutPeers(), timeout, timeout)) {
+      assertThat(alone.read(TestVoters.key("x"))).isNotCompleted();
+    }
+  }
+
+  private Map<String, String> withoutPeers() throws IOException {
+    Map<String, String> settings = settings("snapshot-after", "4096");
+    List<Integer> ports = FreePorts.inRows(3, TestVoters.PORTS_EACH);
+    settings.put(
+        "members",
+        "n1=127.0.0.1:%s,n2=127.0.0.1:%s,w=127.0.0.1:%s"
+            .formatted(ports.get(0), ports.get(1), ports.get(2)));
+    return settings;
   }
 
   private static long end(Path log) throws Exception {

@@ -43,7 +43,7 @@ class SupervisedNodesTest {
   void startTheStore() throws IOException, InterruptedException {
     cluster = Cluster.open();
     store = new ZooKeeperStore(1);
-    store.start(cluster, TIMING, Duration.ofSeconds(30));
+    store.start(cluster, TIMING, SupervisedNode.LIMIT);
   }
 
   @AfterAll
@@ -65,33 +65,27 @@ class SupervisedNodesTest {
 
   @Test
   @Tag("service")
-  void theOtherNodeLeadsWithinATenthOfTheLeaseAfterAKill() throws Exception {
-    timing = Timing.ofLease(Duration.ofSeconds(20)); // A tenth is enough for a busy machine.
-    Duration tenth = timing.lease().dividedBy(10);
+  void theOtherNodeLeadsAfterAKillWithoutWaitingForTheLease() throws Exception {
+    // The lease outlasts every wait, so any takeover proves that the session was closed.
+    timing = Timing.ofLease(Timing.LONGEST_LEASE);
     SupervisedNode a = leading("n1");
     SupervisedNode b = candidate("n2");
     long before = a.await(0, "leads").number("token");
-    int from = b.position();
     int fromA = a.position();
+    int fromB = b.position();
 
-    long killed = System.nanoTime();
     a.child().destroyForcibly();
 
-    Line leads = b.await(from, "leads");
-    Duration gap = Duration.ofNanos(leads.at() - killed);
-    System.out.printf("watchdog: the next leads %d ms after kill -9%n", gap.toMillis());
-    assertThat(gap).as(() -> gap + " is more than a tenth of the lease").isLessThan(tenth);
-    assertThat(leads.number("token")).as("the token is higher").isGreaterThan(before);
+    assertThat(b.await(fromB, "leads").number("token")).isGreaterThan(before);
     assertEquals("closed", a.await(fromA, "session-closed").details().path("outcome").asText());
     assertEquals(137, a.await(fromA, "died").number("exitCode"));
 
-    // The restarted node is a candidate and can lead as quickly.
+    // The restarted node is a candidate and can take over in the same way.
     a.await(fromA, "candidate");
-    int fromNow = a.position();
-    killed = System.nanoTime();
+    int restarted = a.position();
     b.child().destroyForcibly();
-    Duration back = Duration.ofNanos(a.await(fromNow, "leads").at() - killed);
-    assertThat(back).as(() -> back + " is more than a tenth of the lease").isLessThan(tenth);
+    a.await(restarted, "leads");
+    assertEquals("closed", b.await(fromB, "session-closed").details().path("outcome").asText());
   }
 
   @Test
@@ -203,6 +197,7 @@ class SupervisedNodesTest {
             namespace = %s
             provider = zookeeper
             timing.lease = %dms
+            timing.stagger = %dms
             zookeeper.connect = "%s"
           }
           elections = [ { name = ledger } ]
@@ -213,6 +208,7 @@ class SupervisedNodesTest {
                 name,
                 namespace,
                 timing.lease().toMillis(),
+                TIMING.stagger().toMillis(), // Must not grow with the lease.
                 store.settings(name).get("connect"),
                 timing.lease().dividedBy(4).toMillis());
     SupervisedNode node = SupervisedNode.start(cluster.directory(), namespace + name, text);
