@@ -11,6 +11,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -109,13 +110,22 @@ class CallbackThreadsTest {
 
   @Test
   void tasksThatDoNotReturnDelayLaterOnesByABlinkOnly() {
-    waitFor(20);
-    CountDownLatch ran = new CountDownLatch(1);
-    long begun = System.nanoTime();
-    threads.execute(ran::countDown);
-    waitFor(ran);
-    assertTrue(System.nanoTime() - begun < TimeUnit.SECONDS.toNanos(2));
-    assertThat(alive()).as(alive() + " threads").isLessThanOrEqualTo(23);
+    threads.close();
+    await("only the threads of the next pool are counted").until(() -> alive() == 0);
+    ManualClock clock = new ManualClock();
+    try (CallbackThreads pool = new CallbackThreads(name, clock)) {
+      for (int blocked = 0; blocked <= 20; blocked++) {
+        CountDownLatch begun = new CountDownLatch(1);
+        pool.execute(
+            () -> {
+              begun.countDown();
+              waitFor(release);
+            });
+        clock.nanos.addAndGet(TimeUnit.MILLISECONDS.toNanos(20));
+        waitFor(begun);
+      }
+      assertThat(alive()).as(alive() + " threads").isLessThanOrEqualTo(23);
+    }
   }
 
   @Test
@@ -221,5 +231,19 @@ class CallbackThreadsTest {
   void threadsAreDaemons() {
     waitFor(1);
     assertFalse(all().anyMatch(thread -> !thread.isDaemon()));
+  }
+
+  private static final class ManualClock implements TimeSource {
+    final AtomicLong nanos = new AtomicLong();
+
+    @Override
+    public long nanoTime() {
+      return nanos.get();
+    }
+
+    @Override
+    public long wallMillis() {
+      return TimeUnit.NANOSECONDS.toMillis(nanos.get());
+    }
   }
 }

@@ -181,8 +181,10 @@ class ThreadLoopTest {
   void theSystemEnvironmentHasTwoClocksAndNoncesThatDiffer() {
     Environment system = Environment.system();
     assertSame(system, Environment.system());
-    assertTrue(Math.abs(system.time().nanoTime() - System.nanoTime()) < 1_000_000_000L);
-    assertThat(Math.abs(system.time().wallMillis() - System.currentTimeMillis())).isLessThan(1_000);
+    long nanos = System.nanoTime();
+    assertThat(system.time().nanoTime() - nanos).isBetween(0L, System.nanoTime() - nanos);
+    long millis = System.currentTimeMillis();
+    assertThat(system.time().wallMillis()).isBetween(millis, System.currentTimeMillis());
     assertTrue(system.nonce() != system.nonce());
   }
 }

@@ -10,6 +10,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.primacy.election.tck.sim.ManualStore;
+import io.primacy.election.tck.sim.VirtualTime;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -123,7 +125,32 @@ class CallbacksTest {
   }
 
   @Test
-  void aContenderThatNeverReturnsLosesItsLeadershipOnTimeAndDelaysNobody() {
+  void aContenderThatNeverReturnsLosesItsLeadershipOnTime() {
+    VirtualTime time = VirtualTime.seeded(1);
+    Timing timing = ThreadedCluster.SHORT;
+    ManualStore.Connection unreachable = new ManualStore().connect();
+    Elections lost = Elections.open(ThreadedCluster.config("n3", unreachable, timing), time);
+    CompletableFuture<EndReason> ended = new CompletableFuture<>();
+    RecordingContender stuck =
+        new RecordingContender() {
+          @Override
+          public void granted(Leadership leadership) throws Exception {
+            super.granted(leadership);
+            leadership.ended().thenAccept(ended::complete);
+            time.runUntil(ended::isDone, Duration.ofDays(1));
+          }
+        };
+    lost.election("stuck").campaign(Candidacy.plain(), stuck);
+    assertTrue(time.runUntil(() -> !stuck.told.isEmpty(), PATIENCE));
+
+    unreachable.cutOff = true;
+    time.advance(timing.lease());
+
+    assertThat(ended).isCompletedWithValue(EndReason.LEASE_EXPIRED);
+  }
+
+  @Test
+  void aContenderThatNeverReturnsLosesItsLeadershipAndDelaysNobody() {
     Stuck stuck = new Stuck();
     ManualStore.Connection unreachable = cluster.store.connect();
     Elections lost = cluster.open("n3", unreachable);
@@ -134,11 +161,8 @@ class CallbacksTest {
     await().atMost(PATIENCE).until(() -> stuck.told, told -> told.size() == 1);
     get(two.election("stuck").campaign(Candidacy.plain(), second));
     unreachable.cutOff = true;
-    long begun = System.nanoTime();
     assertEquals(EndReason.LEASE_EXPIRED, get(held.ended()));
     assertFalse(held.isHeld());
-    long took = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - begun);
-    assertThat(took).isLessThan(4_000);
     await().atMost(PATIENCE).until(() -> first.told, told -> told.size() == 2);
     assertThat(first.told.get(1)).as(first.told.toString()).endsWith(" LEASE_EXPIRED");
     assertTrue(lead(two.election("stuck")).token().compareTo(held.token()) > 0);

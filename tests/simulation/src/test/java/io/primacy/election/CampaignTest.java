@@ -250,17 +250,14 @@ class CampaignTest {
   void aSecondProcessOfTheSameNodeThatWaitsCanBeClosedAtOnce() {
     get(one.election("ledger").campaign(Candidacy.plain(), first));
     Leadership held = lead(one.election("ledger"));
-    Elections again = cluster.open("n1");
+    Elections again = cluster.open("n1", cluster.store.connect(), ThreadedCluster.LONG);
     again.election("ledger").campaign(Candidacy.plain(), second);
     await()
         .atMost(PATIENCE)
         .until(again::session, session -> session.state() == SessionView.State.REFUSED);
 
-    long begun = System.nanoTime();
-    again.close();
+    get(again.closeAsync());
 
-    long limit = ThreadedCluster.TIMING.callTimeout().toNanos();
-    assertTrue(System.nanoTime() - begun < limit, "nothing is left to wait for");
     assertTrue(held.isHeld());
     assertEquals(List.of(), second.told);
   }

@@ -13,16 +13,18 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.primacy.election.spi.ElectionBackend.RecordKey;
 import io.primacy.election.tck.sim.ManualStore;
+import io.primacy.election.tck.sim.VirtualTime;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 
 /** Handing over, closing, and what comes after. */
 class HandoverAndCloseTest {
@@ -31,7 +33,7 @@ class HandoverAndCloseTest {
   private final ManualStore.Connection client = cluster.store.connect();
   private final Elections one = cluster.open("n1");
   private final Elections two = cluster.open("n2");
-  private final Elections three = cluster.open("n3", client);
+  private final Elections three = cluster.open("n3");
   private final RecordingContender first = new RecordingContender();
   private final RecordingContender second = new RecordingContender();
   private final RecordingContender third = new RecordingContender();
@@ -100,15 +102,16 @@ class HandoverAndCloseTest {
 
   @Test
   void aLeaderDoesNotHandOverToADeadCandidate() {
-    try (Elections leader = cluster.open("n4", cluster.store.connect())) {
+    try (Elections leader = cluster.open("n4", cluster.store.connect());
+        Elections dead = cluster.open("n5", client)) {
       get(leader.election("orders").campaign(Candidacy.plain(), first));
       Leadership orders = lead(leader.election("orders"));
-      get(three.election("orders").campaign(Candidacy.plain(), third));
+      get(dead.election("orders").campaign(Candidacy.plain(), third));
       client.cutOff = true;
       await()
           .atMost(PATIENCE)
-          .until(three::session, session -> session.state() != SessionView.State.OPEN);
-      HandoverOutcome outcome = get(leader.election("orders").handOver("n3"));
+          .until(dead::session, session -> session.state() != SessionView.State.OPEN);
+      HandoverOutcome outcome = get(leader.election("orders").handOver("n5"));
       assertThat(List.of(HandoverOutcome.TARGET_NOT_ALIVE, HandoverOutcome.TARGET_UNKNOWN))
           .contains(outcome);
       assertTrue(orders.isHeld());
@@ -188,13 +191,28 @@ class HandoverAndCloseTest {
 
   @Test
   void aCloseWithoutTheStoreEndsAtItsLimits() {
-    get(three.election("ledger").campaign(Candidacy.plain(), third));
-    client.cutOff = true;
-    long begun = System.nanoTime();
-    three.close();
-    long took = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - begun);
-    // The drain limit and four call timeouts, and what a busy machine adds.
-    assertThat(took).isLessThan(3_500);
+    VirtualTime time = VirtualTime.seeded(1);
+    Timing timing = ThreadedCluster.SHORT;
+    ManualStore.Connection silent = new ManualStore().connect();
+    Elections node = Elections.open(ThreadedCluster.config("n4", silent, timing), time);
+    node.election("solo").campaign(Candidacy.plain(), third);
+    assertTrue(time.runUntil(() -> !third.told.isEmpty(), PATIENCE));
+    silent.cutOff = true;
+
+    CompletableFuture<Void> closed = node.closeAsync().toCompletableFuture();
+
+    Duration promised = timing.drainLimit().plus(timing.callTimeout().multipliedBy(4));
+    assertTrue(time.runUntil(closed::isDone, promised));
+    assertTrue(silent.closed);
+  }
+
+  @Test
+  @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+  void aCloseReturnsAlthoughTheStoreNeverAnswers() {
+    try (Elections four = cluster.open("n4", client)) {
+      get(four.election("ledger").campaign(Candidacy.plain(), third));
+      client.cutOff = true;
+    }
     assertTrue(client.closed);
   }
 

@@ -13,6 +13,9 @@ final class ThreadedCluster {
   /** For nodes that are cut off until their lease expires. */
   static final Timing SHORT = timing(Duration.ofMillis(1500), Duration.ofMillis(300));
 
+  /** A node that waits for one of these call timeouts makes its test time out. */
+  static final Timing LONG = timing(Timing.LONGEST_LEASE, Duration.ofMinutes(4));
+
   final ManualStore store = new ManualStore();
 
   private static Timing timing(Duration lease, Duration callTimeout) {
@@ -36,11 +39,14 @@ final class ThreadedCluster {
   }
 
   Elections open(String node, ManualStore.Connection connection, Timing timing) {
-    return Elections.open(
-        ElectionsConfig.builder()
-            .node(node)
-            .timing(timing)
-            .provider(new TestProvider(connection))
-            .build());
+    return Elections.open(config(node, connection, timing));
+  }
+
+  static ElectionsConfig config(String node, ManualStore.Connection connection, Timing timing) {
+    return ElectionsConfig.builder()
+        .node(node)
+        .timing(timing)
+        .provider(new TestProvider(connection))
+        .build();
   }
 }

@@ -75,10 +75,14 @@ final class JvmStatistics {
     return busy;
   }
 
-  /* A thread counts as busy from 25 % CPU, because several busy threads may share one core. */
   private static List<String> busyThreads() throws InterruptedException {
     Map<Long, Long> before = processorTimes();
     Pause.take(OBSERVED);
+    return busySince(before);
+  }
+
+  /* A thread counts as busy from 25 % CPU, because several busy threads may share one core. */
+  static List<String> busySince(Map<Long, Long> before) {
     TreeSet<String> busy = new TreeSet<>();
     processorTimes()
         .forEach(
@@ -92,7 +96,7 @@ final class JvmStatistics {
     return List.copyOf(busy);
   }
 
-  private static Map<Long, Long> processorTimes() {
+  static Map<Long, Long> processorTimes() {
     Map<Long, Long> times = new HashMap<>();
     for (long id : THREADS.getAllThreadIds()) {
       times.put(id, THREADS.getThreadCpuTime(id));

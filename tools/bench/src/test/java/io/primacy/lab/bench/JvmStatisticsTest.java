@@ -1,15 +1,18 @@
 package io.primacy.lab.bench;
 
+import static io.primacy.testing.Await.await;
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.primacy.lab.bench.PlannedHandover.TimedTask;
 import io.primacy.lab.bench.library.ElectionLibraries;
 import io.primacy.lab.bench.library.ElectionLibrary;
 import io.primacy.lab.bench.library.ElectionLibrary.Backend;
 import io.primacy.lab.bench.library.ElectionLibrary.Client;
+import java.lang.management.ManagementFactory;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -32,16 +35,21 @@ class JvmStatisticsTest {
             "spins");
     spins.start();
     try {
-      boolean named = false;
-      for (int look = 0; look < 20 && !named; look++) { // The thread may wait for a processor.
-        named = JvmStatistics.busyThreads(Duration.ZERO).contains("spins");
-      }
-      assertTrue(named);
+      // Waits for processor time, because a busy machine gives the thread only a small share.
+      Map<Long, Long> before = JvmStatistics.processorTimes();
+      long enough = processorTime(spins) + Duration.ofMillis(50).toNanos();
+      await("the thread has run").until(() -> processorTime(spins) >= enough);
+      assertThat(JvmStatistics.busySince(before)).contains("spins");
     } finally {
       over.set(true);
       spins.join();
     }
     assertEquals(List.of(), JvmStatistics.busyThreads(LIMIT));
+  }
+
+  @SuppressWarnings("deprecation") // JDK 17 has no threadId().
+  private static long processorTime(Thread thread) {
+    return ManagementFactory.getThreadMXBean().getThreadCpuTime(thread.getId());
   }
 
   /** The leader and the standby of each library. */
@@ -65,7 +73,8 @@ class JvmStatisticsTest {
 
   private static Client connect(ElectionLibrary library, ZooKeeperServer server, String node)
       throws Exception {
-    return library.connect(server.connect(), node, Duration.ofSeconds(2));
+    // The test waits for no session to expire.
+    return library.connect(server.connect(), node, Duration.ofSeconds(10));
   }
 
   /** Accurate to 1 %, which the heap usage reported by the collector is not. */
