@@ -76,6 +76,7 @@ final class AtomixBackend implements EmbeddedBackend {
             self,
             settings.get(AtomixSettings.SESSION_TIMEOUT),
             context.lease(),
+            context.environment().time(),
             loop,
             this::refusal);
     this.records = new RecordMap(client, loop, AtomixSettings.poll(settings, context.lease()));

@@ -19,6 +19,7 @@ import io.atomix.protocols.raft.protocol.RaftResponse;
 import io.primacy.election.spi.BackendException;
 import io.primacy.election.spi.EventLoop;
 import io.primacy.election.spi.ReconnectPause;
+import io.primacy.election.spi.TimeSource;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -53,6 +54,7 @@ final class VoterClient {
   private final MemberId self;
   private final Duration sessionTimeout;
   private final Duration lease;
+  private final TimeSource time;
   private final EventLoop loop;
   private final ReconnectPause reconnect = new ReconnectPause(PAUSE);
   private final Supplier<Optional<BackendException>> refusal;
@@ -63,14 +65,14 @@ final class VoterClient {
   private boolean closed;
   private long applied; // The highest index in the log that an answer or event has named.
   private int current; // The index of the voter that gets the next request.
-  private long leaseEnd = System.nanoTime(); // When this node's lease ends at the latest.
+  private long leaseEnd; // When this node's lease ends at the latest.
 
   /*
    * Used only if this process is a voter: the last other voter that it asked, and the earliest
    * time to ask the next one.
    */
   private int other;
-  private long othersFrom = System.nanoTime();
+  private long othersFrom;
 
   /** A call that was not sent yet. */
   private record Waiting(CompletableFuture<?> answer, Runnable send) {}
@@ -108,6 +110,7 @@ final class VoterClient {
       MemberId self,
       Duration sessionTimeout,
       Duration lease,
+      TimeSource time,
       EventLoop loop,
       Supplier<Optional<BackendException>> refusal) {
     this.protocol = protocol;
@@ -115,6 +118,9 @@ final class VoterClient {
     this.self = self;
     this.sessionTimeout = sessionTimeout;
     this.lease = lease;
+    this.time = time;
+    this.leaseEnd = time.nanoTime();
+    this.othersFrom = leaseEnd;
     this.loop = loop;
     this.refusal = refusal;
     this.current = Math.max(0, voters.indexOf(self));
@@ -230,7 +236,7 @@ final class VoterClient {
         (response, error) -> {
           if (isOk(response, error)) {
             in.unanswered.remove(number);
-            leaseEnd = System.nanoTime() + lease.toNanos();
+            leaseEnd = time.nanoTime() + lease.toNanos();
             applied = Math.max(applied, response.index());
             command.answer().complete(command.result().apply(response.result()));
             return;
@@ -296,7 +302,7 @@ final class VoterClient {
 
   /* Chooses the next voter, and returns the pause before the attempt. */
   private Duration afterRefusal(MemberId voter) {
-    long now = System.nanoTime();
+    long now = time.nanoTime();
     boolean mayHaveLease = leaseEnd - now > 0;
     Duration pause = voter.equals(self) ? PAUSE : reconnect.begin(now, mayHaveLease);
     if (mayHaveLease || !voters.contains(self)) {
@@ -317,7 +323,7 @@ final class VoterClient {
   }
 
   private boolean isUrgent() {
-    return voters.contains(self) || leaseEnd - System.nanoTime() > 0;
+    return voters.contains(self) || leaseEnd - time.nanoTime() > 0;
   }
 
   private void opened(OpenSessionResponse response) {

@@ -6,8 +6,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.primacy.election.spi.ElectionBackend;
 import java.net.ServerSocket;
+import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -29,6 +31,7 @@ final class ClientReconnectTest {
     }
   }
 
+  /* VoterClientTest counts the attempts. This shows that no other part of a client adds any. */
   @Test
   void aClientWhoseLeaseHasEndedConnectsLessThanOnceASecond() throws Exception {
     try (TestVoters voters = TestVoters.started("n1");
@@ -37,7 +40,12 @@ final class ClientReconnectTest {
       voters.stop("n1");
       try (ServerSocket n1 = refusing.start(voters.port("n1"))) {
         assertTrue(n1.isBound());
-        assertConnectsRarely(client);
+        client.read(TestVoters.key("x"));
+        await("it connects").until(() -> refusing.connections() > 0);
+        AtomicInteger seen = new AtomicInteger();
+        await("two seconds without a connection")
+            .during(Duration.ofSeconds(2))
+            .until(refusing::connections, now -> seen.getAndSet(now) == now);
       }
     }
   }

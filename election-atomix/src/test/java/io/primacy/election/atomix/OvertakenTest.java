@@ -86,6 +86,7 @@ final class OvertakenTest {
             MemberId.from("me"),
             Duration.ofSeconds(60),
             Duration.ofSeconds(60),
+            Environment.system().time(),
             loop,
             Optional::empty);
     RecordMap records = new RecordMap(client, loop, Duration.ofSeconds(60));

@@ -1,5 +1,6 @@
 package io.primacy.election.atomix;
 
+import static io.primacy.testing.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.primacy.election.spi.ElectionBackend;
@@ -25,22 +26,33 @@ final class VoterReconnectTest {
     }
   }
 
-  /* It also asks for votes in each failure timeout. */
+  /*
+   * VoterClientTest counts the client's attempts over a longer time. This adds the rest of the
+   * voter, which asks for votes in each failure timeout.
+   */
   @Test
   void aVoterWithoutALeaseUsesItsOwnProcessUntilThereIsALeader() throws Exception {
     try (TestVoters voters = TestVoters.started("n1", "n2", "w")) {
       voters.awaitLeader();
       List.of("n1", "n2", "w").forEach(voters::stop);
-      assertConnects(voters, 50);
+      try (ServerSocket n2 = refusing.start(voters.port("n2"));
+          ServerSocket w = refusing.start(voters.port("w"));
+          ElectionBackend n1 = open(voters)) {
+        n1.read(TestVoters.key("x"));
+        await("the short pauses are over").until(() -> refusing.connections() >= 12);
+        long begun = System.nanoTime();
+        int before = refusing.connections();
+        LockSupport.parkNanos(TimeUnit.SECONDS.toNanos(3));
+        double perSecond = (refusing.connections() - before) * 1e9 / (System.nanoTime() - begun);
+        assertThat(perSecond).as("connections to " + n2 + " and " + w).isLessThanOrEqualTo(5);
+      }
     }
   }
 
   private void assertConnects(TestVoters voters, int most) throws Exception {
     try (ServerSocket n2 = refusing.start(voters.port("n2"));
         ServerSocket w = refusing.start(voters.port("w"));
-        ElectionBackend n1 =
-            TestVoters.open(
-                "n1", voters.settings("n1"), Duration.ofMillis(2500), Duration.ofSeconds(10))) {
+        ElectionBackend n1 = open(voters)) {
       n1.read(TestVoters.key("x"));
       LockSupport.parkNanos(TimeUnit.SECONDS.toNanos(8));
       int before = refusing.connections();
@@ -53,5 +65,10 @@ final class VoterReconnectTest {
           .as(before + " connections to " + n2 + " and " + w + ", then " + later + " in 10 s")
           .isLessThanOrEqualTo(most);
     }
+  }
+
+  private static ElectionBackend open(TestVoters voters) {
+    return TestVoters.open(
+        "n1", voters.settings("n1"), Duration.ofMillis(2500), Duration.ofSeconds(10));
   }
 }

@@ -6,11 +6,10 @@ import io.primacy.election.spi.ElectionBackend;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.net.Socket;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -18,22 +17,20 @@ import org.junit.jupiter.api.Test;
 @Tag("service")
 final class ClientReconnectTest {
 
+  /* ReconnectPauseTest follows the pauses up to their limit. A busy machine only lengthens them. */
   @Test
   void aClientWithoutALeaseConnectsLessThanOnceASecond() throws Exception {
-    AtomicInteger connections = new AtomicInteger();
     try (ServerSocket voter = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
-      Thread accepting = new Thread(() -> refuse(voter, connections), "voter");
-      accepting.start();
+      voter.setSoTimeout(120_000);
       ElectionBackend client = open(voter);
       try (client) {
-        LockSupport.parkNanos(TimeUnit.SECONDS.toNanos(5));
-        int before = connections.get();
-        LockSupport.parkNanos(TimeUnit.SECONDS.toNanos(10));
-        int later = connections.get() - before;
-        assertThat(before).as(before + " connections, then " + later + " in 10 s").isGreaterThan(0);
-        assertThat(later)
-            .as(before + " connections, then " + later + " in 10 s")
-            .isLessThanOrEqualTo(10);
+        long previous = refuse(voter);
+        for (long pauseMillis : List.of(300L, 600L, 1_200L)) {
+          long next = refuse(voter);
+          assertThat(Duration.ofNanos(next - previous))
+              .isGreaterThan(Duration.ofMillis(pauseMillis));
+          previous = next;
+        }
       }
     }
   }
@@ -46,14 +43,11 @@ final class ClientReconnectTest {
         Duration.ofSeconds(10));
   }
 
-  private static void refuse(ServerSocket voter, AtomicInteger connections) {
-    try {
-      while (true) {
-        voter.accept().close();
-        connections.incrementAndGet();
-      }
-    } catch (IOException closed) {
-      // The test is over.
+  /** Closes the next connection, and returns a time before the client can have noticed that. */
+  private static long refuse(ServerSocket server) throws IOException {
+    Socket connection = server.accept();
+    try (connection) {
+      return System.nanoTime();
     }
   }
 }

@@ -11,6 +11,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import io.primacy.election.spi.ElectionBackend.StoredRecord;
 import io.primacy.election.spi.ElectionBackend.WriteOutcome;
 import io.primacy.election.tck.wire.TcpProxy;
+import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -19,9 +20,6 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.locks.LockSupport;
 import javax.security.auth.Subject;
 import javax.security.auth.callback.CallbackHandler;
 import javax.security.auth.login.AppConfigurationEntry;
@@ -81,18 +79,21 @@ final class AuthenticationTest {
       await("a first write").until(() -> isStored(backend, "one"));
       ZooKeeper first = backend.connection().session().orElseThrow().zooKeeper();
 
+      long leaseEnd = System.nanoTime() + Nodes.LEASE.toNanos();
       KeyServer.stop();
       proxy.reset();
       await("the end of the client").until(() -> first.getState() == States.AUTH_FAILED);
-      int logins = KeyServer.REFUSED.get();
-      await("two more logins").until(() -> KeyServer.REFUSED.get() >= logins + 2);
+      await("two logins").until(() -> KeyServer.REFUSED.size() >= 2);
       unknown(write(backend, "ledger", 0, "never"));
 
-      LockSupport.parkNanos(TimeUnit.SECONDS.toNanos(10)); // The lease has ended long before.
-      int before = KeyServer.REFUSED.get();
-      LockSupport.parkNanos(TimeUnit.SECONDS.toNanos(12));
-      int later = KeyServer.REFUSED.get() - before;
-      assertThat(later).as(later + " logins in 12 s").isLessThanOrEqualTo(4);
+      // From the third pause on, a node without a lease waits longest; see AttemptsTest.
+      List<Long> logins =
+          await("two more logins after the end of the lease")
+              .until(
+                  () -> KeyServer.REFUSED.stream().skip(2).filter(at -> at - leaseEnd > 0).toList(),
+                  times -> times.size() >= 2);
+      assertThat(Duration.ofNanos(logins.get(1) - logins.get(0)))
+          .isGreaterThan(Duration.ofSeconds(3));
       KeyServer.start();
 
       await("a write").until(() -> isStored(backend, "two"));
@@ -221,7 +222,8 @@ final class AuthenticationTest {
    */
   public static final class KeyServer implements LoginModule {
 
-    static final AtomicInteger REFUSED = new AtomicInteger();
+    /** When each login was refused. */
+    static final List<Long> REFUSED = new CopyOnWriteArrayList<>();
 
     private static final List<Subject> SUBJECTS = new CopyOnWriteArrayList<>();
     private static volatile boolean stopped;
@@ -249,7 +251,7 @@ final class AuthenticationTest {
     @Override
     public boolean login() throws LoginException {
       if (stopped) {
-        REFUSED.incrementAndGet();
+        REFUSED.add(System.nanoTime());
         throw new LoginException("The key server is down");
       }
       subject.getPublicCredentials().add("primacy");

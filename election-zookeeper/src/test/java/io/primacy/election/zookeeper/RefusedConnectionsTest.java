@@ -5,9 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.locks.LockSupport;
+import java.net.Socket;
+import java.time.Duration;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -15,40 +14,30 @@ import org.junit.jupiter.api.Test;
 @Tag("service")
 final class RefusedConnectionsTest {
 
-  private final AtomicInteger connections = new AtomicInteger();
-
+  /*
+   * On its own, ZooKeeper's client waits one to two seconds each time. AttemptsTest follows the
+   * pauses up to their limit. A busy machine only lengthens them.
+   */
   @Test
   void aNodeWithoutALeaseTriesAgainOnlyEveryFewSeconds() throws Exception {
-    try (ServerSocket server = refuse();
+    try (ServerSocket server = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
         ZookeeperBackend node = Nodes.open("127.0.0.1:" + server.getLocalPort())) {
+      server.setSoTimeout(120_000);
       node.read(Nodes.key("ledger"));
-      LockSupport.parkNanos(TimeUnit.SECONDS.toNanos(7));
-      int before = connections.get();
-      LockSupport.parkNanos(TimeUnit.SECONDS.toNanos(12));
-      int later = connections.get() - before;
-      assertThat(before).as(before + " connections, then " + later + " in 12 s").isGreaterThan(0);
-      assertThat(later)
-          .as(before + " connections, then " + later + " in 12 s")
-          .isLessThanOrEqualTo(4);
+      long first = refuse(server);
+      long second = refuse(server);
+      long third = refuse(server);
+
+      assertThat(Duration.ofNanos(second - first)).isGreaterThan(Duration.ofSeconds(1));
+      assertThat(Duration.ofNanos(third - second)).isGreaterThan(Duration.ofSeconds(2));
     }
   }
 
-  private ServerSocket refuse() throws IOException {
-    ServerSocket server = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
-    Thread accepting =
-        new Thread(
-            () -> {
-              try {
-                while (true) {
-                  server.accept().close();
-                  connections.incrementAndGet();
-                }
-              } catch (IOException closed) {
-                // The test is over.
-              }
-            },
-            "server");
-    accepting.start();
-    return server;
+  /** Closes the next connection, and returns a time before the client can have noticed that. */
+  private static long refuse(ServerSocket server) throws IOException {
+    Socket connection = server.accept();
+    try (connection) {
+      return System.nanoTime();
+    }
   }
 }
