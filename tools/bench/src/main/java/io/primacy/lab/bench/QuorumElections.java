@@ -9,6 +9,7 @@ import io.primacy.lab.cluster.Pause;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.Callable;
 import java.util.stream.Stream;
@@ -59,7 +60,7 @@ final class QuorumElections extends Measurement {
         Stream.of(QuorumLibrary.values())
             .map(
                 library ->
-                    library == QuorumLibrary.HAZELCAST
+                    library.isRival()
                         ? Row.rival(library.title(), lease)
                         : Row.ours(library.title(), lease))
             .toArray(Row[]::new);
@@ -76,6 +77,7 @@ final class QuorumElections extends Measurement {
     int rounds = CASES * (quick ? 1 : REPETITIONS);
     long deadline = System.nanoTime() + TIME.toNanos();
     Samples samples = new Samples();
+    Dropouts dropouts = new Dropouts();
     List<Trio> trios = new ArrayList<>();
     try (ZooKeeperServer servers = ZooKeeperServer.ensemble(Trio.SIZE);
         Steps steps = new Steps()) {
@@ -91,43 +93,54 @@ final class QuorumElections extends Measurement {
           }
           progress.at(round, rounds, "round " + (round + 1) + " of " + rounds);
           List<Trio> order = Steps.order(round / CASES, trios);
-          measure(order, round % 2 == 0, round % CASES < 2, steps, samples);
+          measure(order, round % 2 == 0, round % CASES < 2, steps, samples, dropouts);
         }
       } finally {
         trios.forEach(Trio::close);
       }
     }
+    dropouts.addTo(samples);
     return samples.figures();
   }
 
   /** One round: a handover and the end of the master's process, for each library. */
   static void measure(
-      List<Trio> trios, boolean leadsVoters, boolean cleanly, Steps steps, Samples samples)
+      List<Trio> trios,
+      boolean leadsVoters,
+      boolean cleanly,
+      Steps steps,
+      Samples samples,
+      Dropouts dropouts)
       throws Exception {
-    steps.forEach(trios, Trio::start); // All processes are started before anything is timed.
+    // All processes are started before anything is timed.
+    steps.forEach(trios, trio -> dropouts.run(trio, trio::start));
     steps.forEach(
         trios,
-        trio -> {
-          trio.assignRoles(leadsVoters);
-          trio.handOver(); // A warm-up, which the timed one reverses.
-        });
+        trio ->
+            dropouts.run(
+                trio,
+                () -> {
+                  trio.assignRoles(leadsVoters);
+                  trio.handOver(); // A warm-up, which the timed one reverses.
+                }));
     Pause.take(STANDBY);
     for (Trio trio : trios) {
-      samples.addGap(trio.library().title(), HANDOVER, trio.handOver());
+      dropouts.run(trio, () -> samples.addGap(trio.library().title(), HANDOVER, trio.handOver()));
     }
     Pause.take(STANDBY);
     if (cleanly) {
       for (Trio trio : trios) {
-        endMaster(trio, true, REST).addTo(samples);
+        dropouts.run(trio, () -> endMaster(trio, true, REST).addTo(samples));
       }
       return;
     }
-    List<Callable<Gap>> kills = new ArrayList<>(); // They mostly wait, so they can overlap.
+    // They mostly wait, so they can overlap.
+    List<Callable<Optional<Gap>>> kills = new ArrayList<>();
     for (Trio trio : trios) {
       Duration before = steps.randomPart(SESSION.dividedBy(2)); // The longest renewal interval.
-      kills.add(() -> endMaster(trio, false, before));
+      kills.add(() -> dropouts.call(trio, () -> endMaster(trio, false, before)));
     }
-    steps.together(kills).forEach(gap -> gap.addTo(samples));
+    steps.together(kills).stream().flatMap(Optional::stream).forEach(gap -> gap.addTo(samples));
   }
 
   private static Gap endMaster(Trio trio, boolean cleanly, Duration before) throws Exception {

@@ -18,6 +18,11 @@ public enum QuorumLibrary {
     return title;
   }
 
+  /** Whether this is an alternative to Primacy. */
+  public boolean isRival() {
+    return this == HAZELCAST;
+  }
+
   /** Whether the voters run inside the application's processes. */
   public boolean isEmbedded() {
     return this != ZOOKEEPER;
