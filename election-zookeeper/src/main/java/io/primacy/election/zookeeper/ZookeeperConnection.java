@@ -410,9 +410,9 @@ final class ZookeeperConnection {
    */
   static String timeoutWarning(Duration requested, Duration granted, Duration lease) {
     boolean raised = granted.compareTo(requested) > 0;
-    return ("Requested a session timeout of %d ms, but the server grants %d ms: its tickTime is %d"
+    return ("Requested a session timeout of %s ms, but the server grants %s ms: its tickTime is %s"
             + " ms, unless its %s is set. Keep tickTime x syncLimit at or below half the lease of"
-            + " %d ms, and set primacy.election.zookeeper.session-timeout = %2$dms.")
+            + " %s ms, and set primacy.election.zookeeper.session-timeout = %2$sms.")
         .formatted(
             requested.toMillis(),
             granted.toMillis(),

@@ -64,7 +64,7 @@ enum MysqlMark {
    * twice.
    */
   String take(int seconds) {
-    return "if(%s, 2, get_lock(%s, %d))".formatted(isHeld(), nameInRow(), seconds);
+    return "if(%s, 2, get_lock(%s, %s))".formatted(isHeld(), nameInRow(), seconds);
   }
 
   /** SQL for a query of {@code primacy_fence}: 1 if the connection holds the lock, otherwise 0. */
@@ -78,6 +78,6 @@ enum MysqlMark {
   }
 
   private String nameInRow() {
-    return "concat(left(process, %d), '%s', connection_id())".formatted(length, separator);
+    return "concat(left(process, %s), '%s', connection_id())".formatted(length, separator);
   }
 }

@@ -60,8 +60,8 @@ final class MysqlTable implements FenceTable {
 
   private static final String ENTER =
       ("update primacy_fence set token = ?, node = coalesce(?, %1$s),"
-              + " process = concat(left(process, %2$d), ?), since = current_timestamp(6) where"
-              + " election = ? and (token < ? or token = ? and substring(process, %2$d + 1) = ?)")
+              + " process = concat(left(process, %2$s), ?), since = current_timestamp(6) where"
+              + " election = ? and (token < ? or token = ? and substring(process, %2$s + 1) = ?)")
           .formatted(EMPTY, MysqlMark.INHERITED);
 
   private final MysqlDurability durability;

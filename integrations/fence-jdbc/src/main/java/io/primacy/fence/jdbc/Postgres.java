@@ -29,7 +29,7 @@ final class Postgres {
    * session.
    */
   private static final String SETTINGS =
-      "set transaction isolation level read committed; set local lock_timeout = %d;"
+      "set transaction isolation level read committed; set local lock_timeout = %s;"
           + " set local statement_timeout = 0; set local client_min_messages = warning;"
           + " select case when current_setting('transaction_timeout', true) <> '0'"
           + " then set_config('transaction_timeout', '0', true) end,"

@@ -56,7 +56,7 @@ final class PostgresSlots {
           + " from unnest(array['select', 'insert', 'update']) needed";
 
   private static final String CREATE =
-      "insert into primacy_fence_slot (election, slot) select ?, generate_series(0, %d + least(%d,"
+      "insert into primacy_fence_slot (election, slot) select ?, generate_series(0, %s + least(%s,"
               .formatted(STARTS - 1, MAX_TRANSACTIONS)
           + " current_setting('max_connections')::int))";
 

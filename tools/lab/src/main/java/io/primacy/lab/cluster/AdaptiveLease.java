@@ -42,7 +42,7 @@ public final class AdaptiveLease {
    */
   public static void configure(Path config, Duration shortest) {
     String timing =
-        "timing { lease = auto, shortest-lease = %dms, longest-lease = $1 }"
+        "timing { lease = auto, shortest-lease = %sms, longest-lease = $1 }"
             .formatted(shortest.toMillis());
     try {
       String fixed = Files.readString(config);

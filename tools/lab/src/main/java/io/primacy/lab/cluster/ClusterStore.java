@@ -109,7 +109,7 @@ public interface ClusterStore {
         node = %s
         namespace = demo
         provider = %s
-        timing.lease = %dms
+        timing.lease = %sms
     %s  }
     }
     """

@@ -66,7 +66,7 @@ final class Bank {
     long correct =
         number(
             """
-            select count(*) from account where balance >= 0 and balance = %d
+            select count(*) from account where balance >= 0 and balance = %s
               + (select coalesce(sum(booked), 0) from transfer where payee = customer)
               - (select coalesce(sum(booked), 0) from transfer where payer = customer)"""
                 .formatted(OPENING_BALANCE));

@@ -119,7 +119,7 @@ public class ShardRules {
     awaitShares(cluster, a, b);
 
     String wrong =
-        "primacy/1\nplan epoch=1 shards=%d\nowner %s %s=%s\n"
+        "primacy/1\nplan epoch=1 shards=%s\nowner %s %s=%s\n"
             .formatted(
                 SHARDS,
                 b.node().name(),
