@@ -20,6 +20,7 @@ import io.primacy.election.spi.Environment;
 import io.primacy.election.spi.EventLoop;
 import io.primacy.election.tck.wire.FreePorts;
 import io.primacy.testing.ThreadShortage;
+import io.primacy.voters.SystemMessages;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.UnknownHostException;
@@ -177,7 +178,7 @@ final class ConnectionsTest {
           assertThrows(BackendException.class, () -> TestVoters.open("n1", settings)).getMessage();
 
       assertThat(refused).contains("cannot listen at " + at);
-      assertThat(refused).contains("Address already in use");
+      assertThat(refused).contains(SystemMessages.addressInUse());
       await("its threads end").until(() -> before.containsAll(own()));
     }
   }

@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.primacy.election.spi.ElectionBackend;
 import io.primacy.election.spi.ElectionBackend.WriteOutcome;
 import io.primacy.testing.NeedsLinux;
+import io.primacy.voters.SystemMessages;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -56,7 +57,7 @@ final class FullDiskTest {
       long version = fill(client, 2 * LIMIT);
       await("it says what happened")
           .until(() -> voters.state(full).contains("could not be written"));
-      assertThat(voters.state(full)).contains("File too large");
+      assertThat(voters.state(full)).contains(SystemMessages.fileTooLarge());
 
       voters.kill(full);
       voters.start(full);

@@ -53,7 +53,12 @@ final class ProblemsTest {
       String message =
           MysqlErrors.explain(assertThrows(SQLException.class, primary::open)).getMessage();
       assertEquals(2, message.split(server, -1).length, message);
-      assertEquals(2, message.split("Connection refused", -1).length, message);
+      // The reason is in the system's language.
+      IOException refused =
+          assertThrows(
+              IOException.class,
+              () -> new Socket(closed.getLocalAddress(), closed.getLocalPort()).close());
+      assertThat(message).containsOnlyOnce(refused.getMessage());
       assertThat(message).contains("Check that the primary is running");
       assertThat(message).doesNotContain("secret");
     }

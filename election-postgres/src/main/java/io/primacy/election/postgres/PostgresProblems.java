@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.postgresql.util.GT;
 
 /** Explains errors of PostgreSQL, and finds settings of a server with which it can lose commits. */
 final class PostgresProblems {
@@ -50,8 +51,9 @@ final class PostgresProblems {
   /** PostgreSQL's error message, followed by the remedy. */
   static String explain(SQLException e) {
     String message = String.valueOf(e.getMessage()).strip().lines().findFirst().orElse("");
-    if (message.endsWith("The connection attempt failed.")) {
-      message = message.substring(0, message.length() - 1) + networkError(e);
+    // GT is how the driver translates its messages into the system's language.
+    if (message.endsWith(GT.tr("The connection attempt failed.").strip())) {
+      message = message.replaceFirst("[.。]$", "") + networkError(e);
     }
     return ("PostgreSQL: " + message + (message.endsWith(".") ? " " : ". ") + remedy(e)).strip();
   }
@@ -82,7 +84,19 @@ final class PostgresProblems {
 
   /* The driver gives this the same SQL state as other rejected connections. */
   private static boolean lacksPassword(SQLException e) {
-    return String.valueOf(e.getMessage()).contains("no password was provided");
+    String message = String.valueOf(e.getMessage());
+    return message.contains("no password was provided")
+        || isTranslation(
+            message,
+            "The server requested SCRAM-based authentication, but no password was provided.")
+        || isTranslation(
+            message,
+            "The server requested password-based authentication, but no password was provided by plugin {0}");
+  }
+
+  /* Whether a message contains the driver's translation of a text, with any argument. */
+  private static boolean isTranslation(String message, String english) {
+    return GT.tr(english, "\n").lines().allMatch(message::contains);
   }
 
   private static boolean isAddressRejected(SQLException e) {

@@ -11,6 +11,7 @@ import io.primacy.election.spi.ElectionBackend;
 import io.primacy.election.spi.ElectionBackend.StoredRecord;
 import io.primacy.election.spi.ElectionBackend.WriteOutcome;
 import io.primacy.testing.JavaCommand;
+import io.primacy.voters.SystemMessages;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -102,7 +103,7 @@ final class FullDiskTest {
         try (ElectionBackend client = voters.client(well.toArray(String[]::new))) {
           long version = fill(client, 300);
           await("it says what happened")
-              .until(() -> voters.state(full).contains("No space left on device"));
+              .until(() -> voters.state(full).contains(SystemMessages.noSpaceLeft()));
 
           voters.kill(full);
           Files.delete(other);

@@ -7,8 +7,11 @@ import java.io.IOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.net.BindException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
 import java.nio.ByteBuffer;
+import java.nio.channels.ServerSocketChannel;
 import java.nio.channels.UnresolvedAddressException;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
@@ -114,7 +117,7 @@ final class EndpointServer implements AutoCloseable {
           + "': no such host is known. Write an address of this machine, or 127.0.0.1.";
     }
     String reason = String.valueOf(cause.getMessage());
-    if (cause instanceof BindException && reason.contains("in use")) {
+    if (cause instanceof BindException && meansPortIsTaken(reason)) {
       return "primacy.http.port = "
           + config.port()
           + ": another program listens on "
@@ -126,6 +129,29 @@ final class EndpointServer implements AutoCloseable {
         + ": "
         + reason
         + ". Write an address of this machine, and a port that this user may open.";
+  }
+
+  /*
+   * Java throws the same exception for a taken port, a privileged port and a foreign address. Only
+   * the C library's message differs, and that is in the system's language. So this binds a port
+   * twice to learn the wording.
+   */
+  private static boolean meansPortIsTaken(String reason) {
+    if (reason.contains("in use")) {
+      return true;
+    }
+    try (ServerSocketChannel first = ServerSocketChannel.open();
+        ServerSocketChannel second = ServerSocketChannel.open()) {
+      first.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
+      try {
+        second.bind(first.getLocalAddress());
+        return false;
+      } catch (BindException taken) {
+        return reason.equals(taken.getMessage());
+      }
+    } catch (IOException e) {
+      return false; // The general advice quotes the reason.
+    }
   }
 
   /** Finds the endpoint of a request, and writes its answer. */

@@ -15,6 +15,7 @@ import java.net.ConnectException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
+import java.net.Socket;
 import java.net.URI;
 import java.net.UnknownHostException;
 import java.net.http.HttpTimeoutException;
@@ -105,14 +106,21 @@ class CheckTest {
   }
 
   @Test
-  void anExceptionIsReportedWithWhatWasTriedAndWithoutSecrets() {
-    assertEquals(
-        "connection refused (tried to GET http://127.0.0.1:1)",
-        firstResult(http("127.0.0.1:1/secret?token=secret", 200)));
-    String script = firstResult(new ScriptCheck(List.of("/missing/check", "secret")));
-    // Later JDKs put the reason in parentheses.
-    assertThat(script)
-        .matches(".*No such file or directory\\)? +\\(tried to run /missing/check\\)");
+  void anExceptionIsReportedWithWhatWasTriedAndWithoutSecrets() throws IOException {
+    try (Socket closed = new Socket()) { // It has the port, and does not listen.
+      closed.bind(new InetSocketAddress("127.0.0.1", 0));
+      String host = "127.0.0.1:" + closed.getLocalPort();
+      assertEquals(
+          "connection refused (tried to GET http://" + host + ")",
+          firstResult(http(host + "/secret?token=secret", 200)));
+    }
+    // The reason depends on the JDK and on the system's language.
+    IOException missing =
+        assertThrows(IOException.class, () -> new ProcessBuilder("/missing/check").start());
+    assertThat(firstResult(new ScriptCheck(List.of("/missing/check", "secret"))))
+        .contains(missing.getCause().getMessage().strip())
+        .endsWith(" (tried to run /missing/check)")
+        .doesNotContain("secret");
   }
 
   private static String firstResult(HealthCheck check) {

@@ -4,6 +4,7 @@ import static io.primacy.testing.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.primacy.election.node.Commands;
@@ -14,6 +15,7 @@ import io.primacy.testing.Processes;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
+import java.net.BindException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.charset.StandardCharsets;
@@ -61,9 +63,11 @@ class TakenPortTest {
             "",
             "The voter cannot accept clients at 127.0.0.1:"
                 + (own + 1)
-                + ", the port after its own: Address already in use (Bind failed). If this voter is"
+                + ", the port after its own: "
+                + whyBindingFails(own + 1)
+                + ". If this voter is"
                 + " already running, stop it; otherwise correct primacy.election.raft.members or bind.\n"),
-        withoutCause(start(command, "raft", "")));
+        start(command, "raft", ""));
   }
 
   @ParameterizedTest
@@ -77,7 +81,7 @@ class TakenPortTest {
     assertEquals("", answer.out());
     assertEquals(1, answer.err().lines().count(), answer.err());
     assertThat(answer.err()).startsWith("This process cannot listen at 127.0.0.1:" + own);
-    assertThat(answer.err()).contains("Address already in use");
+    assertThat(answer.err()).contains(whyBindingFails(own));
   }
 
   @ParameterizedTest
@@ -168,12 +172,8 @@ class TakenPortTest {
     taken.add(new ServerSocket(port, 1, InetAddress.getLoopbackAddress()));
   }
 
-  /* The text differs between JDKs. */
-  private static Answer withoutCause(Answer answer) {
-    String err =
-        answer
-            .err()
-            .replaceFirst("Address already in use[^.;]*", "Address already in use (Bind failed)");
-    return new Answer(answer.code(), answer.out(), err);
+  /* The text depends on the JDK and on the system's language. */
+  private String whyBindingFails(int port) {
+    return assertThrows(BindException.class, () -> take(port)).getMessage();
   }
 }

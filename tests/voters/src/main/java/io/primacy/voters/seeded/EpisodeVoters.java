@@ -5,6 +5,7 @@ import static io.primacy.testing.Await.await;
 import io.primacy.election.tck.wire.FreePorts;
 import io.primacy.testing.OwnThread;
 import io.primacy.voters.LocalVoters;
+import io.primacy.voters.SystemMessages;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.OverlappingFileLockException;
@@ -118,7 +119,7 @@ final class EpisodeVoters implements AutoCloseable {
     ObservedVoter voter =
         await("the ports of " + id + " are free")
             .ignoreExceptionsMatching(
-                e -> String.valueOf(e.getMessage()).contains("already in use"))
+                e -> String.valueOf(e.getMessage()).contains(SystemMessages.addressInUse()))
             .until(() -> store.open(probe, members, directory(id)), Objects::nonNull);
     Run run = new Run(voter, probe);
     running.put(id, run);
