@@ -39,7 +39,7 @@ final class VoterReconnectTest {
           ServerSocket w = refusing.start(voters.port("w"));
           ElectionBackend n1 = open(voters)) {
         n1.read(TestVoters.key("x"));
-        await("the short pauses are over").until(() -> refusing.connections() >= 12);
+        await("it connects").until(() -> refusing.connections() > 0);
         long begun = System.nanoTime();
         int before = refusing.connections();
         LockSupport.parkNanos(TimeUnit.SECONDS.toNanos(3));

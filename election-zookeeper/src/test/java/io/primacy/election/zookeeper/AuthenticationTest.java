@@ -79,20 +79,15 @@ final class AuthenticationTest {
       await("a first write").until(() -> isStored(backend, "one"));
       ZooKeeper first = backend.connection().session().orElseThrow().zooKeeper();
 
-      long leaseEnd = System.nanoTime() + Nodes.LEASE.toNanos();
       KeyServer.stop();
       proxy.reset();
       await("the end of the client").until(() -> first.getState() == States.AUTH_FAILED);
-      await("two logins").until(() -> KeyServer.REFUSED.size() >= 2);
+      await("a refused login").until(() -> !KeyServer.REFUSED.isEmpty());
       unknown(write(backend, "ledger", 0, "never"));
+      await("another one").until(() -> KeyServer.REFUSED.size() >= 2);
 
-      // From the third pause on, a node without a lease waits longest; see AttemptsTest.
-      List<Long> logins =
-          await("two more logins after the end of the lease")
-              .until(
-                  () -> KeyServer.REFUSED.stream().skip(2).filter(at -> at - leaseEnd > 0).toList(),
-                  times -> times.size() >= 2);
-      assertThat(Duration.ofNanos(logins.get(1) - logins.get(0)))
+      // Later pauses are no shorter; see AttemptsTest.
+      assertThat(Duration.ofNanos(KeyServer.REFUSED.get(1) - KeyServer.REFUSED.get(0)))
           .isGreaterThan(Duration.ofSeconds(3));
       KeyServer.start();
 

@@ -37,8 +37,6 @@ final class Nodes {
   /** A busy machine must not end a session. The test servers grant no longer ones. */
   private static final String SESSION_TIMEOUT = "10s";
 
-  static final Duration LEASE = Duration.ofSeconds(4);
-
   private Nodes() {}
 
   static ZookeeperBackend open(String connect, String... settings) {
@@ -65,7 +63,8 @@ final class Nodes {
     if (!problems.isEmpty()) {
       throw new IllegalArgumentException(String.join("\n", problems));
     }
-    return new BackendContext(namespace, "n1", checked, callTimeout, LEASE, Environment.system());
+    return new BackendContext(
+        namespace, "n1", checked, callTimeout, Duration.ofSeconds(4), Environment.system());
   }
 
   static ZookeeperErrors errors() {
