@@ -1,5 +1,6 @@
 package io.primacy.containers;
 
+import static io.primacy.testing.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
@@ -11,18 +12,27 @@ import io.primacy.lab.cluster.Ledger;
 import io.primacy.lab.cluster.LedgerNode;
 import io.primacy.lab.cluster.Timeline;
 import io.primacy.lab.cluster.ZooKeeperStore;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Predicate;
+import org.apache.zookeeper.KeeperException;
+import org.apache.zookeeper.ZooKeeper;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.Timeout;
 
 /**
@@ -31,20 +41,27 @@ import org.junit.jupiter.api.Timeout;
  */
 @Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 @Tag("containers")
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class) // So that the lease changes only once.
 class ContainersTest {
 
+  /** For faults of the leader, whose lease must expire. */
   private static final Timing TIMING = Timing.ofLease(Duration.ofSeconds(2));
+
+  /** For faults of a server: a node notices them as quickly, but its lease outlasts the test. */
+  private static final String LONG_LEASE =
+      "timing { lease = 10m, renew-every = 500ms, call-timeout = 500ms, stagger = 50ms }, zookeeper.session-timeout = 1125ms";
+
   private static final Duration START_LIMIT = Duration.ofSeconds(60);
   private static final Duration LIMIT = Duration.ofSeconds(45);
   private static final int STABLE_APPENDS = 5;
-  private static final int APPENDS_IN_TWO_LEASES =
-      (int) TIMING.lease().multipliedBy(2).dividedBy(LedgerNode.INTERVAL);
+  private static final int RENEWALS = 3;
 
   private static final ZooKeeperStore STORE = new ZooKeeperStore(3);
   private static final List<ClusterProcess> NODES = new ArrayList<>();
   private static Cluster cluster;
   private static Timeline timeline;
   private static Path history;
+  private static boolean hasLongLease;
 
   private int begin; // The index of the first event of the test.
   private Ledger.Entry last; // The last append before the test.
@@ -92,6 +109,7 @@ class ContainersTest {
   }
 
   @Test
+  @Order(1)
   void aFrozenLeaderIsReplacedAndItsLateAppendIsRefused() throws Exception {
     ClusterProcess leader = leader();
     leader.whileFrozen(this::awaitOtherLeader);
@@ -106,6 +124,7 @@ class ContainersTest {
   }
 
   @Test
+  @Order(1)
   void aKilledLeaderIsReplacedAndIsACandidateAgain() throws Exception {
     ClusterProcess leader = leader();
     leader.kill(LIMIT);
@@ -115,6 +134,7 @@ class ContainersTest {
   }
 
   @Test
+  @Order(1)
   void aDisconnectedLeaderIsReplacedAndIsACandidateAgain() throws Exception {
     ClusterProcess leader = leader();
     leader.disconnect(List.of());
@@ -127,40 +147,45 @@ class ContainersTest {
   }
 
   @Test
-  void aDisconnectedServerCausesAtMostOneChange() throws Exception {
+  void aDisconnectedServerCausesNoChange() throws Exception {
+    useLongLease();
     ClusterProcess leader = STORE.leader().orElseThrow();
     ClusterProcess server =
         STORE.processes().stream().filter(other -> other != leader).findFirst().orElseThrow();
     server.disconnect(List.of());
     try {
-      requireAtMostOneChange();
+      requireRenewalsWithout(server);
     } finally {
       server.reconnect(List.of());
     }
   }
 
   @Test
-  void aDisconnectedLeaderOfTheServersCausesAtMostOneChange() throws Exception {
+  void aDisconnectedLeaderOfTheServersCausesNoChange() throws Exception {
+    useLongLease();
     ClusterProcess server = STORE.leader().orElseThrow();
     server.disconnect(List.of());
     try {
-      requireAtMostOneChange();
+      requireRenewalsWithout(server);
     } finally {
       server.reconnect(List.of());
     }
   }
 
   @Test
-  void aFrozenLeaderOfTheServersCausesAtMostOneChange() throws Exception {
-    STORE.leader().orElseThrow().whileFrozen(this::requireAtMostOneChange);
+  void aFrozenLeaderOfTheServersCausesNoChange() throws Exception {
+    useLongLease();
+    ClusterProcess server = STORE.leader().orElseThrow();
+    server.whileFrozen(() -> requireRenewalsWithout(server));
   }
 
   @Test
-  void aKilledLeaderOfTheServersCausesAtMostOneChange() throws Exception {
+  void aKilledLeaderOfTheServersCausesNoChange() throws Exception {
+    useLongLease();
     ClusterProcess server = STORE.leader().orElseThrow();
     server.kill(LIMIT);
     try {
-      requireAtMostOneChange();
+      requireRenewalsWithout(server);
     } finally {
       server.start();
     }
@@ -208,22 +233,57 @@ class ContainersTest {
         events -> Timeline.isCandidate(events, node.name()));
   }
 
-  private void requireAtMostOneChange() throws InterruptedException {
+  private void useLongLease() throws Exception {
+    STORE.awaitReady(START_LIMIT);
+    if (hasLongLease) {
+      return;
+    }
+    for (ClusterProcess node : NODES) {
+      node.terminate(LIMIT);
+      Path file = cluster.configFile(node.name());
+      Files.writeString(file, Files.readString(file).replaceFirst("timing.lease = .*", LONG_LEASE));
+    }
+    int restarted = timeline.size();
+    NODES.forEach(ClusterProcess::start);
+    for (ClusterProcess node : NODES) {
+      awaitCandidate(restarted, node, START_LIMIT);
+    }
     awaitLeader(node -> true);
-    timeline.awaitAppends(
-        timeline.size(),
-        "a node leads for two leases",
-        LIMIT,
-        append -> true,
-        APPENDS_IN_TWO_LEASES);
-    long changes =
-        Timeline.only(timeline.events(), Timeline.Accepted.class)
-            .map(accepted -> accepted.entry().token())
-            .filter(token -> token > last.token())
-            .distinct()
-            .count();
-    assertThat(changes)
-        .as(() -> "The leader changed " + changes + " times.")
-        .isLessThanOrEqualTo(1);
+    findLeader();
+    hasLongLease = true;
+  }
+
+  /* Both nodes renew their sessions at the remaining servers, and the leader keeps its token. */
+  private void requireRenewalsWithout(ClusterProcess lost) throws InterruptedException {
+    List<String> remaining = new ArrayList<>(List.of(STORE.connect().split(",", -1)));
+    remaining.remove(STORE.processes().indexOf(lost));
+    ZooKeeper client = connect(remaining);
+    try {
+      for (ClusterProcess node : NODES) {
+        String session = "/primacy/demo/sessions/" + node.name();
+        Set<Long> writes = new HashSet<>();
+        await(node.name() + " renews its session")
+            .atMost(LIMIT)
+            .pollInterval(LedgerNode.INTERVAL)
+            .ignoreExceptionsInstanceOf(KeeperException.class) // The servers may be electing.
+            .until(
+                () -> {
+                  writes.add(client.exists(session, false).getMzxid());
+                  return writes.size() > RENEWALS;
+                });
+      }
+    } finally {
+      client.close();
+    }
+    awaitLeader(node -> true);
+    assertEquals(last.token(), lastAppend().token());
+  }
+
+  private static ZooKeeper connect(List<String> servers) {
+    try {
+      return new ZooKeeper(String.join(",", servers), (int) LIMIT.toMillis(), event -> {});
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
   }
 }
