@@ -11,6 +11,7 @@ import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -20,11 +21,17 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 
 /** Two nodes and a witness with an embedded store, and the leaderships that the nodes report. */
 final class EmbeddedCluster implements AutoCloseable {
 
-  static final Timing TIMING = Timing.ofLease(Duration.ofSeconds(2));
+  /** The default timing. No test waits for this lease to expire; see {@link #shortenLease}. */
+  private static final Timing TIMING = Timing.ofLease(Duration.ofSeconds(10));
+
+  /** The default for that lease. The voters must agree on it, even if their leases differ. */
+  private static final Map<String, String> VOTERS = Map.of("failure-timeout", "2500ms");
+
   static final String WITNESS = "w";
   static final List<String> NODES = List.of("n1", "n2");
   static final List<String> ALL = List.of("n1", "n2", WITNESS);
@@ -44,7 +51,11 @@ final class EmbeddedCluster implements AutoCloseable {
   private final List<String> overlaps = new ArrayList<>();
 
   EmbeddedCluster(Path directory, EmbeddedStore.Provider provider) throws IOException {
-    this(directory, provider, TIMING, Map.of(), List.of());
+    this(directory, provider, TIMING, VOTERS, List.of());
+    for (String name : NODES) {
+      Files.writeString(
+          config(name), "primacy.election.timing.renew-every = 250ms\n", StandardOpenOption.APPEND);
+    }
   }
 
   /**
@@ -88,6 +99,13 @@ final class EmbeddedCluster implements AutoCloseable {
     }
   }
 
+  /** From its next start on, gives a node a lease whose end a test can wait for. */
+  void shortenLease(String node) throws IOException {
+    Path file = config(node);
+    Files.writeString(
+        file, Files.readString(file).replaceFirst("timing.lease = .*", "timing.lease = 2s"));
+  }
+
   /** The configuration file of a process. */
   Path config(String name) {
     return cluster.configFile(name);
@@ -128,6 +146,15 @@ final class EmbeddedCluster implements AutoCloseable {
 
   /** Sends SIGKILL and waits for the end of the process. */
   void kill(String name) throws InterruptedException {
+    end(name, LaunchedProcess::kill);
+  }
+
+  /** The same with SIGTERM, so that a node closes its session. */
+  void stop(String name) throws InterruptedException {
+    end(name, LaunchedProcess::terminate);
+  }
+
+  private void end(String name, Consumer<LaunchedProcess> signal) throws InterruptedException {
     LaunchedProcess process;
     synchronized (this) {
       process = running.remove(name);
@@ -135,7 +162,7 @@ final class EmbeddedCluster implements AutoCloseable {
       leading.remove(name);
       ready.remove(name);
     }
-    process.kill();
+    signal.accept(process);
     assertTrue(process.awaitEnd(LIMIT), () -> name + " has not ended");
   }
 

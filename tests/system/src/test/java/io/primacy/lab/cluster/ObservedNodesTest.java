@@ -160,7 +160,7 @@ class ObservedNodesTest {
         file,
         Files.readString(cluster.config("n2"))
             .replaceAll("http.port = \\d+", "http.port = " + taken));
-    cluster.kill("n2");
+    cluster.stop("n2");
 
     Answer answer = Commands.run("run", "--config", file.toString());
 
@@ -180,9 +180,16 @@ class ObservedNodesTest {
   @Test
   @Order(3)
   void withoutAMajorityNoNodeLeadsAndTheWitnessIsNotReady() throws Exception {
-    String leader = cluster.awaitLeader();
-    cluster.kill(EmbeddedCluster.other(leader));
-    assertEquals(200, get(EmbeddedCluster.WITNESS, "/ready").statusCode());
+    // Only this test waits for a lease to expire.
+    String leader = EmbeddedCluster.other(cluster.awaitLeader());
+    cluster.stop(leader);
+    cluster.shortenLease(leader);
+    cluster.start(leader);
+    cluster.awaitReady(leader);
+
+    cluster.stop(EmbeddedCluster.other(leader));
+    assertEquals(leader, cluster.awaitLeader());
+    awaitStatus(EmbeddedCluster.WITNESS, "/ready", 200);
     cluster.kill(leader);
     awaitStatus(EmbeddedCluster.WITNESS, "/ready", 503);
     assertEquals(200, get(EmbeddedCluster.WITNESS, "/live").statusCode());

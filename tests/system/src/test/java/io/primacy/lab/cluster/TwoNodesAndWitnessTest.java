@@ -1,11 +1,17 @@
 package io.primacy.lab.cluster;
 
+import static io.primacy.testing.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.primacy.election.node.Commands;
 import io.primacy.election.node.Commands.Answer;
+import java.io.IOException;
+import java.net.Socket;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -21,19 +27,25 @@ class TwoNodesAndWitnessTest {
   @Test
   @Tag("service")
   void oneNodeLeadsAfterTheLossOfAnyProcess() throws Exception {
-    try (EmbeddedCluster cluster = started()) {
-      String leader = cluster.awaitLeader();
-      cluster.kill(leader);
-      assertEquals(EmbeddedCluster.other(leader), cluster.awaitLeader());
-      restart(cluster, leader);
+    try (EmbeddedCluster cluster = new EmbeddedCluster(directory, EmbeddedStore.Provider.RAFT)) {
+      cluster.shortenLease("n1"); // It leads first, and only its lease has to expire.
+      cluster.start(EmbeddedCluster.WITNESS);
+      cluster.start("n1");
+      assertEquals("n1", cluster.awaitLeader());
+      restart(cluster, "n2");
+      cluster.awaitReady(EmbeddedCluster.WITNESS);
+      cluster.kill("n1");
+      assertEquals("n2", cluster.awaitLeader());
+      restart(cluster, "n1");
 
-      for (String victim :
-          List.of(EmbeddedCluster.other(cluster.leader()), EmbeddedCluster.WITNESS)) {
+      for (String victim : List.of("n1", EmbeddedCluster.WITNESS)) {
         String before = cluster.leader() + cluster.tokens();
         cluster.kill(victim);
-
-        // Without renewals, the leadership would have ended by now.
-        Thread.sleep(EmbeddedCluster.TIMING.lease().multipliedBy(3).dividedBy(2).toMillis());
+        // The victim may still have acknowledged the first of them.
+        double enough = renewals(cluster, "n2") + 3;
+        await("renewals without " + victim)
+            .pollInterval(Duration.ofMillis(100))
+            .until(() -> renewals(cluster, "n2") >= enough);
         assertEquals(before, cluster.leader() + cluster.tokens(), "without " + victim);
         restart(cluster, victim);
       }
@@ -62,7 +74,11 @@ class TwoNodesAndWitnessTest {
               + remaining;
       assertThat(status.err()).contains(expected);
       for (String killed : List.of(EmbeddedCluster.other(remaining), EmbeddedCluster.WITNESS)) {
-        String refused = "127.0.0.1:" + (cluster.port(killed) + 1) + ": Connection refused";
+        int port = cluster.port(killed) + 1;
+        // The reason is in the system's language.
+        IOException reason =
+            assertThrows(IOException.class, () -> new Socket("127.0.0.1", port).close());
+        String refused = "127.0.0.1:" + port + ": " + reason.getMessage();
         assertThat(status.err()).contains(refused);
       }
 
@@ -74,8 +90,21 @@ class TwoNodesAndWitnessTest {
 
   private EmbeddedCluster started() throws Exception {
     EmbeddedCluster cluster = new EmbeddedCluster(directory, EmbeddedStore.Provider.RAFT);
+    for (String node : EmbeddedCluster.NODES) {
+      cluster.shortenLease(node);
+    }
     cluster.startAll();
     return cluster;
+  }
+
+  private static double renewals(EmbeddedCluster cluster, String node) throws IOException {
+    try (var metrics = cluster.uri(node, "/metrics").toURL().openStream()) {
+      return new String(metrics.readAllBytes(), StandardCharsets.UTF_8)
+          .lines()
+          .filter(line -> line.startsWith("primacy_session_renewal_seconds_count"))
+          .mapToDouble(line -> Double.parseDouble(line.substring(line.lastIndexOf(' '))))
+          .sum();
+    }
   }
 
   private static void restart(EmbeddedCluster cluster, String name) throws InterruptedException {
