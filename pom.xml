@@ -753,7 +753,7 @@
           <trimStackTrace>false</trimStackTrace>
           <!-- With fewer than three processors, CompletableFuture would avoid the common pool, unlike on a server. -->
           <argLine>${tests.jvm} -Djava.util.concurrent.ForkJoinPool.common.parallelism=3
-            "-Djava.io.tmpdir=${tests.directory}" ${tests.opens} @{argLine}</argLine>
+            "-Djava.io.tmpdir=${tests.directory}" ${tests.opens} ${argLine}</argLine>
           <forkCount>${tests.processes}</forkCount>
           <systemPropertyVariables>
             <!-- For the reports of the compatibility kit. -->
