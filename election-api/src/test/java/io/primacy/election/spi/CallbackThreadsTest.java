@@ -109,7 +109,7 @@ class CallbackThreadsTest {
   }
 
   @Test
-  void tasksThatDoNotReturnDelayLaterOnesByABlinkOnly() {
+  void tasksThatDoNotReturnDelayLaterOnesByABlinkOnly() throws InterruptedException {
     threads.close();
     await("only the threads of the next pool are counted").until(() -> alive() == 0);
     ManualClock clock = new ManualClock();
@@ -122,7 +122,8 @@ class CallbackThreadsTest {
               waitFor(release);
             });
         clock.nanos.addAndGet(TimeUnit.MILLISECONDS.toNanos(20));
-        waitFor(begun);
+        // Shorter than the wait of the blocked tasks, whose end would free a worker.
+        assertTrue(begun.await(60, TimeUnit.SECONDS));
       }
       assertThat(alive()).as(alive() + " threads").isLessThanOrEqualTo(23);
     }
