@@ -17,6 +17,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -55,25 +56,21 @@ class ProberThreadsTest {
               beats.incrementAndGet();
               return HealthCheck.Result.healthy("");
             }));
-    await().until(() -> beats.get() >= 5);
-    int threads = threads().size();
-
     await().until(() -> beats.get() >= 200);
 
-    assertThat(threads().size())
-        .as(() -> threads + " before, now " + threads())
-        .isLessThanOrEqualTo(threads);
+    awaitOnlyStandingWorkers("beats");
     assertEquals(1, asked.get());
     assertEquals(1, threadsOf("deaf"));
   }
 
   @Test
   void aCheckThatHeedsInterruptsIsAskedAgain() throws Exception {
+    AtomicInteger mostAtOnce = new AtomicInteger();
     start(
         named(
             "heeds",
             limit -> {
-              asked.incrementAndGet();
+              mostAtOnce.accumulateAndGet(asked.incrementAndGet() - interrupted.get(), Math::max);
               try {
                 release.await();
               } catch (InterruptedException e) {
@@ -86,7 +83,8 @@ class ProberThreadsTest {
     await().until(() -> asked.get() >= 100);
 
     assertThat(interrupted.get()).isGreaterThanOrEqualTo(99);
-    assertEquals(1, threadsOf("heeds"));
+    assertEquals(1, mostAtOnce.get());
+    awaitOnlyStandingWorkers("heeds");
     release.countDown();
     await().until(() -> health.checks().get(0).healthy());
   }
@@ -110,14 +108,12 @@ class ProberThreadsTest {
               new Heard());
       health.start();
       await().until(() -> asked.get() >= 20);
-      int before = Thread.getAllStackTraces().size();
+      int before = occupiedThreads().size();
 
       await().until(() -> asked.get() >= 80);
 
-      int after = Thread.getAllStackTraces().size();
-      assertThat(after)
-          .as(() -> before + " threads before, now " + after)
-          .isLessThanOrEqualTo(before + 2);
+      await("no thread has leaked")
+          .until(ProberThreadsTest::occupiedThreads, now -> now.size() <= before + 2);
       assertFalse(health.checks().get(0).healthy());
     } finally {
       deaf.stop(0);
@@ -149,6 +145,23 @@ class ProberThreadsTest {
   private void start(NamedCheck... checks) {
     health = new HealthMonitor(List.of(checks), Environment.system(), new Heard());
     health.start();
+  }
+
+  /* A pool starts its second worker if a call is due before the first one is idle again. */
+  private static void awaitOnlyStandingWorkers(String check) {
+    await("the pool's two workers at most").until(() -> threadsOf(check), count -> count <= 2);
+  }
+
+  /* The HTTP client's pool grows with the load of the machine, and keeps idle threads for a minute. */
+  private static List<String> occupiedThreads() {
+    return Thread.getAllStackTraces().entrySet().stream()
+        .filter(
+            thread ->
+                Stream.of(thread.getValue())
+                    .map(StackTraceElement::getMethodName)
+                    .noneMatch(Set.of("getTask", "awaitWork")::contains))
+        .map(thread -> thread.getKey().getName())
+        .toList();
   }
 
   private static List<String> threads() {
