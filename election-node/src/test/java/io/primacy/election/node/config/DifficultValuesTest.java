@@ -56,7 +56,7 @@ class DifficultValuesTest {
   private static final Pattern NO_TEXT =
       Pattern.compile(
           ": write (a whole number|a number followed by|a fraction|codes|postgresql|"
-              + "(\\w+, )*\\w+ or \\w+\\.)");
+              + "(\\w+, )*[\\w-]+ or \\w+\\.)");
 
   private static final Pattern PLACE = Pattern.compile("([\\w.]+):(\\d+): (?s:.*)");
   private static final Pattern NUMBER = Pattern.compile(" is the number (\\S+), and the name ");
