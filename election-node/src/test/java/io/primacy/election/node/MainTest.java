@@ -129,8 +129,10 @@ class MainTest {
 
   @Test
   void aStoreThatDoesNotAnswerEndsTheWaitInTime() throws IOException {
+    String[] status = {"status", "--config", closedStore().toString(), "--wait", "1"};
+    assertEquals(69, run(status).code()); // Loads the classes, which is not part of the wait.
     long before = System.nanoTime();
-    Answer answer = run("status", "--config", closedStore().toString(), "--wait", "1");
+    Answer answer = run(status);
 
     assertEquals(69, answer.code());
     assertEquals("", answer.out());
