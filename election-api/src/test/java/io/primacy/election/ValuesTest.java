@@ -5,9 +5,11 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.primacy.election.spi.ElectionBackend.StoredRecord;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -20,6 +22,15 @@ class ValuesTest {
 
   private static String refusal(Runnable call) {
     return assertThrows(IllegalArgumentException.class, call::run).getMessage();
+  }
+
+  @Test
+  void storedRecordsAreEqualByContent() {
+    Set<StoredRecord> records = new HashSet<>(Set.of(new StoredRecord(7, new byte[] {1})));
+
+    assertTrue(records.contains(new StoredRecord(7, new byte[] {1})));
+    assertFalse(records.contains(new StoredRecord(8, new byte[] {1})));
+    assertFalse(records.contains(new StoredRecord(7, new byte[] {2})));
   }
 
   @Test

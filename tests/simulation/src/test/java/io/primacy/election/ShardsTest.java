@@ -20,6 +20,8 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -30,6 +32,8 @@ import org.junit.jupiter.api.Test;
 class ShardsTest {
 
   private static final int SHARDS = 30;
+  private static final ShardGroup FLOWS =
+      ShardGroup.numbered("flows", SHARDS).withRebalanceAfter(Duration.ofMillis(200));
 
   private final ThreadedCluster cluster = new ThreadedCluster();
   private final Map<String, String> workingOn = new ConcurrentHashMap<>();
@@ -52,8 +56,10 @@ class ShardsTest {
   }
 
   private Shards join(Elections node) {
-    ShardGroup group =
-        ShardGroup.numbered("flows", SHARDS).withRebalanceAfter(Duration.ofMillis(200));
+    return join(node, FLOWS);
+  }
+
+  private Shards join(Elections node, ShardGroup group) {
     return node.shards(group, shard -> worker(node));
   }
 
@@ -120,6 +126,73 @@ class ShardsTest {
     }
     assertEquals(0, overlaps.get());
     assertThat(workingOn).isEmpty();
+  }
+
+  @Test
+  void aNodeWithTwiceTheCapacityOwnsTwiceAsManyShards() {
+    try (Elections big = cluster.open("big");
+        Elections small = cluster.open("small")) {
+      Shards many = join(big, FLOWS.withCapacity(2));
+      Shards few = join(small);
+
+      await()
+          .atMost(PATIENCE)
+          .until(() -> List.of(many.owned().size(), few.owned().size()), List.of(20, 10)::equals);
+    }
+  }
+
+  @Test
+  void everyShardHasACandidateInEachZone() {
+    try (Elections one = cluster.open("east1");
+        Elections two = cluster.open("east2");
+        Elections three = cluster.open("west")) {
+      requireSpread(
+          join(one, FLOWS.withZone("east")),
+          join(two, FLOWS.withZone("east")),
+          join(three, FLOWS.withZone("west")));
+
+      for (int i = 0; i < SHARDS; i++) {
+        LeaderElection shard = three.election("flows." + i);
+        await()
+            .atMost(PATIENCE)
+            .until(
+                shard::view,
+                view ->
+                    view.filter(v -> v.candidates().size() == 2 && v.candidate("west").isPresent())
+                        .isPresent());
+      }
+    }
+  }
+
+  @Test
+  void aNodeDrainsOnlyAsManyShardsAtOnceAsItsGroupAllows() throws Exception {
+    Semaphore begun = new Semaphore(0);
+    Semaphore mayEnd = new Semaphore(0);
+    ShardWorker slow =
+        new ShardWorker() {
+          @Override
+          public void granted(OwnedShard owned) {}
+
+          @Override
+          public void revoked(OwnedShard owned, EndReason reason) throws InterruptedException {
+            begun.release();
+            mayEnd.acquire();
+          }
+        };
+    Timing timing = Timing.ofLease(Duration.ofSeconds(20));
+    try (Elections one = cluster.open("n1", cluster.store.connect(), timing);
+        Elections two = cluster.open("n2", cluster.store.connect(), timing)) {
+      Shards first = one.shards(FLOWS.withDrainsAtOnce(1), shard -> slow);
+      requireSpread(first);
+      Shards second = join(two);
+      try {
+        await().atMost(PATIENCE).until(() -> begun.tryAcquire());
+        assertThat(begun.tryAcquire(300, TimeUnit.MILLISECONDS)).as("a second drain").isFalse();
+      } finally {
+        mayEnd.release(10 * SHARDS);
+      }
+      requireSpread(first, second);
+    }
   }
 
   @Test

@@ -144,6 +144,31 @@ class HistoryFileTest {
   }
 
   @Test
+  void theSamplesAroundAnActionAreAllKept() throws IOException {
+    Path file = folder.resolve("h.jsonl");
+    Fake leadership = new Fake();
+    try (HistoryFile writer = HistoryFile.open(file)) {
+      for (int i = 0; i < 100; i++) {
+        assertTrue(writer.sampleNow("a#1", leadership));
+      }
+      leadership.held = false;
+      assertThat(writer.sampleNow("a#1", leadership)).isFalse();
+    }
+
+    assertThat(HistoryFile.read(List.of(file)))
+        .extracting(Event::kind)
+        .hasSize(101)
+        .endsWith(Kind.HELD, Kind.NOT_HELD);
+  }
+
+  @Test
+  void aCopyOfAnEventDiffersOnlyInItsNumber() {
+    assertEquals(
+        new Event(1, 2, "a#1", "ledger", Kind.HELD, 3, 9, "x"),
+        new Event(1, 2, "a#1", "ledger", Kind.HELD, 3, 4, "x").withNumber(9));
+  }
+
+  @Test
   void aLongHistoryIsJudgedInSeconds() {
     List<Event> events = new ArrayList<>();
     for (int i = 0; i < 50_000; i++) {
