@@ -80,6 +80,8 @@
     <maven.compiler.release>17</maven.compiler.release>
     <!-- Most tests finish before the JVM's optimizing compiler pays off. -->
     <tests.jvm>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -XX:-UsePerfData -XX:MetaspaceSize=256m</tests.jvm>
+    <!-- It does pay off for long simulations, so the profiles that run those raise this level. -->
+    <simulation.jit>1</simulation.jit>
     <!-- More JVM options from the command line, such as an agent. -->
     <argLine />
     <!-- Where tests put their files; ./mvnw chooses a directory in memory. -->
@@ -908,6 +910,7 @@
       <properties>
         <groups>slow | service</groups>
         <excludedGroups>soak</excludedGroups>
+        <simulation.jit>4</simulation.jit>
       </properties>
     </profile>
     <!-- -Dsoak runs all tests, also those that are long by design. -->
@@ -923,6 +926,7 @@
       </modules>
       <properties>
         <excludedGroups>containers</excludedGroups>
+        <simulation.jit>4</simulation.jit>
       </properties>
     </profile>
     <!-- -Dtest=... runs the named tests whatever their tags are, and shows their output.
@@ -940,6 +944,7 @@
       <properties>
         <groups />
         <excludedGroups />
+        <simulation.jit>4</simulation.jit>
         <maven.test.redirectTestOutputToFile>false</maven.test.redirectTestOutputToFile>
       </properties>
     </profile>

@@ -18,6 +18,7 @@
     <not.published>true</not.published>
     <!-- It has only tests, so there is no jar to install. -->
     <maven.install.skip>true</maven.install.skip>
+    <tests.jvm>-XX:TieredStopAtLevel=${simulation.jit} -XX:+UseParallelGC</tests.jvm>
     <tests.processes>2</tests.processes>
     <!-- The injected faults cause thousands of warnings, which would bury the results. -->
     <tests.logging>src/test/resources/logging.properties</tests.logging>
@@ -42,29 +43,6 @@
   </dependencies>
 
   <profiles>
-    <!-- A named simulation may have so many seeds that the optimizing compiler pays off. -->
-    <profile>
-      <id>one-test</id>
-      <activation>
-        <property>
-          <name>test</name>
-        </property>
-      </activation>
-      <properties>
-        <tests.jvm>-XX:+UseParallelGC</tests.jvm>
-      </properties>
-    </profile>
-    <profile>
-      <id>soak</id>
-      <activation>
-        <property>
-          <name>soak</name>
-        </property>
-      </activation>
-      <properties>
-        <tests.jvm>-XX:+UseParallelGC</tests.jvm>
-      </properties>
-    </profile>
     <!-- Writes the class path for .ci/pit, which mutates election-api and runs tests of both modules. -->
     <profile>
       <id>pit</id>
