@@ -10,7 +10,6 @@ import io.primacy.election.spi.ElectionBackend;
 import io.primacy.election.spi.ElectionBackend.RecordKey;
 import io.primacy.postgres.PostgresServer;
 import java.nio.file.Files;
-import java.nio.file.Path;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.stream.Stream;
@@ -89,8 +88,7 @@ final class PauseTest {
   }
 
   private static long refusals(PostgresServer server) throws Exception {
-    Path log = Path.of(sql(server, "SHOW data_directory") + ".log");
-    try (Stream<String> lines = Files.lines(log)) {
+    try (Stream<String> lines = Files.lines(server.log())) {
       return lines.filter(line -> line.contains("too many connections for role")).count();
     }
   }

@@ -181,6 +181,11 @@ public final class PostgresServer implements AutoCloseable {
     return url(port);
   }
 
+  /** The file with the server's output, which remains after {@link #close}. */
+  public Path log() {
+    return process.log();
+  }
+
   /** The port on 127.0.0.1. */
   public int port() {
     return port;

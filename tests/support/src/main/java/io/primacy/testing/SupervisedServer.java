@@ -63,6 +63,10 @@ public final class SupervisedServer implements AutoCloseable {
     this.supervisor = Processes.start(command, log);
   }
 
+  public Path log() {
+    return log;
+  }
+
   /** Starts the server, and waits until it answers at this JDBC URL. */
   public void start(String url) {
     send("start");
