@@ -98,9 +98,9 @@ class LockSimulationTest {
         mutant("ignores the lease", 8, new IgnoresTheLease(), TWO_HOLDERS),
         mutant("does not close an expired session", 9, new ExpiredIsGone(), TWO_HOLDERS),
         mutant("closes the session before its locks", 78, new SessionClosesFirst(), TWO_HOLDERS),
-        mutant("continues in a new session", 43, new NeverStartsOver(), TWO_HOLDERS, TOKEN),
+        mutant("continues in a new session", 60, new NeverStartsOver(), TWO_HOLDERS, TOKEN),
         mutant("reuses the number of an attempt", 136, new ReusesAttempts(), TWO_HOLDERS, TOKEN),
-        mutant("passes the buckets in any order", 13, new AnyOrder(), NO_PROGRESS),
+        mutant("passes the buckets in any order", 21, new AnyOrder(), NO_PROGRESS),
         mutant("forgets writes with an unknown outcome", 1, new ForgetsWrites(), ORPHAN),
         mutant("forgets lost sessions", 8, new ForgetsLostSessions(), LATE_COMMIT),
         mutant("releases after an unknown commit", 14, new TrustsEveryRelease(), LATE_COMMIT),
@@ -109,7 +109,7 @@ class LockSimulationTest {
         new Mutant(
             "ignores a recovery",
             World.RECOVERIES,
-            65,
+            87,
             Set.of(LATE_COMMIT),
             new IgnoresTheFloor()));
   }
