@@ -170,7 +170,7 @@ final class Gate {
       LOG.log(
           Level.WARNING,
           "A listener of Granted may be waiting for {0}, which calls {1} inside a transaction. The"
-              + " previous start of {2} reached its limit while such a call waited, so these calls"
+              + " previous start of {2} timed out while such a call waited, so these calls"
               + " now run although the listener has not returned, and can see its state half done."
               + " Put @LeaderOnly on the method that begins the transaction.",
           Thread.currentThread(),

@@ -77,10 +77,14 @@ public final class LeaderSequence implements Component, TimeLimited {
   }
 
   private void publishGranted(Leadership leadership, StartAttempt attempt) {
+    Throwable failure = null;
     try {
       methods.publish(events, new LeadershipEvent.Granted(leadership), callLimit);
+    } catch (Throwable e) {
+      failure = e;
+      throw e;
     } finally {
-      lastStartWasBlocked = attempt.wasBlocked(System.nanoTime());
+      lastStartWasBlocked = attempt.wasBlocked(System.nanoTime(), failure);
     }
   }
 

@@ -2,6 +2,7 @@ package io.primacy.spring.internal.methods;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.sql.SQLException;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -21,6 +22,18 @@ final class StartAttemptTest {
     start.transactionWaits(waitsFrom);
     start.transactionContinues(waitsUntil);
 
-    assertThat(start.wasBlocked(startEnds)).isEqualTo(blocked);
+    assertThat(start.wasBlocked(startEnds, null)).isEqualTo(blocked);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"HY000, 1205, true", "55P03, 0, true", "57014, 0, false", "08006, 0, false"})
+  void ofTheEarlierFailuresOnlyALockTimeoutCounts(String state, int code, boolean blocked) {
+    Exception failure = new IllegalStateException(new SQLException("failed", state, code));
+    StartAttempt start = new StartAttempt(60, false);
+    assertThat(start.wasBlocked(50, failure)).as("without a waiting transaction").isFalse();
+
+    start.transactionWaits(1);
+
+    assertThat(start.wasBlocked(50, failure)).isEqualTo(blocked);
   }
 }
