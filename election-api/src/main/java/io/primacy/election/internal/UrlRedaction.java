@@ -19,8 +19,8 @@ final class UrlRedaction {
 
   private static final String SERVER = "(?:\\[[\\w:.%]++]|[\\p{L}\\p{N}_.-]++)(?::\\d{1,5}+)?+";
   private static final Pattern SERVERS =
-      Pattern.compile(SERVER + "(?:," + SERVER + "){0,32}(?=[/\\\\?#;,\"')\\]>]|[.:]*+$|:\\*)");
-  private static final Pattern PUNCTUATION = Pattern.compile("[\"')\\]>.,:;]{1,4}$");
+      Pattern.compile(SERVER + "(?:," + SERVER + "){0,32}(?=[/\\\\?#;,\"')\\]}>]|[.:]*+$|:\\*)");
+  private static final Pattern PUNCTUATION = Pattern.compile("[\"')\\]}>.,:;]{1,4}$");
 
   /* Of a URL that has no scheme, or contains a space. */
   private static final Pattern QUERY = Pattern.compile("([?&][\\w.%-]++=)\\S+");

@@ -49,6 +49,7 @@ class FailureTextTest {
           https://x-access-token:S@git/a.git                 | https://git
           redis://:S@S@my_cache:6379/0                       | redis://my_cache:6379
           amqp://clerk:S/S@broker                            | amqp://***
+          {url=https://api.example}                          | {url=https://api.example}
           amqp://clerk:12/S@broker                           | amqp://***
           (wss://[::1]:80#S), then HTTP://bücher?S.          | (wss://[::1]:80), then HTTP://bücher.
           jdbc:postgresql://a:1,b:2/S                        | jdbc:postgresql://a:1,b:2
