@@ -62,6 +62,18 @@ public final class ProgramEvents {
         .with("token", token);
   }
 
+  /** A stop together cuts off what a program has left, which its exit code does not show. */
+  static NodeEvent pipelineAborted(String election, long token) {
+    return NodeEvent.of(
+            "program-pipeline-aborted",
+            "aborts the remaining processes of "
+                + election
+                + ", although its program exited with 0. To let them finish instead, set"
+                + " primacy.exec.stop-mode = in-order")
+        .with("election", election)
+        .with("token", token);
+  }
+
   /** The program has exited by itself, and is not meant to run only once. */
   public static NodeEvent restarts(String election, long token, long inMillis) {
     return NodeEvent.of(

@@ -23,6 +23,7 @@ public record QuietEvents(EventSink target, OnceOptions options) implements Even
       case "waiting" -> !options.limitsWait(); // Nothing else would explain an endless wait.
       case "check-failed" -> !NodeEvents.isCheckPending(event);
       case "program-stopping",
+          "program-pipeline-aborted",
           "program-pipeline-finishing",
           "program-killed",
           "program-killed-by-supervisor",

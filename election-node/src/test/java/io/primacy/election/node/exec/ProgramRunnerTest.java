@@ -177,6 +177,15 @@ class ProgramRunnerTest {
     assertThat(kinds()).doesNotContain("program-killed", "program-pipeline-finishing");
   }
 
+  @ParameterizedTest
+  @CsvSource({"0, dump | upload &, 1", "1, dump | upload &, 0", "0, nap;, 0"})
+  void anAbortIsReportedIfTheExitCodeHidesIt(int code, String work, int lines) throws Exception {
+    String script = bash("trap 'exit " + code + "' TERM; " + work + " wait");
+    stopOnceStarted(once(script, new CountDownLatch(1)));
+
+    assertThat(kinds()).filteredOn("program-pipeline-aborted"::equals).hasSize(lines);
+  }
+
   @Test
   @Tag("slow")
   void aJobWhoseScriptKeepsWaitingCommitsNothing() throws Exception {
