@@ -4,12 +4,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import java.math.BigInteger;
 import java.security.GeneralSecurityException;
-import java.security.KeyPairGenerator;
+import java.security.KeyFactory;
 import java.security.PrivateKey;
+import java.security.spec.RSAKeyGenParameterSpec;
+import java.security.spec.RSAPrivateCrtKeySpec;
 import java.util.Arrays;
 import java.util.Base64;
-import org.junit.jupiter.api.Tag;
+import java.util.Random;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -45,13 +49,29 @@ final class TlsTest {
     return "-----BEGIN " + kind + "-----\n" + base64 + "\n-----END " + kind + "-----\n";
   }
 
+  /* The format depends only on the lengths of the numbers, and a search for primes can take minutes. */
+  private static PrivateKey rsaKey(int size) throws GeneralSecurityException {
+    Random random = new Random(size);
+    Supplier<BigInteger> half = () -> new BigInteger(size / 2, random).setBit(size / 2 - 1);
+    BigInteger p = half.get();
+    BigInteger q = half.get();
+    return KeyFactory.getInstance("RSA")
+        .generatePrivate(
+            new RSAPrivateCrtKeySpec(
+                p.multiply(q),
+                RSAKeyGenParameterSpec.F4,
+                new BigInteger(size - 2, random),
+                p,
+                q,
+                half.get(),
+                half.get(),
+                half.get()));
+  }
+
   @ParameterizedTest
   @ValueSource(ints = {1024, 2048, 4096})
-  @Tag("slow")
   void aKeyInTheOldFormatOfRsaIsRead(int size) throws Exception {
-    KeyPairGenerator generator = KeyPairGenerator.getInstance("RSA");
-    generator.initialize(size);
-    PrivateKey key = generator.generateKeyPair().getPrivate();
+    PrivateKey key = rsaKey(size);
     byte[] encoded = key.getEncoded();
     // PKCS #8 puts 26 bytes before the old format, if that has at least 256 bytes.
     byte[] old = Arrays.copyOfRange(encoded, 26, encoded.length);
