@@ -7,6 +7,7 @@ import org.jspecify.annotations.Nullable;
  * Whether a session is alive. Everything that is shown to operators uses this judgement. Elections
  * and locks do not, because it depends on the time of day.
  */
+@SuppressWarnings("exports") // Callers do not need to read the annotations.
 public enum Liveness {
   ALIVE,
   /** It was not renewed within its lease. */

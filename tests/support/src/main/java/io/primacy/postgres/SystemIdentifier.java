@@ -47,7 +47,7 @@ final class SystemIdentifier {
 
   private static int checksum(ByteBuffer control, int length) {
     CRC32C sum = new CRC32C();
-    sum.update(control.array(), 0, length);
+    sum.update(control.slice(0, length));
     return (int) sum.getValue();
   }
 }

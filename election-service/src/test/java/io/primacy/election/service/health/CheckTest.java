@@ -108,7 +108,7 @@ class CheckTest {
   @Test
   void anExceptionIsReportedWithWhatWasTriedAndWithoutSecrets() throws IOException {
     try (Socket closed = new Socket()) { // It has the port, and does not listen.
-      closed.bind(new InetSocketAddress("127.0.0.1", 0));
+      closed.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
       String host = "127.0.0.1:" + closed.getLocalPort();
       assertEquals(
           "connection refused (tried to GET http://" + host + ")",

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import io.primacy.election.node.Commands;
 import io.primacy.election.node.Commands.Answer;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -77,7 +78,9 @@ class TwoNodesAndWitnessTest {
         int port = cluster.port(killed) + 1;
         // The reason is in the system's language.
         IOException reason =
-            assertThrows(IOException.class, () -> new Socket("127.0.0.1", port).close());
+            assertThrows(
+                IOException.class,
+                () -> new Socket(InetAddress.getLoopbackAddress(), port).close());
         String refused = "127.0.0.1:" + port + ": " + reason.getMessage();
         assertThat(status.err()).contains(refused);
       }
