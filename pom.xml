@@ -93,7 +93,7 @@
     <!-- How many test classes of a module run at once. Modules whose tests mostly wait raise it. -->
     <tests.processes>1</tests.processes>
     <!-- The tags of the tests that run, see CONTRIBUTING.md. The profiles 'service', 'soak' and 'one-test' change them. -->
-    <excludedGroups>slow | service | soak | containers</excludedGroups>
+    <excludedGroups>slow | service | soak | containers | alone</excludedGroups>
     <!-- What tests print goes to target/surefire-reports. -->
     <maven.test.redirectTestOutputToFile>true</maven.test.redirectTestOutputToFile>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
@@ -925,7 +925,7 @@
         <module>tests/spring-boot-4</module>
       </modules>
       <properties>
-        <excludedGroups>containers</excludedGroups>
+        <excludedGroups>containers | alone</excludedGroups>
         <simulation.jit>4</simulation.jit>
       </properties>
     </profile>

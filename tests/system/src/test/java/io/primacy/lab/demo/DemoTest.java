@@ -25,7 +25,11 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The command {@code demo} as a process. */
+/**
+ * The command {@code demo} as a process. The demo allows one failover only half a second, so no
+ * other test may compete with it for the processors.
+ */
+@Tag("alone")
 @Timeout(value = 180, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class DemoTest {
 
@@ -35,20 +39,17 @@ class DemoTest {
   @TempDir Path directory;
 
   @Test
-  @Tag("service")
   void allChecksPassAndNoFileRemains() throws Exception {
     requireThatAllChecksPass("zookeeper");
   }
 
   @ParameterizedTest
-  @Tag("soak")
   @ValueSource(strings = {"postgres", "mysql", "kubernetes", "raft", "atomix"})
   void allChecksPassOnTheOtherBackends(String backend) throws Exception {
     requireThatAllChecksPass(backend);
   }
 
   @Test
-  @Tag("soak")
   void theDemoShowsAMove() throws Exception {
     Process demo = start("zookeeper", "--json", "--move-to", "postgres");
     List<JsonNode> lines = new ArrayList<>();
@@ -86,7 +87,6 @@ class DemoTest {
   }
 
   @ParameterizedTest
-  @Tag("soak")
   @ValueSource(strings = {"zookeeper", "postgres", "mysql", "kubernetes", "raft", "atomix"})
   void noProcessAndNoFileRemainAfterSigterm(String backend) throws Exception {
     Process demo = start(backend, "--json");
@@ -110,7 +110,6 @@ class DemoTest {
   }
 
   @ParameterizedTest
-  @Tag("soak")
   @ValueSource(strings = {"zookeeper", "postgres", "mysql", "kubernetes"})
   void noProcessRemainsAfterSigkill(String backend) throws Exception {
     Process demo = start(backend, "--json");
