@@ -26,7 +26,6 @@
     <slf4j.version>2.0.18</slf4j.version>
     <!-- An application uses the whole starter, and the brokers' libraries do not agree on versions. -->
     <enforcer.skip>true</enforcer.skip>
-    <tests.processes>2</tests.processes>
   </properties>
 
   <dependencyManagement>

@@ -25,7 +25,7 @@
     <mysql-driver.version>26.10.0</mysql-driver.version>
     <!-- "mvn verify" leaves this module out, so its quick tests run with -Dservice too. -->
     <groups />
-    <tests.processes>3</tests.processes>
+    <tests.processes>2</tests.processes>
     <!-- These tests are slow, and every build already runs them with Spring Boot 3.5. -->
     <tests.excluded>%regex[.*(DocumentationTest|FencedTransactionsTest|RolloutTest).*]</tests.excluded>
     <!-- It has only tests, so there is no jar to install. -->
