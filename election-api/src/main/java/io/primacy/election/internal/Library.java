@@ -39,6 +39,11 @@ public final class Library {
   public void require(Supplier<?> probe) {
     try {
       Objects.requireNonNull(probe.get());
+    } catch (NoClassDefFoundError e) {
+      throw new BackendException(
+          "Cannot load the class %s. %s, with all of its dependencies."
+              .formatted(String.valueOf(e.getMessage()).replace('/', '.'), mismatch()),
+          e);
     } catch (LinkageError e) {
       throw new BackendException(mismatch() + ".", e);
     }

@@ -3,6 +3,8 @@ package io.primacy.election.atomix;
 import com.esotericsoftware.kryo.Kryo;
 import com.google.common.collect.Maps;
 import io.atomix.utils.serializer.Serializer;
+import io.netty.handler.codec.ReplayingDecoder;
+import io.netty.resolver.DefaultAddressResolverGroup;
 import io.primacy.election.internal.Library;
 import io.primacy.election.spi.BackendContext;
 import io.primacy.election.spi.BackendException;
@@ -60,6 +62,9 @@ public final class AtomixProvider implements ElectionProvider {
   public ElectionBackend open(BackendContext context) {
     new Library("Kryo", "com.esotericsoftware:kryo", "4.0", AtomixProvider.class)
         .require(() -> new Kryo.DefaultInstantiatorStrategy());
+    // Otherwise this would show only as connections that fail.
+    new Library("Netty", "io.netty:netty-handler", "4.1", AtomixProvider.class)
+        .require(() -> List.of(ReplayingDecoder.class, DefaultAddressResolverGroup.class));
     JavaAccess.require();
     return AtomixBackend.open(context);
   }

@@ -1,13 +1,17 @@
 package io.primacy.election.zookeeper;
 
+import io.netty.handler.ssl.SslHandler;
+import io.netty.resolver.DefaultAddressResolverGroup;
 import io.primacy.election.internal.Library;
 import java.io.IOException;
+import java.util.List;
 import java.util.stream.Stream;
 import org.apache.curator.framework.CuratorFrameworkFactory;
 import org.apache.zookeeper.Op;
 import org.apache.zookeeper.WatchedEvent;
 import org.apache.zookeeper.ZooKeeper;
 import org.apache.zookeeper.client.ZKClientConfig;
+import org.apache.zookeeper.common.NettyUtils;
 import org.apache.zookeeper.common.X509Util;
 
 /** What differs between ZooKeeper's clients from 3.5 on. An application can bring its own. */
@@ -32,6 +36,23 @@ final class ClientVersion {
     new Library("ZooKeeper", "org.apache.zookeeper:zookeeper", "3.6 or later", ClientVersion.class)
         .require(() -> ZKClientConfig.class);
     curator.require(() -> CuratorFrameworkFactory.builder().zkClientConfig(new ZKClientConfig()));
+  }
+
+  /** The client swallows these errors, so they would look like servers that do not answer. */
+  static void requireTransport(ZKClientConfig config) {
+    if (config.getProperty(ZKClientConfig.ZOOKEEPER_CLIENT_CNXN_SOCKET, "").endsWith("Netty")) {
+      new Library(
+              "Netty",
+              "io.netty:netty-handler",
+              "4.1 and netty-transport-native-epoll",
+              ClientVersion.class)
+          .require(
+              () ->
+                  List.of(
+                      SslHandler.class,
+                      DefaultAddressResolverGroup.class,
+                      NettyUtils.nioOrEpollSocketChannel()));
+    }
   }
 
   /** The zxid of the change. Negative unless both the client and the server are 3.9 or later. */

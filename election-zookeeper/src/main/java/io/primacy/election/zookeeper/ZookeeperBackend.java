@@ -37,8 +37,9 @@ final class ZookeeperBackend implements ElectionBackend {
 
   private ZookeeperBackend(BackendContext context) {
     this.layout = new Layout(context.settings().get(ZookeeperSettings.ROOT), context.namespace());
-    this.loop = context.environment().newLoop("zookeeper-" + context.node());
     ZKClientConfig client = ZookeeperSettings.clientConfig(context);
+    ClientVersion.requireTransport(client);
+    this.loop = context.environment().newLoop("zookeeper-" + context.node());
     this.errors = new ZookeeperErrors(layout.root(), new SaslSetup(client));
     this.survey =
         new ServerSurvey(
