@@ -60,7 +60,7 @@ final class KubernetesBackend implements ElectionBackend {
     EventLoop loop = context.environment().newLoop("kubernetes-calls-" + context.node());
     try {
       this.api = new ApiServer(access, loop, time, callTimeout.dividedBy(2));
-    } catch (RuntimeException e) {
+    } catch (RuntimeException | Error e) {
       loop.close();
       throw e;
     }

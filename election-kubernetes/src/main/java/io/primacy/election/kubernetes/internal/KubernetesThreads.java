@@ -1,10 +1,11 @@
 package io.primacy.election.kubernetes.internal;
 
 import io.primacy.election.spi.DaemonThreads;
+import io.primacy.election.spi.Registration;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
-import java.util.concurrent.SynchronousQueue;
+import java.util.concurrent.LinkedTransferQueue;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
@@ -16,11 +17,26 @@ import java.util.concurrent.TimeUnit;
  */
 public final class KubernetesThreads implements Executor {
 
-  /** Shared by all stores in this process, like their HTTP clients. */
+  /** For tasks that block. Shared by all stores in this process, like their HTTP clients. */
   public static final KubernetesThreads SHARED =
       new KubernetesThreads(task -> daemon("kubernetes-client", task));
 
+  /** For the HTTP clients' own tasks, which must never queue behind a call that waits for them. */
+  public static final KubernetesThreads HTTP =
+      new KubernetesThreads(task -> daemon("kubernetes-client-http", task));
+
+  /** Accepts a task only for an idle thread, so that the pool grows instead of queueing. */
+  private static final class HandOff extends LinkedTransferQueue<Runnable> {
+    private static final long serialVersionUID = 1;
+
+    @Override
+    public boolean offer(Runnable task) {
+      return tryTransfer(task);
+    }
+  }
+
   private final Queue<Runnable> waiting = new ConcurrentLinkedQueue<>();
+  private final HandOff turns = new HandOff();
   private final ThreadPoolExecutor pool;
 
   KubernetesThreads(ThreadFactory factory) {
@@ -30,7 +46,7 @@ public final class KubernetesThreads implements Executor {
             Integer.MAX_VALUE, // Bounded in practice by the limit on open requests.
             1, // Idle threads exit quickly.
             TimeUnit.SECONDS,
-            new SynchronousQueue<>(),
+            turns,
             factory);
   }
 
@@ -39,15 +55,30 @@ public final class KubernetesThreads implements Executor {
     waiting.add(task);
     try {
       pool.execute(this::runWaiting);
-    } catch (OutOfMemoryError e) { // This is how Java reports that it cannot create a thread. The
-      // task stays queued for a running thread, or for the thread that
-      // the next task starts.
+    } catch (OutOfMemoryError noThread) {
+      turns.put(this::runWaiting); // A thread may have just left runWaiting.
+    }
+  }
+
+  /** Keeps idle threads for the time when none can be created. Close the result only once. */
+  public Registration reserve(int count) {
+    addReserve(count);
+    return () -> addReserve(-count);
+  }
+
+  private synchronized void addReserve(int count) {
+    try {
+      pool.setCorePoolSize(pool.getCorePoolSize() + count);
+      pool.prestartAllCoreThreads();
+    } catch (OutOfMemoryError noThread) {
+      // The next tasks try again.
     }
   }
 
   private void runWaiting() {
     for (Runnable task = waiting.poll(); task != null; task = waiting.poll()) {
       task.run();
+      Thread.interrupted(); // The cancellation of one request must not abort the next.
     }
   }
 

@@ -10,6 +10,7 @@ import com.sun.net.httpserver.HttpServer;
 import io.primacy.election.spi.Environment;
 import io.primacy.election.spi.TimeSource;
 import io.primacy.election.tck.sim.VirtualTime;
+import io.primacy.testing.BlockedCommonPool;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.InetAddress;
@@ -30,6 +31,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -42,6 +44,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Timeout(300)
 @Tag("jdk")
 class CheckTest {
+
+  @AutoClose final BlockedCommonPool pool = new BlockedCommonPool(); // No check may need it.
 
   private static final Duration LIMIT = Duration.ofMinutes(1);
 

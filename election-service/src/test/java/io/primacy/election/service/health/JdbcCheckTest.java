@@ -8,12 +8,14 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.primacy.election.spi.Environment;
 import io.primacy.postgres.PostgresServer;
+import io.primacy.testing.BlockedCommonPool;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -22,6 +24,8 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(300)
 @Tag("service")
 class JdbcCheckTest {
+
+  @AutoClose final BlockedCommonPool pool = new BlockedCommonPool(); // No check may need it.
 
   private static final Duration LIMIT = Duration.ofMinutes(1);
 

@@ -8,10 +8,12 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.primacy.election.service.health.TimeServer.Manner;
 import io.primacy.election.spi.Environment;
 import io.primacy.election.spi.TimeSource;
+import io.primacy.testing.BlockedCommonPool;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -20,6 +22,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** The wall clock against a time server, a small one on the loopback. */
 @Timeout(300)
 class NtpCheckTest {
+
+  @AutoClose final BlockedCommonPool pool = new BlockedCommonPool(); // No check may need it.
 
   private static final Duration LIMIT = Duration.ofMinutes(1);
   private static final Duration SHORT = Duration.ofMillis(400);

@@ -25,7 +25,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.slf4j.Logger;
 
-/** An application has the API on the module path and its store on the class path. */
+/**
+ * An application has the API on the module path and its store on the class path. It also blocks the
+ * common pool, which no store may need to lead and renew.
+ */
 @Tag("service")
 class ModularApplicationTest {
 
@@ -81,6 +84,7 @@ class ModularApplicationTest {
     JavaCommand command =
         JavaCommand.of("--module=app/app.Main")
             .options("-p", classes + File.pathSeparator + location(Elections.class))
+            .options("-Djava.util.concurrent.ForkJoinPool.common.parallelism=3")
             .classPath(libraries + File.pathSeparator + location(Logger.class))
             .arguments(node, store.provider());
     if (store.provider().equals("atomix")) {

@@ -13,6 +13,7 @@ import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandler;
 import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -42,6 +43,7 @@ public final class ApiServer {
   private final Duration longestPause;
   private final ArrayDeque<Exchange> waiting = new ArrayDeque<>();
   private final Set<Sent> underWay = ConcurrentHashMap.newKeySet();
+  private final List<Registration> reservedThreads;
   private int open; // The number of requests in flight.
   private long notBefore; // The server has asked us to back off until then.
   private volatile boolean closed;
@@ -88,6 +90,9 @@ public final class ApiServer {
     this.time = time;
     this.longestPause = longestPause;
     this.notBefore = time.nanoTime();
+    // The watch and a renewal each block one thread, and the HTTP client needs one to answer them.
+    this.reservedThreads =
+        List.of(KubernetesThreads.SHARED.reserve(2), KubernetesThreads.HTTP.reserve(1));
   }
 
   public Access access() {
@@ -148,7 +153,7 @@ public final class ApiServer {
                     transmit(exchange, request, prepared.connections());
                   }
                 });
-          } catch (IOException | BackendException e) {
+          } catch (IOException | BackendException | LinkageError e) {
             link.failed();
             loop.execute(() -> end(exchange, () -> fail(exchange, e)));
           }
@@ -201,7 +206,7 @@ public final class ApiServer {
 
   private CompletableFuture<HttpResponse<byte[]>> send(
       HttpRequest request, SharedHttpClient used, BodyHandler<byte[]> body) {
-    CompletableFuture<HttpResponse<byte[]>> sent = used.client().sendAsync(request, body);
+    CompletableFuture<HttpResponse<byte[]>> sent = used.send(request, body);
     Sent one = new Sent(sent);
     underWay.add(one);
     sent.whenComplete((answer, failure) -> underWay.remove(one));
@@ -295,7 +300,7 @@ public final class ApiServer {
             ServerLink.Prepared prepared = link.prepare();
             HttpRequest request = prepared.at(path).GET().build();
             loop.execute(() -> follow(request, prepared.connections(), line, end));
-          } catch (IOException | BackendException e) {
+          } catch (IOException | BackendException | LinkageError e) {
             loop.execute(() -> end.completeExceptionally(link.problem(e)));
           }
         });
@@ -334,8 +339,12 @@ public final class ApiServer {
   }
 
   /** Aborts all requests. */
-  public void close() {
+  public synchronized void close() {
+    if (closed) {
+      return;
+    }
     closed = true;
+    reservedThreads.forEach(Registration::close);
     link.close();
     underWay.forEach(sent -> sent.response.cancel(true));
   }

@@ -225,10 +225,7 @@ final class ServerLink {
   private CompletableFuture<?> probe(Route route, BlockingQueue<Probe> results) throws IOException {
     Prepared prepared = prepare(route, access.tls());
     CompletableFuture<HttpResponse<byte[]>> sent =
-        prepared
-            .connections
-            .client()
-            .sendAsync(prepared.at("/version").build(), h -> new LimitedBody(null));
+        prepared.connections.send(prepared.at("/version").build(), h -> new LimitedBody(null));
     sent.whenComplete(
         (answer, failure) -> {
           Optional<String> problem =

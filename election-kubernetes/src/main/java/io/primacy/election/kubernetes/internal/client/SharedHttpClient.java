@@ -9,11 +9,16 @@ import java.net.InetSocketAddress;
 import java.net.ProxySelector;
 import java.net.URI;
 import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.net.http.HttpResponse.BodyHandler;
 import java.security.GeneralSecurityException;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.FutureTask;
 
 /**
  * An HTTP client shared by all stores in this process that use the same certificates and proxy.
@@ -40,7 +45,7 @@ final class SharedHttpClient {
               // With HTTP/2, the JDK would keep sending requests on a dead connection.
               .version(HttpClient.Version.HTTP_1_1)
               .sslContext(tls.context())
-              .executor(KubernetesThreads.SHARED);
+              .executor(KubernetesThreads.HTTP);
       proxy.map(ProxySelector::of).ifPresent(builder::proxy);
       this.client = builder.build();
     } catch (IOException | GeneralSecurityException | IllegalArgumentException e) {
@@ -81,8 +86,30 @@ final class SharedHttpClient {
     return tls.equals(otherTls) && proxy.equals(otherProxy);
   }
 
-  HttpClient client() {
-    return client;
+  /**
+   * Sends a request from another thread. The client's {@code sendAsync} would answer on the common
+   * pool, which the application can block. Cancelling the result aborts the request, or prevents it
+   * if it still waits for a thread.
+   */
+  CompletableFuture<HttpResponse<byte[]>> send(HttpRequest request, BodyHandler<byte[]> body) {
+    CompletableFuture<HttpResponse<byte[]>> response = new CompletableFuture<>();
+    FutureTask<Boolean> call =
+        new FutureTask<>(
+            () -> {
+              try {
+                return response.complete(client.send(request, body));
+              } catch (Exception | Error e) {
+                return response.completeExceptionally(e);
+              }
+            });
+    response.whenComplete(
+        (answer, failure) -> {
+          if (response.isCancelled()) {
+            call.cancel(true);
+          }
+        });
+    KubernetesThreads.SHARED.execute(call);
+    return response;
   }
 
   void worked() {
