@@ -25,6 +25,11 @@ public final class FailureText {
 
   private FailureText() {}
 
+  /** Call this early: a class that runs out of memory while it is initialized stays unusable. */
+  public static void initialize() {
+    of(new IllegalStateException("https://localhost/"));
+  }
+
   /** Runs the exception's own code, so do not call this on an event loop. Never throws. */
   public static String of(Throwable failure) {
     try {

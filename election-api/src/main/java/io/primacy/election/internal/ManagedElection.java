@@ -11,13 +11,7 @@ public interface ManagedElection {
 
   /** Also works through wrappers that delegate. Empty for an application's test double. */
   static Optional<ManagedElection> of(Elections elections, String name) {
-    try {
-      return elections.operations() instanceof Administration ours
-          ? Optional.of(ours.managed(name))
-          : Optional.empty();
-    } catch (UnsupportedOperationException e) {
-      return Optional.empty();
-    }
+    return Administration.find(elections).map(ours -> ours.managed(name));
   }
 
   /**

@@ -16,9 +16,8 @@ import org.jspecify.annotations.Nullable;
  * An event loop on one daemon thread.
  *
  * <p>The thread exists from the beginning and runs until the loop is closed, whatever a task
- * throws. It is the only thread that ends leaderships, and must do so even if the process has run
- * out of threads and memory. It therefore allocates nothing between two tasks, which no JDK
- * executor guarantees.
+ * throws. It must end leaderships even if the process has run out of threads and memory. It
+ * therefore allocates nothing between two tasks, which no JDK executor guarantees.
  */
 final class ThreadLoop implements EventLoop {
 
@@ -69,13 +68,14 @@ final class ThreadLoop implements EventLoop {
   public Registration schedule(Duration delay, Runnable task) {
     // The conversion saturates.
     long nanos = Math.min(FOREVER, TimeUnit.NANOSECONDS.convert(delay));
-    Entry entry;
+    Registration timer;
     boolean sleepsTooLong;
     synchronized (lock) {
       if (closed) {
         return () -> {};
       }
-      entry = new Entry(System.nanoTime() + nanos, submitted++, task);
+      Entry entry = new Entry(System.nanoTime() + nanos, submitted++, task);
+      timer = () -> cancel(entry); // First, so that a call that runs out of memory sets no timer.
       delayed.add(entry);
       // Wake the thread only if needed: every store call sets a timer, and few of them are due
       // next.
@@ -84,7 +84,7 @@ final class ThreadLoop implements EventLoop {
     if (sleepsTooLong) {
       LockSupport.unpark(thread);
     }
-    return () -> cancel(entry);
+    return timer;
   }
 
   private void cancel(Entry entry) {

@@ -13,6 +13,11 @@ public final class ThreadNames {
     return "primacy-" + node;
   }
 
+  /** Stops the work when the lease ends while the event loop hangs. */
+  public static String guardLoop(String node) {
+    return eventLoop(node) + "-guard";
+  }
+
   /** The prefix for the threads that run the application's code. */
   public static String callbacks(String node) {
     return eventLoop(node) + "-user";

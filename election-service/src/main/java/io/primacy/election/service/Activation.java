@@ -1,15 +1,13 @@
 package io.primacy.election.service;
 
-import static java.util.Objects.requireNonNull;
-
 import io.primacy.election.EndReason;
 import io.primacy.election.FencingToken;
 import io.primacy.election.Leadership;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiConsumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One leadership, as its components see it. Each fencing token has its own activation. All methods
@@ -19,9 +17,10 @@ public final class Activation {
 
   private final Leadership leadership;
   private final BiConsumer<Activation, Throwable> onFailure;
-  private final AtomicBoolean failed = new AtomicBoolean();
   private final CompletableFuture<EndReason> cancelled = new CompletableFuture<>();
   private volatile long cancelledAt; // Nanoseconds. Written before cancelled completes.
+  private boolean hasFailed; // Guarded by cancelled, as the next one.
+  private @Nullable Throwable unreported;
 
   Activation(Leadership leadership, BiConsumer<Activation, Throwable> onFailure) {
     this.onFailure = onFailure;
@@ -58,15 +57,44 @@ public final class Activation {
    * starts again after a pause.
    *
    * <p>Only the first call counts. After the activation {@linkplain #isCancelled was cancelled},
-   * the cause is only logged, so a late call cannot affect a later leadership.
+   * the cause is only logged, so a late call cannot affect a later leadership. The call also counts
+   * if memory has run out, and then takes effect once there is some again.
    *
    * @param cause is logged; operators also see the first line of its message, and of its root
    *     cause's
    */
   public void fail(Throwable cause) {
-    requireNonNull(cause, "cause");
-    if (!failed.getAndSet(true)) {
+    if (cause == null) { // The argument of requireNonNull needs memory when it is first used.
+      throw new NullPointerException("cause");
+    }
+    synchronized (cancelled) {
+      if (hasFailed) {
+        return;
+      }
+      hasFailed = true;
+      unreported = cause;
+    }
+    reportFailure();
+  }
+
+  /** Reports the failure, if that remains to be done. The service calls this periodically. */
+  void reportFailure() {
+    Throwable cause = swapUnreported(null);
+    if (cause == null) {
+      return;
+    }
+    try {
       onFailure.accept(this, cause);
+    } catch (VirtualMachineError e) {
+      swapUnreported(cause); // No waiting here, because the caller may hold the memory.
+    }
+  }
+
+  private @Nullable Throwable swapUnreported(@Nullable Throwable next) {
+    synchronized (cancelled) {
+      Throwable previous = unreported;
+      unreported = next;
+      return previous;
     }
   }
 

@@ -1,9 +1,10 @@
 package io.primacy.election.service;
 
+import io.primacy.election.internal.LogWriter;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 
-/** Calls the listeners, extensions and loggers of the application, and contains their failures. */
+/** Calls the listeners and extensions of the application, and contains their failures. */
 final class Callbacks {
 
   /* Applications may have configured this logger name. */
@@ -11,19 +12,14 @@ final class Callbacks {
 
   private Callbacks() {}
 
-  /**
-   * Calls application code, which includes loggers. An exception there must not prevent components
-   * from being stopped.
-   */
-  static void runSafely(Runnable call) {
+  /** An exception in application code must not prevent components from being stopped. */
+  static void runSafely(LogWriter log, Runnable call) {
     try {
       call.run();
     } catch (Exception | Error e) {
-      try {
-        LOG.log(Level.WARNING, "A listener, an extension or a logger threw an exception", e);
-      } catch (Exception | Error again) {
-        // The logger itself is failing, so nothing can be reported.
-      }
+      log.write(
+          () ->
+              LOG.log(Level.WARNING, "A listener, an extension or a logger threw an exception", e));
     }
   }
 }

@@ -1,5 +1,6 @@
 package io.primacy.election.service;
 
+import io.primacy.election.internal.LowMemory;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.Optional;
@@ -10,6 +11,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /** A call of application code on its own thread, so that it can be interrupted and abandoned. */
 final class ComponentCall {
@@ -21,7 +23,7 @@ final class ComponentCall {
     void run() throws Exception;
   }
 
-  private final CompletableFuture<Optional<Throwable>> result = new CompletableFuture<>();
+  private final CompletableFuture<@Nullable Throwable> result = new CompletableFuture<>();
   private final ThreadFactory threads;
   private final String name;
   private final Thread thread;
@@ -29,7 +31,7 @@ final class ComponentCall {
   private ComponentCall(String name, Body body, ThreadFactory threads) {
     this.threads = threads;
     this.name = name;
-    this.thread = ServiceThreads.daemon(threads, name, () -> result.complete(run(body)));
+    this.thread = ServiceThreads.daemon(threads, name, () -> run(body));
   }
 
   static ComponentCall begin(String name, Body body, ThreadFactory threads) {
@@ -57,6 +59,11 @@ final class ComponentCall {
           interrupted = true; // Keeps waiting. The flag is restored below.
         } catch (TimeoutException | ExecutionException e) {
           return result.isDone();
+        } catch (OutOfMemoryError e) { // Giving up would lose track of the call.
+          if (result.isDone() || unless.isDone() || until - System.nanoTime() <= 0) {
+            return result.isDone();
+          }
+          LowMemory.pause();
         }
       }
     } finally {
@@ -76,12 +83,12 @@ final class ComponentCall {
 
   /** The exception of the call, if it has returned with one. */
   Optional<Throwable> thrown() {
-    return result.getNow(Optional.empty());
+    return Optional.ofNullable(result.getNow(null));
   }
 
   /** Runs an action on another thread when the call returns, or at once if it has returned. */
   void whenReturned(Consumer<Optional<Throwable>> then) {
-    result.thenAcceptAsync(then, this::runLate);
+    result.thenRunAsync(() -> then.accept(thrown()), this::runLate);
   }
 
   private void runLate(Runnable task) {
@@ -101,12 +108,13 @@ final class ComponentCall {
         .collect(Collectors.joining(" < "));
   }
 
-  private static Optional<Throwable> run(Body body) {
+  /* Allocates nothing, because the call may have used up the memory. */
+  private void run(Body body) {
     try {
       body.run();
-      return Optional.empty();
+      result.complete(null);
     } catch (Throwable e) { // Any failure of application code ends only this call.
-      return Optional.of(e);
+      result.complete(e);
     }
   }
 }

@@ -2,6 +2,8 @@ package io.primacy.election.service;
 
 import io.primacy.election.EndReason;
 import io.primacy.election.Timing;
+import io.primacy.election.internal.LogWriter;
+import io.primacy.election.internal.LowMemory;
 import io.primacy.election.internal.TimeLimited;
 import io.primacy.election.service.LifecycleSettings.WhenStuck;
 import java.lang.System.Logger;
@@ -28,33 +30,33 @@ final class ComponentRunner implements LeaderWork {
 
   private static final Logger LOG = System.getLogger(ComponentRunner.class.getName());
   private static final Duration LEASE_CHECK = Duration.ofMillis(10);
+  private static final String NO_MEMORY = "there is no memory to stop the components";
 
   private final List<Component> components;
   private final Supplier<LifecycleSettings> settings;
   private final Timing timing;
   private final Halt halt;
+  private final LogWriter log;
   private final ThreadFactory threads;
 
   // Needs no lock: calls never overlap.
   private final ArrayDeque<Component> started = new ArrayDeque<>();
+  private @Nullable ComponentCall stopping; // Of the first of them, once it has been called.
   // Tokens by component name.
   private final Map<String, Long> stuck = new ConcurrentSkipListMap<>();
-
-  ComponentRunner(
-      List<Component> components, Supplier<LifecycleSettings> settings, Timing timing, Halt halt) {
-    this(components, settings, timing, halt, ServiceThreads.FACTORY);
-  }
 
   ComponentRunner(
       List<Component> components,
       Supplier<LifecycleSettings> settings,
       Timing timing,
       Halt halt,
+      LogWriter log,
       ThreadFactory threads) {
     this.components = List.copyOf(components);
     this.settings = settings;
     this.timing = timing;
     this.halt = halt;
+    this.log = log;
     this.threads = threads;
   }
 
@@ -75,9 +77,18 @@ final class ComponentRunner implements LeaderWork {
   @Override
   public void stop(Activation activation, EndReason reason, Reports reports) {
     while (!started.isEmpty()) {
-      Component component = started.pop();
-      reports.doing("stopping " + component.name() + ", " + started.size() + " left");
-      stop(component, activation, reason, reports);
+      Component component = started.element();
+      try {
+        reports.doing("stopping " + component.name() + ", " + (started.size() - 1) + " left");
+        stop(component, activation, reason, reports);
+        started.pop();
+        stopping = null;
+      } catch (OutOfMemoryError e) { // Nobody else would stop the components, so this is retried.
+        if (mustHalt()) {
+          halt.now(NO_MEMORY, Duration.ZERO);
+        }
+        LowMemory.pause();
+      }
     }
   }
 
@@ -97,6 +108,9 @@ final class ComponentRunner implements LeaderWork {
     boolean inTime = call.await(limit, activation.cancelled());
     if (!inTime) {
       call.interrupt();
+      if (!activation.isCancelled()) {
+        warnOfInterrupt("start", component, activation, setting("lifecycle.start-limit", limit));
+      }
       if (!returns(call, stopLimit(activation), activation)) {
         giveUp(call, component, activation, reports, "did not return from start", true);
         throwUnlessCancelled(activation, late(component, limit) + ", and did not return", null);
@@ -141,11 +155,14 @@ final class ComponentRunner implements LeaderWork {
     ComponentCall call;
     try {
       call =
-          begin(
-              "stop",
-              component,
-              activation,
-              () -> component.stop(activation, reasonNow(activation, reason)));
+          stopping != null
+              ? stopping
+              : begin(
+                  "stop",
+                  component,
+                  activation,
+                  () -> component.stop(activation, reasonNow(activation, reason)));
+      stopping = call;
     } catch (OutOfMemoryError e) { // This is how Java reports that it cannot create a thread.
       if (mustHalt()) {
         halt.now(
@@ -158,8 +175,11 @@ final class ComponentRunner implements LeaderWork {
     }
     if (!returns(call, beforeInterrupt, activation)) {
       call.interrupt();
-      if (!returns(call, limit.minus(beforeInterrupt), activation)) {
-        boolean late = System.nanoTime() - begun >= limit.toNanos();
+      boolean leaseEnds = System.nanoTime() - begun < beforeInterrupt.toNanos();
+      boolean returned = returns(call, limit.minus(beforeInterrupt), activation);
+      boolean late = System.nanoTime() - begun >= limit.toNanos();
+      warnOfInterrupt("stop", component, activation, stopSetting(limit, leaseEnds, activation));
+      if (!returned) {
         String what =
             "did not stop "
                 + (late ? "within " + limit.toMillis() + " ms" : "before the lease ended");
@@ -168,6 +188,32 @@ final class ComponentRunner implements LeaderWork {
       }
     }
     call.thrown().ifPresent(thrown -> warn(component, activation, thrown));
+  }
+
+  /** The setting that has ended the time for a stop; see {@link #stopLimit}. */
+  private String stopSetting(Duration limit, boolean leaseEnds, Activation activation) {
+    Duration each = settings.get().stopLimit();
+    if (leaseEnds) {
+      return setting("election.timing.lease", timing.lease());
+    } else if (limit.equals(each) && !each.equals(timing.drainLimit())) {
+      return setting("lifecycle.stop-limit", each);
+    } else if (mustHalt() && wasLost(activation)) {
+      return setting("election.timing.margin", timing.margin());
+    }
+    return setting("election.timing.drain-limit", timing.drainLimit())
+        + ", which also limits primacy.lifecycle.stop-limit";
+  }
+
+  private static String setting(String key, Duration value) {
+    return "primacy." + key + " (" + value.toMillis() + " ms)";
+  }
+
+  private void warnOfInterrupt(
+      String call, Component component, Activation activation, String setting) {
+    String warning =
+        "Interrupted the %s of %s in %s, because it took too long for %s"
+            .formatted(call, component.name(), activation, setting);
+    log.write(() -> LOG.log(Level.WARNING, warning));
   }
 
   /* An orderly reason invites a component to finish its work, for which it may be too late. */
@@ -238,9 +284,8 @@ final class ComponentRunner implements LeaderWork {
       String what,
       boolean starting) {
     String message = component.name() + " " + what;
-    Callbacks.runSafely(
-        () ->
-            LOG.log(Level.WARNING, "{0} in {1}; it is at {2}", message, activation, call.where()));
+    String where = call.where();
+    log.write(() -> LOG.log(Level.WARNING, "{0} in {1}; it is at {2}", message, activation, where));
     stuck.put(component.name(), activation.token().value());
     reports.stuck(component.name(), what);
     if (mustHalt()) {
@@ -258,7 +303,7 @@ final class ComponentRunner implements LeaderWork {
         });
   }
 
-  private static void stopHere(Component component, Activation activation, EndReason reason) {
+  private void stopHere(Component component, Activation activation, EndReason reason) {
     try {
       component.stop(activation, reasonNow(activation, reason));
     } catch (Exception | Error e) {
@@ -266,9 +311,13 @@ final class ComponentRunner implements LeaderWork {
     }
   }
 
-  private static void warn(Component component, Activation activation, Throwable thrown) {
-    String message = component.name() + " threw an exception while stopping in " + activation;
-    Callbacks.runSafely(() -> LOG.log(Level.WARNING, message, thrown));
+  private void warn(Component component, Activation activation, Throwable thrown) {
+    try {
+      String message = component.name() + " threw an exception while stopping in " + activation;
+      log.write(() -> LOG.log(Level.WARNING, message, thrown));
+    } catch (OutOfMemoryError e) {
+      // Passing it on would stop the component a second time.
+    }
   }
 
   private ComponentCall begin(

@@ -7,7 +7,10 @@ import io.primacy.election.ConfigurationException;
 import io.primacy.election.Contender;
 import io.primacy.election.Elections;
 import io.primacy.election.Names;
+import io.primacy.election.internal.Administration;
 import io.primacy.election.internal.FailureText;
+import io.primacy.election.internal.LogWriter;
+import io.primacy.election.internal.LowMemory;
 import io.primacy.election.internal.UnappliedSettings;
 import io.primacy.election.service.health.CheckConfig;
 import io.primacy.election.service.health.DatabaseAffinity;
@@ -58,6 +61,7 @@ public final class ElectionService implements AutoCloseable {
   private final Optional<DatabaseAffinity> database;
   private final Extensions extensions;
   private final HealthLog healthLog;
+  private final LogWriter log;
   private final EventLoop loop;
   private final NodeStatus status;
   private final AtomicBoolean partsClosed = new AtomicBoolean();
@@ -66,8 +70,9 @@ public final class ElectionService implements AutoCloseable {
   private ElectionService(Builder builder) {
     this.elections = builder.elections;
     this.components = Map.copyOf(builder.components);
-    this.extensions = new Extensions(builder.extensions);
-    this.healthLog = new HealthLog(elections::node);
+    this.log = Administration.logOf(elections);
+    this.extensions = new Extensions(builder.extensions, log);
+    this.healthLog = new HealthLog(elections::node, log);
     this.settings = builder.settings();
     requireTimeToStop(settings);
     builder.candidacies.forEach(
@@ -117,7 +122,7 @@ public final class ElectionService implements AutoCloseable {
             ? Lifecycle.of(
                 elections, election, components.getOrDefault(election, List.of()), () -> settings)
             : Lifecycle.of(elections, election, contender);
-    lifecycle.onChange(new TransitionLog(elections::node));
+    lifecycle.onChange(new TransitionLog(elections::node, log));
     lifecycle.onChange(
         (name, before, now) -> extensions.report(each -> each.phaseChanged(name, before, now)));
     return lifecycle;
@@ -134,7 +139,7 @@ public final class ElectionService implements AutoCloseable {
     health.start();
     database.ifPresent(DatabaseAffinity::start);
     candidacies.forEach(this::campaign);
-    loop.execute(this::refresh);
+    loop.execute(() -> LowMemory.repeat(loop, REFRESH_EVERY, this::refresh));
   }
 
   private void campaign(String election, CandidacyController candidacy) {
@@ -147,7 +152,6 @@ public final class ElectionService implements AutoCloseable {
 
   /* A session can end without a new view of the election. */
   private void refresh() {
-    loop.schedule(REFRESH_EVERY, this::refresh);
     lifecycles.values().forEach(Lifecycle::refresh);
     placements.forEach(WorkPlacement::check);
   }

@@ -1,6 +1,7 @@
 package io.primacy.election.service;
 
 import io.primacy.election.Contender;
+import io.primacy.election.internal.LogWriter;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
@@ -18,12 +19,14 @@ final class Extensions {
   private static final Duration CLOSE_LIMIT = Duration.ofSeconds(5);
 
   private final List<NodeExtension> all;
+  private final LogWriter log;
 
   /* Both guarded by this. */
   private final List<Thread> calling = new ArrayList<>();
   private boolean closed;
 
-  Extensions(List<NodeExtension> all) {
+  Extensions(List<NodeExtension> all, LogWriter log) {
+    this.log = log;
     this.all = List.copyOf(all);
   }
 
@@ -40,7 +43,7 @@ final class Extensions {
     for (NodeExtension extension : all) {
       if (begin()) {
         try {
-          Callbacks.runSafely(() -> change.accept(extension));
+          Callbacks.runSafely(log, () -> change.accept(extension));
         } finally {
           end();
         }
@@ -62,7 +65,7 @@ final class Extensions {
     if (!stopReporting()) {
       LOG.log(Level.WARNING, "Closing the extensions, although a callback has not returned");
     }
-    all.forEach(extension -> Callbacks.runSafely(extension::close));
+    all.forEach(extension -> Callbacks.runSafely(log, extension::close));
   }
 
   private synchronized boolean stopReporting() {

@@ -34,16 +34,17 @@ interface Halt {
    * supervisor then closes the session; without one, the session expires with its lease.
    */
   static void process(String why, Duration timeLeft) {
-    Thread report =
-        ServiceThreads.daemon(
-            "halt",
-            () -> {
-              Logger log = System.getLogger("io.primacy.election.service.ComponentRunner$Halt");
-              log.log(Level.ERROR, "This process ends now (lifecycle.when-stuck = halt): {0}", why);
-              System.out.flush();
-              System.err.flush();
-            });
     try {
+      Thread report =
+          ServiceThreads.daemon(
+              "halt",
+              () -> {
+                Logger log = System.getLogger("io.primacy.election.service.ComponentRunner$Halt");
+                log.log(
+                    Level.ERROR, "This process ends now (lifecycle.when-stuck = halt): {0}", why);
+                System.out.flush();
+                System.err.flush();
+              });
       report.start();
       report.join(waitMillis(timeLeft)); // Logging blocks if nobody reads the output.
     } catch (InterruptedException e) {

@@ -1,5 +1,6 @@
 package io.primacy.election.service;
 
+import io.primacy.election.internal.LogWriter;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.util.Set;
@@ -12,10 +13,12 @@ final class HealthLog {
   private static final Logger LOG = System.getLogger(HealthLog.class.getName());
 
   private final Supplier<String> node;
+  private final LogWriter writer;
   private final Set<String> started = ConcurrentHashMap.newKeySet();
   private final Set<String> failing = ConcurrentHashMap.newKeySet();
 
-  HealthLog(Supplier<String> node) {
+  HealthLog(Supplier<String> node, LogWriter writer) {
+    this.writer = writer;
     this.node = node;
   }
 
@@ -37,7 +40,7 @@ final class HealthLog {
   }
 
   private void log(Level level, String check, String result) {
-    Callbacks.runSafely(
+    writer.write(
         () -> LOG.log(level, "Health check '" + check + "' of " + node.get() + " " + result));
   }
 }

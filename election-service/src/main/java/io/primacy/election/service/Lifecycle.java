@@ -8,8 +8,10 @@ import io.primacy.election.ElectionView;
 import io.primacy.election.Elections;
 import io.primacy.election.EndReason;
 import io.primacy.election.Leadership;
+import io.primacy.election.internal.Administration;
 import io.primacy.election.internal.Advice;
 import io.primacy.election.internal.FailureText;
+import io.primacy.election.internal.LogWriter;
 import io.primacy.election.internal.ManagedElection;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
@@ -37,13 +39,20 @@ final class Lifecycle implements Contender, ElectionObserver {
   private final String election;
   private final LeaderWork work;
   private final StateBoard board;
-  private @Nullable Activation activation; // Confined to the calls of granted and revoked.
+  private final LogWriter log;
+
+  /* Allocated at the start, because memory may have run out by the stop. */
+  private record Term(Activation activation, LeaderWork.Reports reports) {}
+
+  private volatile @Nullable Term term; // Written by granted.
 
   Lifecycle(Elections elections, String election, LeaderWork work, InstantSource clock) {
     this.elections = requireNonNull(elections, "elections");
     this.election = requireNonNull(election, "election");
     this.work = work;
-    this.board = new StateBoard(election, clock, Advice.in(elections.config().namespace()));
+    this.log = Administration.logOf(elections);
+    this.board = new StateBoard(election, clock, Advice.in(elections.config().namespace()), log);
+    FailureText.initialize();
   }
 
   /**
@@ -73,7 +82,13 @@ final class Lifecycle implements Contender, ElectionObserver {
           "Components of '" + election + "' " + names + ": give each a unique name.");
     }
     LeaderWork work =
-        new ComponentRunner(List.copyOf(components), settings, elections.config().timing(), halt);
+        new ComponentRunner(
+            List.copyOf(components),
+            settings,
+            elections.config().timing(),
+            halt,
+            Administration.logOf(elections),
+            ServiceThreads.FACTORY);
     return new Lifecycle(elections, election, work, InstantSource.system());
   }
 
@@ -95,8 +110,12 @@ final class Lifecycle implements Contender, ElectionObserver {
     board.onChange(listener);
   }
 
-  /** Reads the state of the session again: a session can end without a new view of the election. */
+  /** Catches up on what no view of the election reports: a failure, or the end of the session. */
   void refresh() {
+    Term latest = term;
+    if (latest != null) {
+      latest.activation().reportFailure();
+    }
     Optional<ElectionView> view = elections.election(election).view();
     board.post(LifecycleStateMachine.Observation.of(elections.node(), elections.session(), view));
   }
@@ -112,13 +131,14 @@ final class Lifecycle implements Contender, ElectionObserver {
   public void granted(Leadership leadership) throws Exception {
     long token = leadership.token().value();
     Activation begun = new Activation(leadership, this::died);
-    activation = begun;
+    LeaderWork.Reports reports = board.reports(token);
+    term = new Term(begun, reports);
     board.leads(leadership);
     board.post(new LifecycleStateMachine.Input.Elected(token, "elected"));
     leadership.ending().thenAccept(reason -> end(begun, reason));
     leadership.ended().thenAccept(reason -> over(token, reason));
     try {
-      String what = work.start(begun, board.reports(token));
+      String what = work.start(begun, reports);
       if (!begun.isCancelled()) {
         board.post(new LifecycleStateMachine.Input.Started(token, what));
       }
@@ -140,12 +160,12 @@ final class Lifecycle implements Contender, ElectionObserver {
   private void died(Activation dead, Throwable cause) {
     String error = FailureText.of(cause);
     if (dead.isCancelled()) {
-      Callbacks.runSafely(
+      log.write(
           () ->
               LOG.log(Level.INFO, "A component failed after " + dead + " was cancelled: " + error));
       return;
     }
-    Callbacks.runSafely(() -> LOG.log(Level.WARNING, "A component has died in " + dead, cause));
+    log.write(() -> LOG.log(Level.WARNING, "A component has died in " + dead, cause));
     board.post(
         new LifecycleStateMachine.Input.StartFailed(
             dead.token().value(), "a component died: " + error));
@@ -158,18 +178,18 @@ final class Lifecycle implements Contender, ElectionObserver {
 
   @Override
   public void revoked(Leadership leadership, EndReason reason) throws Exception {
-    Activation ends = requireNonNull(activation, "granted comes before revoked");
+    Term ends = requireNonNull(term); // Even a message would need memory.
     try {
-      end(ends, reason);
+      end(ends.activation(), reason);
     } finally {
       stop(ends, reason);
     }
   }
 
-  private void stop(Activation ends, EndReason reason) throws Exception {
-    long token = ends.token().value();
+  private void stop(Term ends, EndReason reason) throws Exception {
+    long token = ends.activation().token().value();
     try {
-      work.stop(ends, reason, board.reports(token));
+      work.stop(ends.activation(), reason, ends.reports());
     } finally {
       board.post(new LifecycleStateMachine.Input.Stopped(token, words(reason)));
     }

@@ -10,6 +10,8 @@ import io.primacy.election.FencingToken;
 import io.primacy.election.LeaderElection;
 import io.primacy.election.Leadership;
 import io.primacy.election.Timing;
+import io.primacy.election.internal.Administration;
+import io.primacy.election.internal.LogWriter;
 import io.primacy.election.service.health.Prober;
 import io.primacy.election.service.health.Prober.Answer;
 import io.primacy.election.service.health.Schedule;
@@ -46,6 +48,7 @@ public final class LockMigration implements AutoCloseable {
 
   private final LeaderElection election;
   private final Timing timing;
+  private final LogWriter log;
   private final Candidacy candidacy;
   private final Contender contender;
   private final BooleanSupplier oldLock;
@@ -70,6 +73,7 @@ public final class LockMigration implements AutoCloseable {
       BooleanSupplier oldLock,
       Environment environment) {
     this.election = elections.election(election);
+    this.log = Administration.logOf(elections);
     this.timing = elections.config().timing();
     this.candidacy = requireNonNull(candidacy, "candidacy");
     this.contender = requireNonNull(contender, "contender");
@@ -191,7 +195,9 @@ public final class LockMigration implements AutoCloseable {
 
   private void checked(Answer<Boolean> answer) {
     if (answer.value().isEmpty()) {
-      warn(new TimeoutException(answer.failure()));
+      warn(
+          new TimeoutException(
+              answer.failure() + "; a check may take a quarter of primacy.election.timing.lease"));
     }
     oldLockHeld = answer.value().orElse(false);
     BothLocks current = leadership;
@@ -227,8 +233,8 @@ public final class LockMigration implements AutoCloseable {
   }
 
   private void withdraw() {
-    isCandidate = false;
     withdrawn = election.withdraw().toCompletableFuture();
+    isCandidate = false;
   }
 
   private boolean holdsOldLock() {
@@ -245,10 +251,9 @@ public final class LockMigration implements AutoCloseable {
   private void warn(Throwable why) {
     if (!failing) {
       failing = true;
-      LOG.log(
-          Level.WARNING,
-          "The old lock of " + election.name() + " cannot be checked, so it counts as lost",
-          why);
+      String warning =
+          "The old lock of " + election.name() + " cannot be checked, so it counts as lost";
+      log.write(() -> LOG.log(Level.WARNING, warning, why));
     }
   }
 

@@ -2,6 +2,7 @@ package io.primacy.election.service;
 
 import io.primacy.election.Leadership;
 import io.primacy.election.internal.Advice;
+import io.primacy.election.internal.LogWriter;
 import java.time.InstantSource;
 import java.util.ArrayDeque;
 import java.util.List;
@@ -22,6 +23,7 @@ final class StateBoard {
   private final String election;
   private final InstantSource clock;
   private final Advice advice;
+  private final LogWriter log;
   private final List<LifecycleListener> listeners = new CopyOnWriteArrayList<>();
 
   private final Object lock = new Object();
@@ -31,7 +33,8 @@ final class StateBoard {
   private boolean notifying; // Guarded by lock.
   private volatile Shown shown; // Written with the lock, read by anyone.
 
-  StateBoard(String election, InstantSource clock, Advice advice) {
+  StateBoard(String election, InstantSource clock, Advice advice, LogWriter log) {
+    this.log = log;
     this.advice = advice;
     this.election = election;
     this.clock = clock;
@@ -76,7 +79,6 @@ final class StateBoard {
       boolean changed = next.phase() != machine.phase();
       boolean resting =
           input instanceof LifecycleStateMachine.Input.Seen && !next.held() && !next.ending();
-      machine = next;
       LifecycleState before = shown.state();
       if (changed) {
         show(of(next, advice.complete(input.reason())));
@@ -84,12 +86,20 @@ final class StateBoard {
       } else if (resting && next.phase() != LifecycleState.Phase.FAILED) {
         show(withDetail(before, advice.complete(input.reason())));
       }
+      machine = next; // Last, so that the input can be repeated if memory runs out.
       if (notifying) {
         return;
       }
       notifying = true;
     }
-    notifyListeners();
+    try {
+      notifyListeners();
+    } catch (Error e) {
+      synchronized (lock) {
+        notifying = false; // The next input delivers the rest.
+      }
+      throw e;
+    }
   }
 
   /** Receives the reports of the work of one leadership. */
@@ -107,13 +117,14 @@ final class StateBoard {
       @Override
       public void stuck(String component, String what) {
         post(new LifecycleStateMachine.Input.Stuck(component + " " + what));
-        listeners.forEach(listener -> Callbacks.runSafely(() -> listener.stuck(component, what)));
+        listeners.forEach(
+            listener -> Callbacks.runSafely(log, () -> listener.stuck(component, what)));
       }
 
       @Override
       public void freed(String component) {
         post(new LifecycleStateMachine.Input.Freed(component + " returned after all"));
-        listeners.forEach(listener -> Callbacks.runSafely(() -> listener.freed(component)));
+        listeners.forEach(listener -> Callbacks.runSafely(log, () -> listener.freed(component)));
       }
     };
   }
@@ -129,7 +140,7 @@ final class StateBoard {
         }
       }
       for (LifecycleListener listener : listeners) {
-        Callbacks.runSafely(() -> listener.changed(election, change.before(), change.now()));
+        Callbacks.runSafely(log, () -> listener.changed(election, change.before(), change.now()));
       }
     }
   }

@@ -1,5 +1,6 @@
 package io.primacy.election.service;
 
+import io.primacy.election.internal.LogWriter;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.util.OptionalLong;
@@ -16,10 +17,12 @@ final class TransitionLog implements LifecycleListener {
   public static final String NAME = "primacy.transitions";
 
   private final Supplier<String> node;
+  private final LogWriter writer;
   private final Logger log = System.getLogger(NAME);
 
   /** A log for a node, whose name can change. */
-  public TransitionLog(Supplier<String> node) {
+  public TransitionLog(Supplier<String> node, LogWriter writer) {
+    this.writer = writer;
     this.node = node;
   }
 
@@ -30,7 +33,9 @@ final class TransitionLog implements LifecycleListener {
           case FAILED -> Level.WARNING;
           case PASSIVE, STANDBY, ACTIVATING, ACTIVE, DRAINING -> Level.INFO;
         };
-    log.log(level, () -> line(election, before, now));
+    if (log.isLoggable(level)) {
+      writer.write(() -> log.log(level, () -> line(election, before, now)));
+    }
   }
 
   private String line(String election, LifecycleState before, LifecycleState now) {

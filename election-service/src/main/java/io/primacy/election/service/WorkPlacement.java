@@ -9,6 +9,8 @@ import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
 import java.util.function.Consumer;
 
 /**
@@ -36,7 +38,7 @@ final class WorkPlacement {
   private final TimeSource time;
   private final Consumer<String> warnings;
 
-  private volatile boolean handingOver; // Reset by the thread that reports the outcome.
+  private Future<?> handover = CompletableFuture.completedFuture(null);
   private long nextHandover;
   private long explainedToken;
   private boolean differs;
@@ -79,7 +81,7 @@ final class WorkPlacement {
   /* The handover is retried, because a pause or a dead successor makes it fail. */
   private void handOver(Leadership leadership, String successor) {
     long now = time.nanoTime();
-    if (handingOver || now - nextHandover < 0) {
+    if (!handover.isDone() || now - nextHandover < 0) {
       return;
     }
     if (explainedToken != leadership.token().value()) {
@@ -91,9 +93,8 @@ final class WorkPlacement {
           election.name(),
           successor);
     }
-    handingOver = true;
     nextHandover = now + elections.config().timing().renewEvery().toNanos();
-    election.handOver(successor).whenComplete((outcome, e) -> handingOver = false);
+    handover = election.handOver(successor).toCompletableFuture();
   }
 
   private void warnIfLasting(List<String> others) {

@@ -3,6 +3,7 @@ package io.primacy.election.service;
 import static io.primacy.testing.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.primacy.election.internal.LogWriter;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.Test;
@@ -19,7 +20,7 @@ class ExtensionsTest {
             log.add("closed");
           }
         };
-    Extensions extensions = new Extensions(List.of(extension));
+    Extensions extensions = new Extensions(List.of(extension), new LogWriter());
     Thread closing = new Thread(extensions::close);
 
     extensions.report(

@@ -3,6 +3,7 @@ package io.primacy.election.service;
 import io.primacy.election.Candidacy;
 import io.primacy.election.Elections;
 import io.primacy.election.Timing;
+import io.primacy.election.internal.LogWriter;
 import io.primacy.election.service.LifecycleSettings.WhenStuck;
 import io.primacy.election.tck.sim.SimulatedStore;
 import io.primacy.election.tck.sim.VirtualTime;
@@ -73,6 +74,7 @@ final class Rehearsal implements AutoCloseable {
             () -> settings,
             elections.config().timing(),
             (why, timeLeft) -> halts.add(why),
+            new LogWriter(),
             threads);
     return heard(new Lifecycle(elections, "ledger", work, InstantSource.system()));
   }

@@ -2,6 +2,7 @@ package io.primacy.testing;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.logging.Formatter;
 import java.util.logging.Handler;
@@ -24,12 +25,16 @@ public final class LogCapture implements AutoCloseable {
 
   private final List<Captured> captured = new ArrayList<>();
   private final List<LogRecord> records = new CopyOnWriteArrayList<>();
+  private volatile CompletableFuture<?> pipe = CompletableFuture.completedFuture(null);
   private final Handler handler =
       new Handler() {
         @Override
         public void publish(LogRecord record) {
           if (isLoggable(record)) {
+            CompletableFuture<?> present =
+                pipe; // Read first: a recorded line is not blocked later.
             records.add(record);
+            present.join();
           }
         }
 
@@ -94,6 +99,11 @@ public final class LogCapture implements AutoCloseable {
     return messages().stream().anyMatch(message -> message.contains(text));
   }
 
+  /** Blocks every thread that logs until this is closed, like a pipe that nobody reads. */
+  public void block() {
+    pipe = new CompletableFuture<>();
+  }
+
   /** Forgets the records so far. */
   public void clear() {
     records.clear();
@@ -102,6 +112,7 @@ public final class LogCapture implements AutoCloseable {
   /** Stops recording and restores the levels of the loggers. The records remain readable. */
   @Override
   public void close() {
+    pipe.complete(null);
     for (Captured each : captured) {
       each.logger().removeHandler(handler);
       each.logger().setLevel(each.previousLevel());

@@ -46,6 +46,7 @@ import io.primacy.election.core.store.RecordUpdate;
 import io.primacy.election.core.store.RecordUpdate.Found;
 import io.primacy.election.internal.Administration;
 import io.primacy.election.internal.ElectionDetails;
+import io.primacy.election.internal.LogWriter;
 import io.primacy.election.internal.ManagedElection;
 import io.primacy.election.internal.RecordKinds;
 import io.primacy.election.internal.ShardPlan;
@@ -139,6 +140,11 @@ public final class Operator implements Administration {
         electionKey(name),
         ElectionRecord.FORMAT,
         found -> details(electionView(name, found), found.content().orElse(ElectionRecord.EMPTY)));
+  }
+
+  @Override
+  public LogWriter log() {
+    return context.log();
   }
 
   @Override

@@ -3,21 +3,29 @@ package io.primacy.election.core.election;
 import io.primacy.election.EndReason;
 import io.primacy.election.core.loop.Serial;
 import io.primacy.election.internal.FailureText;
+import io.primacy.election.internal.LogWriter;
+import io.primacy.election.threads.Threads;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Calls a contender: {@code granted}, then {@code revoked}, once for each leadership, in order and
- * never at the same time. The event loop submits the calls, and threads for user code run them.
+ * never at the same time. The event loop and the guard of the lease submit the calls, and threads
+ * for user code run them.
  */
 final class ContenderCalls {
 
+  private static final String NO_MEMORY = "java.lang.OutOfMemoryError";
+
   private final Executor threads;
   private final Serial serial;
-  private boolean granted; // True between granted and revoked. Confined to the serial executor.
+  private final LogWriter log;
+  private @Nullable HeldLeadership granted; // Until revoked. Confined to the serial executor.
 
-  ContenderCalls(Executor threads) {
+  ContenderCalls(Executor threads, LogWriter log) {
     this.threads = threads;
+    this.log = log;
     this.serial = new Serial(threads);
   }
 
@@ -33,9 +41,20 @@ final class ContenderCalls {
           if (!leadership.isHeld() || !leadership.takeGrant()) {
             return;
           }
-          granted = true;
-          result.accept(callGranted(leadership));
+          granted = leadership;
+          report(callGranted(leadership), result);
         });
+  }
+
+  private static void report(boolean returned, Consumer<Boolean> result) {
+    while (true) {
+      try {
+        result.accept(returned);
+        return;
+      } catch (OutOfMemoryError e) {
+        Threads.pauseForMemory();
+      }
+    }
   }
 
   /**
@@ -46,8 +65,8 @@ final class ContenderCalls {
   void revoke(HeldLeadership leadership, EndReason reason, Runnable finished) {
     serial.execute(
         () -> {
-          if (granted) {
-            granted = false;
+          if (leadership.equals(granted)) {
+            granted = null;
             callRevoked(leadership, reason);
           }
           leadership.lastCallReturned();
@@ -71,19 +90,28 @@ final class ContenderCalls {
   }
 
   /* Even an Error from user code counts only as a failure of that code, not of the node. */
-  private static boolean callGranted(HeldLeadership leadership) {
+  private boolean callGranted(HeldLeadership leadership) {
     try {
       leadership.contender().granted(leadership);
       return true;
     } catch (Exception | Error e) {
-      leadership.startFailed(FailureText.of(e));
+      noteFailure(leadership, e);
       logFailure("granted", leadership, e);
       return false;
     }
   }
 
+  /* If an error escaped here, the node would keep leading without its work. */
+  private static void noteFailure(HeldLeadership leadership, Throwable thrown) {
+    try {
+      leadership.startFailed(FailureText.of(thrown));
+    } catch (OutOfMemoryError | LinkageError e) { // The former can leave a class uninitialized.
+      leadership.startFailed(NO_MEMORY);
+    }
+  }
+
   /* Allocates nothing, because the leadership may have ended when memory ran out. */
-  private static void callRevoked(HeldLeadership leadership, EndReason reason) {
+  private void callRevoked(HeldLeadership leadership, EndReason reason) {
     try {
       leadership.contender().revoked(leadership, reason);
     } catch (Exception | Error e) {
@@ -91,12 +119,13 @@ final class ContenderCalls {
     }
   }
 
-  private static void logFailure(String method, HeldLeadership leadership, Throwable thrown) {
+  private void logFailure(String method, HeldLeadership leadership, Throwable thrown) {
     if (thrown instanceof InterruptedException) {
       Thread.currentThread().interrupt();
     }
     try {
-      Serial.warn("The contender threw from " + method + " of " + leadership, thrown);
+      String warning = "The contender threw from " + method + " of " + leadership;
+      log.write(() -> Serial.warn(warning, thrown));
     } catch (OutOfMemoryError e) {
       Serial.warn("The contender threw", thrown);
     }

@@ -9,6 +9,7 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.jspecify.annotations.Nullable;
 
 /** A leadership of this process. The event loop ends it, and any thread may query it. */
 public final class HeldLeadership implements Leadership {
@@ -23,6 +24,7 @@ public final class HeldLeadership implements Leadership {
   private final AtomicBoolean isGrantPending = new AtomicBoolean(true);
   private volatile boolean hasCallsLeft = true;
   private volatile String startError = "";
+  private @Nullable EndReason endReason; // Guarded by ending.
 
   public HeldLeadership(String election, long epoch, Lease lease, Contender contender) {
     this.election = election;
@@ -68,6 +70,16 @@ public final class HeldLeadership implements Leadership {
   /** From now on, {@link #isHeld} returns false. */
   public void end() {
     over = true;
+  }
+
+  /** The first reason that the event loop or the guard has given. The work gets no other. */
+  EndReason settleReason(EndReason reason) {
+    synchronized (ending) { // Not on this object, which user code could lock.
+      if (endReason == null) {
+        endReason = reason;
+      }
+      return endReason;
+    }
   }
 
   /** Returns true only once: either to call {@code granted}, or to prevent that call. */

@@ -8,6 +8,7 @@ import io.primacy.election.core.loop.Timer;
 import io.primacy.election.core.session.Decider;
 import io.primacy.election.core.session.Session;
 import io.primacy.election.core.store.CoreContext;
+import io.primacy.election.spi.Registration;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
@@ -43,10 +44,11 @@ public final class LeadershipRunner {
   private final Listener listener;
   private final ContenderCalls calls;
   private @Nullable HeldLeadership held;
+  private Registration guarded = () -> {};
   private @Nullable Timer slowStart; // Set while the contender is starting.
   private boolean startHangs;
   private @Nullable Timer drainLimit; // Set while the contender is stopping.
-  private @Nullable EndReason stopReason; // The reason that the contender was given.
+  private boolean isStopping; // The contender was asked to stop.
   private @Nullable HeldLeadership unfinished; // It has ended before the contender returned.
   private @Nullable HeldLeadership overdue; // The same, but a lease or more ago.
   private @Nullable Timer returnLimit;
@@ -62,7 +64,7 @@ public final class LeadershipRunner {
     this.session = session;
     this.publisher = publisher;
     this.listener = listener;
-    this.calls = new ContenderCalls(context.callbacks());
+    this.calls = new ContenderCalls(context.callbacks(), context.log());
   }
 
   boolean isLeader() {
@@ -89,9 +91,17 @@ public final class LeadershipRunner {
     publisher.leads(leadership);
     calls.grant(
         leadership, returned -> context.loop().execute(() -> started(leadership, returned)));
+    guarded = session.guard().watch(reason -> tellOfLoss(leadership, reason));
     slowStart = context.timer(this::warnOfSlowStart);
     slowStart.set(context.now() + SLOW_START.toNanos());
     LOG.log(Level.INFO, session.node() + " leads " + election + " with token " + epoch);
+  }
+
+  /* Runs on the guard's loop. The event loop still ends the leadership when it continues. */
+  private void tellOfLoss(HeldLeadership leadership, EndReason reason) {
+    EndReason reported = leadership.settleReason(reason);
+    calls.revoke(leadership, reported, () -> {});
+    calls.publishEnd(leadership, reported);
   }
 
   private void started(HeldLeadership leadership, boolean returned) {
@@ -100,7 +110,7 @@ public final class LeadershipRunner {
       cancelSlowStart();
     }
     listener.started(leadership, returned);
-    if (wasSlow && returned && stopReason == null) {
+    if (wasSlow && returned && !isStopping) {
       LOG.log(Level.INFO, "The work of " + session.node() + " in " + election + " has started");
     }
   }
@@ -152,9 +162,10 @@ public final class LeadershipRunner {
     Timer limit = context.timer(() -> listener.stopped(true));
     limit.set(context.now() + context.timing().drainLimit().toNanos());
     drainLimit = limit;
-    stopReason = reason;
-    calls.publishEnding(leadership, reason);
-    calls.revoke(leadership, reason, () -> reportStopped(leadership));
+    EndReason reported = leadership.settleReason(reason);
+    calls.publishEnding(leadership, reported);
+    calls.revoke(leadership, reported, () -> reportStopped(leadership));
+    isStopping = true;
   }
 
   private void reportStopped(HeldLeadership leadership) {
@@ -176,16 +187,17 @@ public final class LeadershipRunner {
     HeldLeadership leadership = requireNonNull(held, "ended while leading");
     leadership.end();
     publisher.leadsNoMore();
-    EndReason reported = stopReason != null ? stopReason : reason;
-    if (stopReason == null) {
+    EndReason reported = leadership.settleReason(reason);
+    if (!isStopping) {
       calls.revoke(leadership, reported, () -> {});
     }
     calls.publishEnd(leadership, reported);
+    guarded.close();
     cancelDrainLimit();
     cancelSlowStart();
     awaitReturn(leadership);
     held = null;
-    stopReason = null;
+    isStopping = false;
     LOG.log(
         Level.INFO,
         session.node()

@@ -6,8 +6,10 @@ import io.primacy.election.HeldLock;
 import io.primacy.election.LockHolder;
 import io.primacy.election.core.loop.Timer;
 import io.primacy.election.core.safety.Lease;
+import io.primacy.election.core.session.LeaseGuard;
 import io.primacy.election.core.store.CoreContext;
 import io.primacy.election.spi.Excerpt;
+import io.primacy.election.spi.Registration;
 import java.util.Collections;
 import java.util.Map;
 import java.util.Optional;
@@ -30,6 +32,7 @@ final class GrantedLock implements HeldLock {
   private final Map<String, Long> tokens;
   private final LockHolder holder;
   private final Lease lease;
+  private final LeaseGuard guard;
   private final CompletableFuture<End> endOnLoop = new CompletableFuture<>();
   private volatile @Nullable End end; // Written under the lock on this.
   private int pins; // Guarded by this, as the next two.
@@ -41,13 +44,14 @@ final class GrantedLock implements HeldLock {
       LockScope scope,
       Map<String, Long> tokens,
       LockHolder holder,
-      Lease lease) {
+      LockHost.OwnSession session) {
     this.request = request;
     this.scope = scope;
     this.context = scope.context();
     this.tokens = tokens;
     this.holder = holder;
-    this.lease = lease;
+    this.lease = session.lease();
+    this.guard = session.guard();
   }
 
   @Override
@@ -86,12 +90,15 @@ final class GrantedLock implements HeldLock {
       }
       ended = stage;
     }
+    Runnable tell = () -> result.complete(endAs(End.LOST));
+    Registration guarded = guard.watch(reason -> context.callbacks().execute(tell));
+    result.thenRun(guarded::close);
     // The call fails if the event loop stops, and the lock has ended then, too.
     scope
         .node()
         .<End>callUntilClosed(
             call -> endOnLoop.thenAcceptAsync(call::complete, context.callbacks()))
-        .whenComplete((how, failure) -> result.complete(endAs(End.LOST)));
+        .whenComplete((how, failure) -> tell.run());
     return stage;
   }
 

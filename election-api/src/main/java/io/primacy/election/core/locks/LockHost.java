@@ -6,6 +6,7 @@ import io.primacy.election.core.record.ElectionRecord.Holder;
 import io.primacy.election.core.safety.Lease;
 import io.primacy.election.core.safety.Peer.Status;
 import io.primacy.election.core.session.Decider;
+import io.primacy.election.core.session.LeaseGuard;
 import io.primacy.election.core.session.Session;
 import java.util.Optional;
 import java.util.Set;
@@ -15,7 +16,7 @@ import java.util.TreeSet;
 final class LockHost {
 
   /** This node while its session is open and its lease is valid. */
-  record OwnSession(Holder holder, Lease lease, long recordVersion) {}
+  record OwnSession(Holder holder, Lease lease, LeaseGuard guard, long recordVersion) {}
 
   private final NodeScope node;
 
@@ -28,7 +29,9 @@ final class LockHost {
     return session
         .self()
         .map(self -> new Holder(self.node(), self.incarnation(), self.leaseMillis()))
-        .map(holder -> new OwnSession(holder, session.lease(), session.recordVersion()));
+        .map(
+            holder ->
+                new OwnSession(holder, session.lease(), session.guard(), session.recordVersion()));
   }
 
   /** Calls back when the {@link #status} of a watched node may have changed. */

@@ -158,11 +158,7 @@ final class LockRequest {
     keys.forEach((bucket, ofBucket) -> ofBucket.forEach(key -> byKey.put(key, tokens.get(bucket))));
     lock =
         new GrantedLock(
-            this,
-            scope,
-            byKey,
-            scope.session().holder(session.holder().node(), lost),
-            session.lease());
+            this, scope, byKey, scope.session().holder(session.holder().node(), lost), session);
     reply().grant(lock);
   }
 

@@ -54,12 +54,6 @@ public final class CallbackExecutor implements Executor, AutoCloseable {
   }
 
   private void runRejected(Once task, Throwable why) {
-    if (!warned.getAndSet(true)) {
-      LOG.log(
-          Level.WARNING,
-          "The callback executor rejected a task; rejected tasks run on their own threads",
-          why);
-    }
     try {
       Threads.start(ThreadNames.rejectedCallback(name), task);
     } catch (OutOfMemoryError noThread) {
@@ -68,6 +62,12 @@ public final class CallbackExecutor implements Executor, AutoCloseable {
       } else {
         loop.schedule(pause, () -> execute(task));
       }
+    }
+    if (!warned.getAndSet(true)) { // Last, because the log may block.
+      LOG.log(
+          Level.WARNING,
+          "The callback executor rejected a task; rejected tasks run on their own threads",
+          why);
     }
   }
 

@@ -49,11 +49,13 @@ import io.primacy.election.core.store.CoreContext;
 import io.primacy.election.core.store.SpiLinkage;
 import io.primacy.election.core.store.StoreClient;
 import io.primacy.election.internal.Advice;
+import io.primacy.election.internal.LogWriter;
 import io.primacy.election.internal.RecoveryControl;
 import io.primacy.election.internal.UnappliedSettings;
 import io.primacy.election.internal.VoterMonitor;
 import io.primacy.election.spi.ElectionBackend;
 import io.primacy.election.spi.Environment;
+import io.primacy.election.spi.EventLoop;
 import io.primacy.election.spi.Registration;
 import io.primacy.election.threads.ThreadNames;
 import java.time.Duration;
@@ -109,6 +111,7 @@ public final class Node implements Elections, NodeScope, RecoveryControl {
       ElectionsConfig config,
       Environment environment,
       NodeLoop loop,
+      EventLoop guardLoop,
       MoveAwareBackend backend,
       Safety safety,
       Function<LeaseRules.State, LeaseRules.Choice> leases) {
@@ -126,7 +129,9 @@ public final class Node implements Elections, NodeScope, RecoveryControl {
     Advice advice = isNode ? Advice.in(config.namespace()) : Advice.UNCHANGED;
     StoreClient store =
         new StoreClient(backend, loop, loop.urgent(), environment.time(), longestCall, advice);
-    this.context = new CoreContext(store, loop, environment.time(), timing, safety, callbacks);
+    this.context =
+        new CoreContext(
+            store, loop, environment.time(), timing, safety, callbacks, guardLoop, new LogWriter());
     this.calls = new NodeCalls(lifecycle, context);
     this.elections = new LocalElections(this, lifecycle, context);
     this.shardGroups = new ShardGroups(this, elections, context);
@@ -210,7 +215,9 @@ public final class Node implements Elections, NodeScope, RecoveryControl {
     NodeLoop loop =
         new NodeLoop(environment.newLoop(ThreadNames.eventLoop(config.node())), environment.time());
     MoveAwareBackend backend = null;
+    EventLoop guardLoop = null;
     try {
+      guardLoop = environment.newLoop(ThreadNames.guardLoop(config.node()));
       Environment reporting = loop.reportingErrorsOf(environment);
       backend =
           MoveAwareBackend.open(
@@ -219,13 +226,16 @@ public final class Node implements Elections, NodeScope, RecoveryControl {
               loop,
               safety.move(),
               store -> openBackend(store, reporting));
-      Node node = new Node(config, environment, loop, backend, safety, leases);
+      Node node = new Node(config, environment, loop, guardLoop, backend, safety, leases);
       if (config.closesAtShutdown()) {
         node.shutdown.setShutdownHook(environment.atShutdown(node::close));
       }
       return node;
     } catch (RuntimeException | Error e) {
       loop.close();
+      if (guardLoop != null) {
+        guardLoop.close();
+      }
       if (backend != null) {
         backend.close();
       }
@@ -366,7 +376,7 @@ public final class Node implements Elections, NodeScope, RecoveryControl {
     Duration limit = shutdownLimit();
     shardGroups.leaveAll(shutdown::leaveElections);
     // A node that is closed or has failed leads nothing either.
-    NodeShutdown.await(left.exceptionally(ended -> null), limit);
+    NodeShutdown.await(left.exceptionally(ended -> null), limit, context.log());
   }
 
   @Override
@@ -382,7 +392,7 @@ public final class Node implements Elections, NodeScope, RecoveryControl {
   @Override
   public void close() {
     Duration limit = shutdownLimit();
-    NodeShutdown.await(closeAsync(), limit);
+    NodeShutdown.await(closeAsync(), limit, context.log());
   }
 
   @Override

@@ -15,6 +15,7 @@ import io.primacy.election.core.recovery.Recovery;
 import io.primacy.election.core.session.Decider;
 import io.primacy.election.core.session.Session;
 import io.primacy.election.core.store.CoreContext;
+import io.primacy.election.internal.LogWriter;
 import io.primacy.election.spi.ElectionBackend;
 import io.primacy.election.spi.Registration;
 import java.lang.System.Logger;
@@ -103,7 +104,7 @@ final class NodeShutdown {
    * Blocks until closing has finished. Each step has its own limit, so this one matters only if the
    * event loop is stuck. Returns immediately inside a callback, which would wait for itself.
    */
-  static void await(CompletionStage<Void> end, Duration limit) {
+  static void await(CompletionStage<Void> end, Duration limit, LogWriter log) {
     if (Serial.inUserCode()) {
       return;
     }
@@ -114,7 +115,8 @@ final class NodeShutdown {
     } catch (InterruptedException e) {
       interrupted = true;
     } catch (TimeoutException e) {
-      LOG.log(Level.WARNING, "Closing the elections took longer than its limit of " + limit);
+      String warning = "Closing the elections took longer than its limit of " + limit;
+      log.write(() -> LOG.log(Level.WARNING, warning));
     } catch (ExecutionException e) {
       throw new IllegalStateException("Closing never completes exceptionally", e);
     } finally {
@@ -246,8 +248,10 @@ final class NodeShutdown {
       LOG.log(Level.WARNING, "The backend failed to close", e);
     }
     context.loop().close();
+    context.guardLoop().close();
     lifecycle.markClosed();
     calls.failAll(lifecycle.closedException());
+    context.log().flush();
     shutdownHook.close();
     done.complete(null);
     resources.callbacks().close();

@@ -108,6 +108,6 @@ final class ShardGroups implements ShardGroupContext.Host {
 
   @Override
   public void awaitLeft(CompletionStage<Void> left) {
-    NodeShutdown.await(left, leaveLimit());
+    NodeShutdown.await(left, leaveLimit(), context.log());
   }
 }

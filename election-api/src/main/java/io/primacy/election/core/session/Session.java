@@ -29,6 +29,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The session of this node, which proves to other nodes that this process is alive. This class
@@ -87,6 +88,7 @@ public final class Session implements RecordClient.Listener<SessionRecord> {
 
   private boolean ended;
   private boolean hasSentOpen; // Until the store confirms the close.
+  private @Nullable LeaseGuard guard; // Of the latest lease.
   private EndReason whyLost = EndReason.LEASE_EXPIRED;
 
   // Written by the event loop, read by all threads.
@@ -199,6 +201,11 @@ public final class Session implements RecordClient.Listener<SessionRecord> {
   /** Why the last session was lost. */
   public EndReason whyLost() {
     return whyLost;
+  }
+
+  /** The guard of {@link #lease}. */
+  public LeaseGuard guard() {
+    return requireNonNull(guard, "no session is open");
   }
 
   /**
@@ -455,6 +462,7 @@ public final class Session implements RecordClient.Listener<SessionRecord> {
     other = Optional.empty();
     whyLost = EndReason.LEASE_EXPIRED;
     Lease lease = current.start(confirmed, () -> context.loop().execute(this::renewNow));
+    guard = new LeaseGuard(lease, context.guardLoop());
     pace.confirmed(writes.sentAt(confirmed), Moment.now(context.time()));
     if (lease.holds()) {
       publish();
@@ -478,6 +486,9 @@ public final class Session implements RecordClient.Listener<SessionRecord> {
     current.abandon();
     mustRead = true;
     whyLost = reason;
+    if (guard != null) {
+      guard.ended(reason);
+    }
     try {
       log.lost(node, cause);
     } finally {
@@ -492,6 +503,9 @@ public final class Session implements RecordClient.Listener<SessionRecord> {
   public void fail() {
     ended = true;
     current.endLease();
+    if (guard != null) {
+      guard.failed();
+    }
   }
 
   public void publishFailure(String why) {

@@ -4,6 +4,7 @@ import io.primacy.election.Timing;
 import io.primacy.election.core.loop.Timer;
 import io.primacy.election.core.safety.Safety;
 import io.primacy.election.internal.Advice;
+import io.primacy.election.internal.LogWriter;
 import io.primacy.election.spi.EventLoop;
 import io.primacy.election.spi.TimeSource;
 import java.util.concurrent.Executor;
@@ -14,6 +15,8 @@ import java.util.concurrent.Executor;
  *
  * @param store confined to the event loop
  * @param callbacks runs user code
+ * @param guardLoop a second loop, whose tasks neither log nor block
+ * @param log for the threads that run user code
  */
 public record CoreContext(
     StoreClient store,
@@ -21,11 +24,13 @@ public record CoreContext(
     TimeSource time,
     Timing timing,
     Safety safety,
-    Executor callbacks) {
+    Executor callbacks,
+    EventLoop guardLoop,
+    LogWriter log) {
 
   /** The same context with another view of the event loop, such as the urgent one. */
   public CoreContext withLoop(EventLoop other) {
-    return new CoreContext(store, other, time, timing, safety, callbacks);
+    return new CoreContext(store, other, time, timing, safety, callbacks, guardLoop, log);
   }
 
   /** For every message that suggests a command. */

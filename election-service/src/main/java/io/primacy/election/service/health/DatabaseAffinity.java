@@ -27,9 +27,10 @@ public final class DatabaseAffinity implements AutoCloseable {
   private final Listener listener;
   private final List<Watched> watched;
 
-  // Both confined to the loop.
+  // All confined to the loop.
   private Decision affinity = Decision.UNKNOWN;
   private Instant since;
+  private boolean isReporting; // Stays set if a report runs out of memory, so that it is repeated.
 
   private volatile HealthCheck.Status view; // Written by the loop, read by anyone.
 
@@ -75,7 +76,9 @@ public final class DatabaseAffinity implements AutoCloseable {
   private void decide() {
     Decision before = affinity;
     affinity = before.next(statuses());
-    if (affinity.gate() != before.gate()) {
+    boolean again = isReporting;
+    isReporting = true;
+    if (again || affinity.gate() != before.gate()) {
       since = now();
       if (affinity.gate() == Decision.Gate.OPEN) {
         listener.available();
@@ -83,9 +86,10 @@ public final class DatabaseAffinity implements AutoCloseable {
         listener.unavailable(affinity.why(statuses()));
       }
     }
-    if (affinity.near() != before.near()) {
+    if (again || affinity.near() != before.near()) {
       listener.moved(affinity.near());
     }
+    isReporting = false;
     boolean open = affinity.gate() == Decision.Gate.OPEN;
     view = new HealthCheck.Status(NAME, open, affinity.why(statuses()), since);
   }
@@ -119,6 +123,8 @@ public final class DatabaseAffinity implements AutoCloseable {
               environment.time(),
               thread,
               this::onResult);
+      prober.warnOfTimeouts(
+          "the query of the database server '" + server.name() + "'", "primacy.database.timeout");
     }
 
     private void onResult(Prober.Answer<DatabaseConfig.Role> answer) {

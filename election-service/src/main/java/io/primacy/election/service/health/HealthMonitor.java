@@ -83,6 +83,7 @@ public final class HealthMonitor implements AutoCloseable {
     private final Prober<HealthCheck.Result> prober;
 
     private DampedHealth condition = DampedHealth.UNKNOWN;
+    private boolean isUnreported; // Outlasts a report that runs out of memory.
     private Instant since = now();
     private volatile HealthCheck.Status view; // Written by the loop, read by anyone.
 
@@ -98,6 +99,9 @@ public final class HealthMonitor implements AutoCloseable {
               environment.time(),
               thread,
               answer -> onResult(answer.value().orElseGet(() -> failed(answer.failure()))));
+      prober.warnOfTimeouts(
+          "the health check '" + named.name() + "'",
+          "primacy.health.checks." + named.name() + ".timeout or the timeout of its Schedule");
     }
 
     private HealthCheck.Result failed(String reason) {
@@ -111,13 +115,15 @@ public final class HealthMonitor implements AutoCloseable {
       DampedHealth before = condition;
       condition = condition.after(result.healthy(), named.schedule());
       boolean changed = condition.state() != before.state();
+      isUnreported |= changed;
       since = changed ? now() : since;
       view = new HealthCheck.Status(named.name(), condition.isHealthy(), detail(result), since);
-      if (changed && condition.isHealthy()) {
+      if (isUnreported && condition.isHealthy()) {
         listener.healthy(named);
-      } else if (changed) {
+      } else if (isUnreported) {
         listener.unhealthy(named, result.detail());
       }
+      isUnreported = false;
     }
 
     private String detail(HealthCheck.Result result) {

@@ -1,8 +1,11 @@
 package io.primacy.election.service.health;
 
+import io.primacy.election.internal.LowMemory;
 import io.primacy.election.spi.EventLoop;
 import io.primacy.election.spi.Registration;
 import io.primacy.election.spi.TimeSource;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.Executor;
@@ -29,6 +32,8 @@ public final class Prober<T> {
     T ask(Duration limit) throws Exception;
   }
 
+  private static final Logger LOG = System.getLogger(Prober.class.getName());
+
   private final Question<T> question;
   private final Schedule schedule;
   private final EventLoop loop;
@@ -37,6 +42,9 @@ public final class Prober<T> {
   private final Consumer<Answer<T>> listener;
 
   private @Nullable Run run; // The call in progress.
+  private Registration timer = () -> {};
+  private Runnable timeoutWarning = () -> {};
+  private boolean hasWarned; // Until a call answers in time.
   private boolean closed;
 
   /**
@@ -60,15 +68,27 @@ public final class Prober<T> {
     this.listener = listener;
   }
 
+  /** Logs the first of each series of interrupts. Call this before {@link #start}. */
+  void warnOfTimeouts(String what, String setting) {
+    String warning =
+        "Interrupted %s, because it took longer than %s (%s ms)"
+            .formatted(what, setting, schedule.timeout().toMillis());
+    // Not on the loop, because the log may block.
+    timeoutWarning = () -> thread.execute(() -> LOG.log(Level.WARNING, warning));
+  }
+
   /** Starts the calls. Call this on the loop. */
   public void start() {
-    if (closed) {
-      return;
+    if (!closed) {
+      timer = LowMemory.repeat(loop, schedule.every(), this::probe);
     }
-    loop.schedule(schedule.every(), this::start);
-    if (run == null) {
-      run = new Run();
-      thread.execute(run);
+  }
+
+  private void probe() {
+    if (run == null || run.isAnswerLost) {
+      Run next = new Run();
+      thread.execute(next);
+      run = next; // Last, or an error would leave a call that never returns.
     }
     run.watchTimeout();
   }
@@ -76,6 +96,7 @@ public final class Prober<T> {
   /** Stops the calls and interrupts a running one. Call this on the loop. */
   public void close() {
     closed = true;
+    timer.close();
     if (run != null) {
       run.interrupt();
     }
@@ -85,6 +106,7 @@ public final class Prober<T> {
   private final class Run implements Runnable {
 
     private final long since = time.nanoTime();
+    private volatile boolean isAnswerLost;
 
     // Both confined to the loop.
     private Registration limit = () -> {};
@@ -96,6 +118,15 @@ public final class Prober<T> {
 
     @Override
     public void run() {
+      try {
+        ask();
+      } catch (Error e) {
+        isAnswerLost = true;
+        throw e;
+      }
+    }
+
+    private void ask() {
       Answer<T> answer = Answer.none("it ended without an answer");
       try {
         begin();
@@ -141,12 +172,20 @@ public final class Prober<T> {
       interrupt();
       long waited = TimeUnit.NANOSECONDS.toMillis(time.nanoTime() - since);
       listener.accept(Answer.none("no answer within " + waited + " ms"));
+      if (!hasWarned) {
+        hasWarned = true;
+        timeoutWarning.run();
+      }
     }
 
     private void answered(Answer<T> answer) {
-      limit.close();
+      if (run != this) {
+        return;
+      }
       run = null;
+      limit.close();
       if (!late && !closed) {
+        hasWarned = false;
         listener.accept(answer);
       }
     }

@@ -7,12 +7,14 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.primacy.election.ConfigurationException;
 import io.primacy.election.tck.sim.VirtualTime;
+import io.primacy.testing.LogCapture;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.logging.Level;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -104,6 +106,19 @@ class HealthMonitorTest {
     assertEquals(1, hung.asked, "asked while it hung");
     assertEquals(11, other.asked);
     assertThat(health().checks().get(0).detail()).as(this::views).startsWith("no answer within 52");
+  }
+
+  @Test
+  void theFirstInterruptNamesTheSetting() {
+    try (LogCapture log = LogCapture.of(Level.WARNING, Prober.class)) {
+      start(named("late", new Script(Duration.ofSeconds(4))));
+      time.advance(Duration.ofMinutes(1));
+
+      assertThat(log.messages())
+          .singleElement()
+          .asString()
+          .contains("primacy.health.checks.late.timeout");
+    }
   }
 
   @Test

@@ -1,7 +1,8 @@
 package io.primacy.spring.internal;
 
 import io.primacy.election.spi.DaemonThreads;
-import java.util.concurrent.Executors;
+import io.primacy.election.spi.Environment;
+import io.primacy.election.spi.EventLoop;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
@@ -19,9 +20,9 @@ public final class StarterThreads {
     return DaemonThreads.create("io.primacy.spring.StarterThreads", PREFIX + name, task);
   }
 
-  /** Creates a scheduler with one daemon thread. */
-  public static ScheduledExecutorService scheduler(String name) {
-    return Executors.newSingleThreadScheduledExecutor(task -> daemon(name, task));
+  /** Creates a loop whose thread, unlike a JDK executor's, survives a lack of memory. */
+  public static EventLoop loop(String name) {
+    return Environment.system().newLoop(PREFIX + name);
   }
 
   /** Creates a scheduler that needs no shutdown, because its thread ends when it has no tasks. */

@@ -9,8 +9,10 @@ import io.primacy.election.JobHistory;
 import io.primacy.election.JobRun;
 import io.primacy.election.Leadership;
 import io.primacy.election.Timing;
+import io.primacy.election.internal.LowMemory;
 import io.primacy.election.service.Activation;
 import io.primacy.election.service.Component;
+import io.primacy.election.spi.EventLoop;
 import io.primacy.election.spi.TimeSource;
 import io.primacy.spring.internal.StarterThreads;
 import io.primacy.spring.internal.jobs.JobRules.Moment;
@@ -29,8 +31,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Future;
-import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -62,7 +62,7 @@ public final class JobRunner implements Component, JobHost {
     final Leadership leadership;
     final RemovedJobs removed;
     final long since = time.nanoTime();
-    final ScheduledExecutorService checks = StarterThreads.scheduler("jobs-" + election);
+    final EventLoop checks = StarterThreads.loop("jobs-" + election);
 
     /*
      * The first read of the last runs in this leadership. No job runs before it has succeeded. Its
@@ -177,7 +177,8 @@ public final class JobRunner implements Component, JobHost {
   public void start(Activation activation) {
     Term begun = new Term(activation.leadership());
     term = begun;
-    begun.checks.scheduleWithFixedDelay(this::check, 0, CHECK_EVERY, TimeUnit.MILLISECONDS);
+    begun.checks.execute(
+        () -> LowMemory.repeat(begun.checks, Duration.ofMillis(CHECK_EVERY), this::check));
   }
 
   /* The jobs that still run are stopped together with all other methods. */
@@ -186,21 +187,19 @@ public final class JobRunner implements Component, JobHost {
     Term ended = term;
     term = null;
     if (ended != null) {
-      ended.checks.shutdown();
+      ended.checks.execute(ended.checks::close); // Does not interrupt a check.
     }
   }
 
-  /** Checks at once, in addition to the periodic check. The result completes after that. */
+  /**
+   * Checks at once, in addition to the periodic check. The result completes after that, unless the
+   * leadership ends first.
+   */
   Future<?> checkNow() {
     Term present = term;
-    try {
-      if (present != null) {
-        return present.checks.submit(this::check);
-      }
-    } catch (RejectedExecutionException e) {
-      LOG.log(Level.DEBUG, "The leadership of {0} has just ended", election);
-    }
-    return CompletableFuture.completedFuture(null);
+    return present == null
+        ? CompletableFuture.completedFuture(null)
+        : CompletableFuture.runAsync(this::check, present.checks);
   }
 
   private void check() {

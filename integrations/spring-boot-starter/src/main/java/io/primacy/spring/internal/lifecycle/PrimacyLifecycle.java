@@ -23,7 +23,6 @@ import io.primacy.spring.internal.methods.LeaderSequence;
 import io.primacy.spring.internal.methods.ListenerContainer;
 import io.primacy.spring.internal.tx.FencedTransactions;
 import java.lang.reflect.Method;
-import java.time.Duration;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -217,11 +216,10 @@ public final class PrimacyLifecycle
     KnownWork work = new KnownWork(beans);
     methods.forEach((name, ofElection) -> builder.work(name, work.of(found(ofElection))));
     // Add these last, so that methods run only after all other components have started.
-    Duration drainLimit = elections.config().timing().drainLimit();
     methods.forEach(
         (name, ofElection) ->
             builder.components(
-                name, new LeaderSequence(ofElection, events, drainLimit), jobs(name)));
+                name, new LeaderSequence(ofElection, events, elections), jobs(name)));
     service = builder.build();
   }
 

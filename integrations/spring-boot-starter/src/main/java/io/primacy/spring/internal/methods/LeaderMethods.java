@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import io.primacy.election.FencingToken;
 import io.primacy.election.Leadership;
 import io.primacy.election.NotLeadingException;
+import io.primacy.election.internal.LogWriter;
 import io.primacy.spring.LeaderOnly;
 import io.primacy.spring.LeadershipEvent;
 import io.primacy.spring.internal.methods.Admission.Source;
@@ -46,8 +47,8 @@ public final class LeaderMethods {
   }
 
   /** Begins to admit calls. */
-  RunningWork lead(Leadership leadership, StartAttempt start) {
-    RunningWork begun = new RunningWork(leadership, start);
+  RunningWork lead(Leadership leadership, StartAttempt start, LogWriter log) {
+    RunningWork begun = new RunningWork(leadership, start, log);
     work = begun;
     return begun;
   }

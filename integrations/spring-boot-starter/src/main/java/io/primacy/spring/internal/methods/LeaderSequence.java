@@ -2,8 +2,11 @@ package io.primacy.spring.internal.methods;
 
 import static java.util.Objects.requireNonNull;
 
+import io.primacy.election.Elections;
 import io.primacy.election.EndReason;
 import io.primacy.election.Leadership;
+import io.primacy.election.internal.Administration;
+import io.primacy.election.internal.LogWriter;
 import io.primacy.election.internal.TimeLimited;
 import io.primacy.election.service.Activation;
 import io.primacy.election.service.Component;
@@ -31,17 +34,19 @@ public final class LeaderSequence implements Component, TimeLimited {
   private final LeaderListeners listeners;
   private final ApplicationEventPublisher events;
   private final Duration drainLimit;
+  private final LogWriter log;
   private volatile @Nullable RunningWork started;
   private volatile Duration callLimit = Duration.ZERO;
   private volatile long callDeadline;
   private volatile boolean lastStartWasBlocked;
 
   public LeaderSequence(
-      LeaderMethods methods, ApplicationEventPublisher events, Duration drainLimit) {
+      LeaderMethods methods, ApplicationEventPublisher events, Elections elections) {
     this.methods = methods;
     this.listeners = methods.listeners();
     this.events = events;
-    this.drainLimit = drainLimit;
+    this.drainLimit = elections.config().timing().drainLimit();
+    this.log = Administration.logOf(elections);
   }
 
   @Override
@@ -60,7 +65,7 @@ public final class LeaderSequence implements Component, TimeLimited {
   public void start(Activation activation) {
     Leadership leadership = activation.leadership();
     StartAttempt attempt = new StartAttempt(callDeadline, lastStartWasBlocked);
-    RunningWork work = methods.lead(leadership, attempt);
+    RunningWork work = methods.lead(leadership, attempt, log);
     started = work;
     // The leadership can end while the thread that starts or stops it is in application code.
     leadership.ended().thenAccept(reason -> work.interrupt(why(reason), false));
@@ -90,16 +95,23 @@ public final class LeaderSequence implements Component, TimeLimited {
 
   /* Other listeners may have started work. A failure here must not hide that of the start. */
   private void undoStart(RunningWork work, Throwable cause) {
-    LOG.log(
-        Level.WARNING,
-        "A listener of Granted for {0} did not finish: {1}. The listeners of Revoked run now, and"
-            + " must not save state that was never loaded.",
-        methods.election(),
-        cause.toString());
+    log.write(
+        () ->
+            LOG.log(
+                Level.WARNING,
+                "A listener of Granted for {0} did not finish: {1}. The listeners of Revoked run now, and"
+                    + " must not save state that was never loaded.",
+                methods.election(),
+                cause.toString()));
     try {
       new Stop(work, EndReason.CONTENDER_FAILED).run();
     } catch (RuntimeException | Error e) {
-      LOG.log(Level.WARNING, "A listener of Revoked for " + methods.election() + " failed too", e);
+      log.write(
+          () ->
+              LOG.log(
+                  Level.WARNING,
+                  "A listener of Revoked for " + methods.election() + " failed too",
+                  e));
     }
   }
 

@@ -1,6 +1,7 @@
 package io.primacy.spring.internal.methods;
 
 import io.primacy.election.Leadership;
+import io.primacy.election.internal.LogWriter;
 import io.primacy.spring.internal.methods.Admission.Source;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
@@ -36,8 +37,9 @@ public final class RunningWork {
 
   private final Leadership leadership;
   private final Gate gate;
-  private final UnfinishedWork earlyFutures = new UnfinishedWork();
-  private final UnfinishedWork lateFutures = new UnfinishedWork();
+  private final LogWriter log;
+  private final UnfinishedWork earlyFutures;
+  private final UnfinishedWork lateFutures;
   private final Map<String, JobCall> jobs = new ConcurrentHashMap<>(); // The latest run of each.
 
   /* All guarded by this. The gate takes that lock inside its own. */
@@ -119,9 +121,12 @@ public final class RunningWork {
     }
   }
 
-  RunningWork(Leadership leadership, StartAttempt start) {
+  RunningWork(Leadership leadership, StartAttempt start, LogWriter log) {
     this.leadership = leadership;
     this.gate = new Gate(leadership, start);
+    this.log = log;
+    this.earlyFutures = new UnfinishedWork(log);
+    this.lateFutures = new UnfinishedWork(log);
   }
 
   Leadership leadership() {
@@ -252,7 +257,7 @@ public final class RunningWork {
     lateFutures.cancel(why);
   }
 
-  private static void warn(String what, String why) {
-    LOG.log(Level.WARNING, "{0}, because {1}", what, why);
+  private void warn(String what, String why) {
+    log.write(() -> LOG.log(Level.WARNING, "{0}, because {1}", what, why));
   }
 }

@@ -1,5 +1,6 @@
 package io.primacy.spring.internal.methods;
 
+import io.primacy.election.internal.LogWriter;
 import io.primacy.spring.LeaderOnly;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
@@ -19,6 +20,7 @@ final class UnfinishedWork {
   private static final Logger LOG = System.getLogger("io.primacy.spring.UnfinishedWork");
 
   private final Set<Entry> entries = ConcurrentHashMap.newKeySet();
+  private final LogWriter log;
 
   /*
    * This is not a record, because entries need identity: several calls can return the same future,
@@ -33,6 +35,10 @@ final class UnfinishedWork {
       this.method = method;
       this.work = work;
     }
+  }
+
+  UnfinishedWork(LogWriter log) {
+    this.log = log;
   }
 
   void add(Method method, Future<?> work) {
@@ -61,17 +67,21 @@ final class UnfinishedWork {
     }
   }
 
-  private static void cancel(Method method, Future<?> work, String why) {
-    LOG.log(
-        Level.WARNING,
-        "Cancelled the work of {0}, because {1} A task that ignores"
-            + " cancellation, as that of a CompletableFuture does, keeps running.",
-        method,
-        why);
+  private void cancel(Method method, Future<?> work, String why) {
+    log.write(
+        () ->
+            LOG.log(
+                Level.WARNING,
+                "Cancelled the work of {0}, because {1} A task that ignores"
+                    + " cancellation, as that of a CompletableFuture does, keeps running.",
+                method,
+                why));
     try {
       work.cancel(true);
     } catch (RuntimeException e) {
-      LOG.log(Level.WARNING, "The future of " + method + " refused the cancellation.", e);
+      log.write(
+          () ->
+              LOG.log(Level.WARNING, "The future of " + method + " refused the cancellation.", e));
     }
   }
 }

@@ -135,11 +135,7 @@ final class JobRunnerTest {
       service =
           ElectionService.builder(elections)
               .candidate("ledger", Candidacy.plain())
-              .components(
-                  "ledger",
-                  new LeaderSequence(
-                      methods, event -> {}, elections.config().timing().drainLimit()),
-                  runner)
+              .components("ledger", new LeaderSequence(methods, event -> {}, elections), runner)
               .build();
       JobRules rules = new JobRules(Every.of(DAY, false, Duration.ZERO), false, false);
       for (String job : jobs) {

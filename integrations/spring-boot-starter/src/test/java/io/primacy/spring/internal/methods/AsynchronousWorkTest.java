@@ -15,6 +15,7 @@ import io.primacy.election.tck.sim.SimulatedStore;
 import io.primacy.spring.Instance;
 import io.primacy.spring.LeaderOnly;
 import io.primacy.spring.PrimacyAutoConfiguration;
+import io.primacy.testing.LogCapture;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -24,6 +25,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.logging.Level;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -204,6 +206,22 @@ final class AsynchronousWorkTest {
       assertEquals("interrupted", work.outcome.get(20, SECONDS));
     } finally {
       work.mayEnd.countDown();
+    }
+  }
+
+  @Test
+  void theWorkIsCancelledAlthoughTheLogIsBlocked() throws Exception {
+    Work work = new Work();
+    try (Instance instance = startLeader();
+        LogCapture log = LogCapture.of(Level.WARNING, "io.primacy")) {
+      Jobs jobs = instance.bean(Jobs.class);
+      begin(Kind.ASYNC, jobs, work);
+      Future<String> future = jobs.future(new CompletableFuture<>());
+      log.block();
+      store.loseLeadershipNow("n1");
+
+      assertEquals("interrupted", work.outcome.get(120, SECONDS));
+      await("cancelled").until(future::isCancelled);
     }
   }
 

@@ -23,6 +23,7 @@ import io.primacy.election.core.safety.Lease;
 import io.primacy.election.core.safety.Peer;
 import io.primacy.election.core.safety.Safety;
 import io.primacy.election.core.session.Self;
+import io.primacy.election.internal.LogWriter;
 import io.primacy.election.tck.sim.ManualLoop;
 import io.primacy.election.tck.sim.ManualStore;
 import io.primacy.election.tck.sim.TestProvider;
@@ -242,7 +243,7 @@ class ElectionPremisesTest {
     HeldLeadership leadership = new HeldLeadership("ledger", 9, lease, Contender.withoutWork());
     List<Boolean> starts = new ArrayList<>();
     assertTrue(leadership.takeGrant());
-    new ContenderCalls(Runnable::run).grant(leadership, starts::add);
+    new ContenderCalls(Runnable::run, new LogWriter()).grant(leadership, starts::add);
     assertEquals(List.of(), starts);
   }
 

@@ -10,6 +10,7 @@ import io.primacy.election.core.record.ElectionRecord;
 import io.primacy.election.core.safety.Safety;
 import io.primacy.election.core.store.CoreContext;
 import io.primacy.election.core.store.StoreClient;
+import io.primacy.election.internal.LogWriter;
 import io.primacy.election.spi.Registration;
 import io.primacy.election.tck.sim.ManualLoop;
 import io.primacy.election.tck.sim.ManualStore;
@@ -76,7 +77,16 @@ class ElectionPublisherTest {
     ManualLoop loop = new ManualLoop(0);
     Timing timing = Timing.ofLease(Duration.ofSeconds(1));
     StoreClient store = new StoreClient(new ManualStore(), loop, loop, loop, timing.callTimeout());
-    CoreContext context = new CoreContext(store, loop, loop, timing, Safety.CHECKS, Runnable::run);
+    CoreContext context =
+        new CoreContext(
+            store,
+            loop,
+            loop,
+            timing,
+            Safety.CHECKS,
+            Runnable::run,
+            new ManualLoop(),
+            new LogWriter());
     return new Publisher("ledger", context);
   }
 }

@@ -14,6 +14,7 @@ import io.primacy.election.core.loop.Serial;
 import io.primacy.election.core.node.Callbacks;
 import io.primacy.election.core.safety.Lease;
 import io.primacy.election.core.safety.Lease.Moment;
+import io.primacy.election.internal.LogWriter;
 import io.primacy.election.tck.sim.ManualLoop;
 import java.io.IOException;
 import java.time.Duration;
@@ -31,7 +32,7 @@ class UserCodeTest {
 
   private final ManualLoop threads = new ManualLoop();
   private final List<String> told = new ArrayList<>();
-  private final ContenderCalls calls = new ContenderCalls(threads);
+  private final ContenderCalls calls = new ContenderCalls(threads, new LogWriter());
   private final Lease lease = new Lease(threads, 1_000_000_000L, Moment.now(threads), () -> {});
   private Exception thrown;
 

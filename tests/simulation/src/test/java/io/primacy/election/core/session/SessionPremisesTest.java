@@ -22,6 +22,7 @@ import io.primacy.election.core.session.SessionRules.Finding;
 import io.primacy.election.core.session.SessionRules.OpenSession;
 import io.primacy.election.core.store.CoreContext;
 import io.primacy.election.core.store.StoreClient;
+import io.primacy.election.internal.LogWriter;
 import io.primacy.election.spi.ElectionBackend.StoredRecord;
 import io.primacy.election.tck.sim.ManualLoop;
 import io.primacy.election.tck.sim.ManualStore;
@@ -44,7 +45,16 @@ class SessionPremisesTest {
   private final SentWrites writes = new SentWrites(TIMING.lease());
   private final SessionLease own =
       new SessionLease(
-          new CoreContext(store, clock, clock, TIMING, Safety.CHECKS, Runnable::run), writes);
+          new CoreContext(
+              store,
+              clock,
+              clock,
+              TIMING,
+              Safety.CHECKS,
+              Runnable::run,
+              new ManualLoop(),
+              new LogWriter()),
+          writes);
   private Peer seen = Peer.UNSEEN;
   private Optional<OtherProcess> other = Optional.empty();
   private long version = 20;

@@ -10,6 +10,7 @@ import io.primacy.election.Timing;
 import io.primacy.election.core.record.RecordFormat;
 import io.primacy.election.core.record.UnreadableRecordException;
 import io.primacy.election.core.safety.Safety;
+import io.primacy.election.internal.LogWriter;
 import io.primacy.election.spi.BackendException;
 import io.primacy.election.spi.ElectionBackend.Hint;
 import io.primacy.election.spi.ElectionBackend.RecordKey;
@@ -42,7 +43,15 @@ class RecordClientTest {
   private CoreContext context() {
     Timing timing = Timing.ofLease(Duration.ofSeconds(8));
     StoreClient client = new StoreClient(store, loop, loop, loop, timing.callTimeout());
-    return new CoreContext(client, loop, loop, timing, Safety.CHECKS, Runnable::run);
+    return new CoreContext(
+        client,
+        loop,
+        loop,
+        timing,
+        Safety.CHECKS,
+        Runnable::run,
+        new ManualLoop(),
+        new LogWriter());
   }
 
   private Optional<String> last() {

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.primacy.election.Timing;
 import io.primacy.election.core.safety.Safety;
+import io.primacy.election.internal.LogWriter;
 import io.primacy.election.spi.BackendException;
 import io.primacy.election.spi.ElectionBackend.Hint;
 import io.primacy.election.spi.ElectionBackend.RecordKey;
@@ -51,7 +52,9 @@ class RecordReaderTest {
             loop,
             TIMING,
             Safety.CHECKS,
-            Runnable::run),
+            Runnable::run,
+            new ManualLoop(),
+            new LogWriter()),
         false) {
       @Override
       boolean isKnown(long version) {

@@ -1,0 +1,103 @@
+package io.primacy.election.core.session;
+
+import io.primacy.election.EndReason;
+import io.primacy.election.core.safety.Lease;
+import io.primacy.election.spi.EventLoop;
+import io.primacy.election.spi.Registration;
+import io.primacy.election.threads.Threads;
+import java.time.Duration;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Consumer;
+
+/**
+ * Tells the work that one lease has ended if the event loop does not, for example because it hangs
+ * in a blocked log. Runs on a loop of its own, which neither logs nor changes the node's state.
+ * Thread-safe.
+ */
+public final class LeaseGuard {
+
+  /* Counts from when the guard notices the end, so that the event loop is first after a freeze. */
+  private static final Duration HEAD_START = Duration.ofMillis(250);
+
+  private final Lease lease;
+  private final EventLoop loop;
+  private final Runnable check = retrying(this::check);
+  private final Runnable alarm = retrying(this::alarm);
+
+  private final Set<Consumer<EndReason>> watchers = new LinkedHashSet<>(); // Guarded by this.
+  private boolean isChecking; // Guarded by this.
+  private volatile EndReason reason = EndReason.LEASE_EXPIRED;
+
+  LeaseGuard(Lease lease, EventLoop loop) {
+    this.lease = lease;
+    this.loop = loop;
+  }
+
+  /**
+   * Calls a watcher soon after the lease has ended, unless the result is closed by then.
+   *
+   * @param watcher must not block, and may be called more than once
+   */
+  public synchronized Registration watch(Consumer<EndReason> watcher) {
+    watchers.add(watcher);
+    if (!isChecking) {
+      check();
+    }
+    return () -> remove(watcher);
+  }
+
+  /** The lease has ended, possibly before its time. */
+  synchronized void ended(EndReason why) {
+    reason = why;
+    check();
+  }
+
+  /** The event loop has failed. Allocates no memory. */
+  void failed() {
+    reason = EndReason.FAILED;
+  }
+
+  private synchronized void check() {
+    isChecking = false;
+    if (watchers.isEmpty()) {
+      return;
+    }
+    long left = lease.remainingNanos();
+    if (left > 0) {
+      loop.schedule(Duration.ofNanos(left), check);
+      isChecking = true;
+    } else {
+      loop.schedule(HEAD_START, alarm);
+    }
+  }
+
+  private void alarm() {
+    for (Consumer<EndReason> watcher : watchers()) {
+      watcher.accept(reason);
+      remove(watcher);
+    }
+  }
+
+  private synchronized List<Consumer<EndReason>> watchers() {
+    return List.copyOf(watchers);
+  }
+
+  private synchronized void remove(Consumer<EndReason> watcher) {
+    watchers.remove(watcher);
+  }
+
+  private static Runnable retrying(Runnable step) {
+    return () -> {
+      while (true) {
+        try {
+          step.run();
+          return;
+        } catch (OutOfMemoryError e) {
+          Threads.pauseForMemory();
+        }
+      }
+    };
+  }
+}
