@@ -9,12 +9,15 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.OutputStream;
 import java.io.PipedInputStream;
 import java.io.PipedOutputStream;
+import java.lang.management.ManagementFactory;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -51,16 +54,25 @@ class ProgramOutputTest {
   @Test
   void aLongLineIsSearchedAsFastAsItComes() throws Exception {
     byte[] line = "y".repeat(16_000_000).getBytes(UTF_8);
-    long began = System.nanoTime();
-    output.follow(new ByteArrayInputStream(line), OutputStream.nullOutputStream());
+    AtomicLong readerNanos = new AtomicLong();
+    InputStream measured =
+        new ByteArrayInputStream(line) {
+          @Override
+          public synchronized int read(byte[] into, int from, int length) {
+            readerNanos.set(ManagementFactory.getThreadMXBean().getCurrentThreadCpuTime());
+            return super.read(into, from, length);
+          }
+        };
+
+    output.follow(measured, OutputStream.nullOutputStream());
     output.follow(new ByteArrayInputStream("y, rea\ndy\n".getBytes(UTF_8)), new Disk());
     awaitReaders();
     assertFalse(output.hasText());
     output.follow(new ByteArrayInputStream("rereadyy".getBytes(UTF_8)), new Disk());
     awaitReaders();
     assertTrue(output.hasText());
-    long seconds = TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - began);
-    assertThat(seconds).isLessThan(15); // A copy of the line for each letter: minutes.
+    // A copy of the line for each letter would take minutes of processor time.
+    assertThat(Duration.ofNanos(readerNanos.get())).isPositive().isLessThan(Duration.ofSeconds(15));
   }
 
   private static void awaitReaders() throws InterruptedException {
