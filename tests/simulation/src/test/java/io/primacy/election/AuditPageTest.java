@@ -27,7 +27,9 @@ class AuditPageTest {
           "core.record.",
           "core.safety.",
           "core.session.",
-          "core.store.");
+          "core.store.",
+          "internal.",
+          "spi.");
 
   @Test
   void everyClassExists() throws IOException {

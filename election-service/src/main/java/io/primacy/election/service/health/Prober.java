@@ -1,5 +1,6 @@
 package io.primacy.election.service.health;
 
+import io.primacy.election.internal.LogWriter;
 import io.primacy.election.internal.LowMemory;
 import io.primacy.election.spi.EventLoop;
 import io.primacy.election.spi.Registration;
@@ -73,8 +74,8 @@ public final class Prober<T> {
     String warning =
         "Interrupted %s, because it took longer than %s (%s ms)"
             .formatted(what, setting, schedule.timeout().toMillis());
-    // Not on the loop, because the log may block.
-    timeoutWarning = () -> thread.execute(() -> LOG.log(Level.WARNING, warning));
+    LogWriter log = new LogWriter();
+    timeoutWarning = () -> log.write(() -> LOG.log(Level.WARNING, warning));
   }
 
   /** Starts the calls. Call this on the loop. */

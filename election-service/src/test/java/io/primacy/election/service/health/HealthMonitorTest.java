@@ -1,5 +1,6 @@
 package io.primacy.election.service.health;
 
+import static io.primacy.testing.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -113,6 +114,7 @@ class HealthMonitorTest {
     try (LogCapture log = LogCapture.of(Level.WARNING, Prober.class)) {
       start(named("late", new Script(Duration.ofSeconds(4))));
       time.advance(Duration.ofMinutes(1));
+      await().until(() -> log.contains("Interrupted"));
 
       assertThat(log.messages())
           .singleElement()
