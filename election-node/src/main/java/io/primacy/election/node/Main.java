@@ -36,6 +36,7 @@ import picocli.CommandLine.IExecutionExceptionHandler;
 import picocli.CommandLine.IParameterExceptionHandler;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
+import picocli.CommandLine.Model.UsageMessageSpec;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.ParseResult;
 
@@ -46,6 +47,7 @@ import picocli.CommandLine.ParseResult;
     mixinStandardHelpOptions = true,
     version = "primacy 0.1.0",
     synopsisSubcommandLabel = "COMMAND",
+    commandListHeading = "",
     exitCodeListHeading = "%nExit codes:%n",
     exitCodeList = {
       "0:Success. For a check: yes.",
@@ -64,35 +66,7 @@ public final class Main {
 
   private static final String COMPLETION = "generate-completion";
 
-  private static final List<String> COMMANDS =
-      List.of(
-          "run",
-          "exec",
-          "witness",
-          "status",
-          "watch",
-          "serve",
-          "explain",
-          "history",
-          "locks",
-          "handover",
-          "step-down",
-          "drill",
-          "pause",
-          "resume",
-          "prefer",
-          "priority",
-          "drain",
-          "undrain",
-          "retire",
-          "stop-check",
-          "fence",
-          "repair",
-          "accept",
-          "move",
-          "doctor",
-          COMPLETION,
-          "backends");
+  private static final List<String> COMMANDS = CommandGroups.names();
 
   /** These commands skip preloading, because they would keep its class loaders forever. */
   private static final List<String> LONG_RUNNING =
@@ -163,6 +137,9 @@ public final class Main {
       primacy.addSubcommand(args[0], type(args[0]));
     } else {
       primacy = new CommandLine(new Main());
+      primacy
+          .getHelpSectionMap()
+          .put(UsageMessageSpec.SECTION_KEY_COMMAND_LIST, CommandGroups::render);
       for (String command : COMMANDS) {
         primacy.addSubcommand(command, type(command));
       }

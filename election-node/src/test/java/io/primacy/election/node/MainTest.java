@@ -163,6 +163,23 @@ class MainTest {
   }
 
   @Test
+  void helpGroupsTheCommandsAsTheManualDoes() throws IOException {
+    List<String> rows =
+        Files.readAllLines(Path.of("..", "docs", "reference", "commands.md")).stream()
+            .dropWhile(line -> !line.startsWith("| ---"))
+            .skip(1)
+            .takeWhile(line -> line.startsWith("|"))
+            .map(row -> row.replaceAll("\\(#.*?\\)|[\\[\\]`,|]", ""))
+            .toList();
+    String headingsAndNames =
+        run("--help").out().replaceAll("(?m)^(  [a-z-]*).*", "$1").replace(":", "");
+
+    assertThat(rows).isNotEmpty();
+    assertThat(headingsAndNames)
+        .containsIgnoringWhitespaces(String.join("", rows) + "Other help Exit codes");
+  }
+
+  @Test
   void helpTellsTheExitCodes() {
     Answer answer = run("--help");
     assertEquals(0, answer.code());

@@ -1,0 +1,52 @@
+package io.primacy.election.node;
+
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import picocli.CommandLine.Help;
+
+/** The commands by purpose, as in docs/reference/commands.md. */
+final class CommandGroups {
+
+  private record Group(String purpose, List<String> commands) {}
+
+  private static final List<Group> GROUPS =
+      List.of(
+          new Group("Run a process", List.of("run", "exec", "witness")),
+          new Group("See who leads", List.of("status", "serve")),
+          new Group(
+              "Investigate",
+              List.of("watch", "history", "explain", "locks", "stop-check", "doctor")),
+          new Group("Change the leader", List.of("handover", "step-down", "drill")),
+          new Group(
+              "Control who may lead",
+              List.of("pause", "resume", "prefer", "priority", "drain", "undrain")),
+          new Group("Stop reporting an unused election", List.of("retire")),
+          new Group("Handle an incident", List.of("fence", "repair", "accept")),
+          new Group("Change the store", List.of("move")),
+          new Group("Set up", List.of("backends", "generate-completion")));
+
+  private CommandGroups() {}
+
+  static List<String> names() {
+    List<String> names = new ArrayList<>();
+    for (Group group : GROUPS) {
+      names.addAll(group.commands());
+    }
+    return List.copyOf(names);
+  }
+
+  /** The list for {@code --help}. It ends with {@code help}, and what the source tree adds. */
+  static String render(Help help) {
+    Map<String, Help> left = new LinkedHashMap<>(help.subcommands());
+    StringBuilder text = new StringBuilder();
+    for (Group group : GROUPS) {
+      Map<String, Help> members = new LinkedHashMap<>(left);
+      members.values().removeIf(each -> !group.commands().contains(each.commandSpec().name()));
+      left.keySet().removeAll(members.keySet());
+      text.append(help.createHeading("%n%s:%n", group.purpose())).append(help.commandList(members));
+    }
+    return text + help.createHeading("%nOther:%n") + help.commandList(left);
+  }
+}
