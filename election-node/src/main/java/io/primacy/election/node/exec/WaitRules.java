@@ -3,6 +3,7 @@ package io.primacy.election.node.exec;
 import io.primacy.election.ElectionView;
 import io.primacy.election.ElectionView.Holder;
 import io.primacy.election.SessionView;
+import io.primacy.election.internal.RecoveryTexts;
 import io.primacy.election.node.console.ExitCode;
 import java.time.Duration;
 import java.util.Optional;
@@ -68,13 +69,16 @@ record WaitRules(String election, OnceOptions options) {
   }
 
   private static GiveUp unavailable(SessionView session) {
+    String why = session.refusal().orElse(session.detail());
+    if (!session.awaitsRecovery()) {
+      return new GiveUp(ExitCode.UNAVAILABLE, "The store cannot be used: " + why);
+    }
+    // Cron mails this for every run, and the recovery's next step may be outdated when it is read.
+    int steps = why.indexOf(RecoveryTexts.NO_LEADER);
     return new GiveUp(
         ExitCode.UNAVAILABLE,
-        "The store cannot be used: "
-            + session.refusal().orElse(session.detail())
-            + (session.awaitsRecovery()
-                ? " If no other node runs, --timeout must be long enough for the whole recovery."
-                : ""));
+        (steps < 0 ? why : why.substring(0, steps) + "See 'primacy status' for what to do.")
+            + " If no other node runs, --timeout must cover the whole recovery.");
   }
 
   private GiveUp notElected(ElectionView view, String node) {

@@ -18,6 +18,9 @@ class WaitRulesTest {
     "wrong password, 300, 3, wrong password",
     RecoveryTexts.NO_LEADER + ", , 60, --timeout",
     RecoveryTexts.INTERRUPTED + ", 300, 300, --timeout",
+    "It may lack commits. "
+        + RecoveryTexts.NO_LEADER
+        + ". Many steps., 5, 5, 5 s. It may lack commits. See 'primacy status' for what to do. If no",
     RecoveryTexts.NO_LEADER + ", 5, 5, --timeout"
   })
   void aRecoveryIsAwaitedWithinTheTimeout(String refusal, Long timeout, int end, String text) {
