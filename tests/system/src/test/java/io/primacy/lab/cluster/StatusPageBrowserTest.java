@@ -150,6 +150,27 @@ class StatusPageBrowserTest {
             + ".getClientRects().length === 1");
   }
 
+  @Test
+  void aFailedStartIsMarkedButNotTheHourOfWorkBeforeAFailure() throws Exception {
+    String cluster =
+        """
+        {"node": "n1", "problem": null, "age_ms": 0, "status": {"namespace": "test",
+          "read_at": "2026-01-01T01:02:00Z", "provider": "none", "elections": [{"election": "ledger",
+            "leader": {"node": "n1", "incarnation": 1}, "token": 3, "candidates": [],
+            "successors": [], "cleared": [], "directives": [], "transitions": [
+              {"at": "2026-01-01T00:00:00Z", "token": 1, "cause": "claim", "leader": "n1"},
+              {"at": "2026-01-01T01:00:00Z", "token": 2, "cause": "transfer", "from": "n1",
+                "leader": "n2", "work_failed": true},
+              {"at": "2026-01-01T01:01:00Z", "token": 3, "cause": "transfer", "from": "n2",
+                "leader": "n1", "work_failed": true}]}]}}
+        """;
+    String marks = "[...document.querySelectorAll('svg .failed')]";
+    show(
+        cluster,
+        marks + ".map(mark => mark.textContent.slice(0, 2)).join() === 'n1,n2'",
+        marks + ".map(mark => mark.getBBox().width > 7).join() === 'false,true'");
+  }
+
   /** Opens the page with this answer for /cluster, and waits for each JavaScript condition. */
   private static void show(String cluster, String... conditions) throws Exception {
     HttpServer node =
