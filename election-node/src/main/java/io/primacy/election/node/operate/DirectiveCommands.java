@@ -473,6 +473,20 @@ public final class DirectiveCommands {
         description = "The node. Default: the node in the configuration file.")
     private @Nullable String node;
 
+    @Option(
+        names = "--start-timeout",
+        paramLabel = "SECONDS",
+        converter = Seconds.class,
+        description =
+            "Also wait this long for the work of each new leader, and exit with 1 unless it becomes"
+                + " active. Default: 0, which does not check the work.")
+    private int startTimeout;
+
+    @Override
+    void checkArguments() {
+      WorkStart.Waiter.within(startTimeout).check(options);
+    }
+
     @Override
     void execute(OperatorSession operator) {
       List<ElectionView> views = readable(operator, operator.names());
@@ -528,8 +542,33 @@ public final class DirectiveCommands {
                 + name
                 + " --reason no-successor'.");
       }
+      previews.stream()
+          .filter(preview -> preview.isLedBy(name))
+          .forEach(preview -> awaitWork(operator, preview.view(), name));
       if (seen) {
         options.printProgress(name + " leads no election.");
+      }
+    }
+
+    private void awaitWork(OperatorSession operator, ElectionView before, String name) {
+      String remedy =
+          " %s is still drained. Let it lead again with 'primacy undrain %s --reason no-successor'."
+              .formatted(name, name);
+      Optional<WorkStart> start;
+      try {
+        start =
+            WorkStart.Waiter.within(startTimeout)
+                .await(options, operator, before, Optional.empty());
+      } catch (InterruptedException e) {
+        Thread.currentThread().interrupt();
+        throw new CommandException(ExitCode.NO, "The wait was interrupted." + remedy);
+      }
+      if (start.isPresent()) {
+        String result = before.election() + ": " + start.get().sentence();
+        if (start.get().isBad()) {
+          throw new CommandException(ExitCode.NO, result + remedy);
+        }
+        options.printProgress(result);
       }
     }
 

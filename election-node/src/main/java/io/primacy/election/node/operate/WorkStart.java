@@ -172,6 +172,13 @@ record WorkStart(
                 + " check the work. Default: ${DEFAULT-VALUE}.")
     private int timeout;
 
+    /** For a command whose option has another default. */
+    static Waiter within(int seconds) {
+      Waiter waiter = new Waiter();
+      waiter.timeout = seconds;
+      return waiter;
+    }
+
     void check(CommandOptions options) {
       if (timeout < 0 || timeout > LONGEST) {
         throw options.usage("--start-timeout " + timeout + ": write 0 to " + LONGEST + " seconds.");

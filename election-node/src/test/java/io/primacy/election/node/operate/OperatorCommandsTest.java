@@ -42,6 +42,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Commands for operators, with two nodes in this process. The first one is the only voter. */
 @Tag("service")
@@ -143,6 +145,23 @@ class OperatorCommandsTest {
     assertThat(run("resume", "ledger", "--node", "n1", "--reason", "test").out())
         .contains("the cool-down of n1 is over");
     n1.election("ledger").awaitLeadership(Duration.ofSeconds(30));
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "drain n1, 0, n1 leads no election",
+    "drain n1 --start-timeout 1, 1, n2 is still starting"
+  })
+  void aDrainWaitsForTheWorkOnlyOnRequest(String command, int code, String text) throws Exception {
+    campaign(n1, () -> {});
+    n1.election("ledger").awaitLeadership(LIMIT);
+    campaign(n2, () -> get(n2.election("ledger").leadership().orElseThrow().ending()));
+
+    Answer answer = run((command + " --reason test --yes").split(" ", -1));
+
+    assertEquals(code, answer.code(), answer.out() + answer.err());
+    assertThat(answer.out() + answer.err()).contains(text);
+    assertEquals(List.of(Directive.Kind.DRAIN), directives());
   }
 
   @Test
