@@ -28,7 +28,7 @@ public final class DoctorCommand implements Callable<Integer> {
       boolean healthy = findings.stream().noneMatch(each -> each.verdict() == Verdict.BAD);
       StringBuilder text = new StringBuilder();
       findings.forEach(finding -> text.append(finding.line(options.ansi())));
-      text.append(healthy ? summary(findings) : "Something is wrong, see above.");
+      text.append(summary(findings));
       var object = Json.object().put("well", healthy);
       var array = object.putArray("findings");
       findings.forEach(
@@ -43,7 +43,10 @@ public final class DoctorCommand implements Callable<Integer> {
     }
   }
 
-  private static String summary(List<Finding> findings) {
+  static String summary(List<Finding> findings) {
+    if (findings.stream().anyMatch(each -> each.verdict() == Verdict.BAD)) {
+      return "Something is wrong, see above.";
+    }
     return findings.stream().anyMatch(Finding::failedWork)
         ? "Work has failed recently, see the notes above."
         : "Nothing is wrong.";

@@ -34,6 +34,7 @@ final class ElectionDiagnosis {
     }
     List<Finding> findings = new ArrayList<>(List.of(redundancy(preview)));
     findings.addAll(work(what, election));
+    preview.failedWork().remedy().ifPresent(text -> findings.add(Finding.note(what, text)));
     PendingFailback.in(election).ifPresent(why -> findings.add(Finding.note(what, why)));
     idleLeader(preview).ifPresent(findings::add);
     MixedApplications.in(election.view(), election.sessions())
@@ -58,6 +59,10 @@ final class ElectionDiagnosis {
       shown.add(
           Finding.note("shards", shards.size() + " in all have failed or are still starting"));
     }
+    shards.stream()
+        .flatMap(shard -> new FailedWork(shard).remedy().stream())
+        .findFirst()
+        .ifPresent(text -> shown.add(Finding.note("each failed shard", text)));
     return shown;
   }
 
@@ -75,6 +80,9 @@ final class ElectionDiagnosis {
           .of(each)
           .ifPresent(text -> findings.add(new Finding(Verdict.NOTE, what, text, recent)));
     }
+    new LostLeaders(election)
+        .all()
+        .forEach(text -> findings.add(new Finding(Verdict.NOTE, what, text, true)));
     return findings;
   }
 
@@ -133,6 +141,10 @@ final class ElectionDiagnosis {
     List<Candidate> able =
         view.candidates().stream().filter(view::mayLead).filter(preview::isAlive).toList();
     String what = "election " + view.election();
+    if (able.isEmpty() && view.candidates().stream().anyMatch(preview.failedWork()::backsOff)) {
+      return Finding.bad(
+          what, "nobody works: the work has failed, and is tried again after a cool-down");
+    }
     if (able.isEmpty()) {
       return Finding.bad(
           what,
@@ -167,9 +179,36 @@ final class ElectionDiagnosis {
     if (lasting.isEmpty()) {
       return Finding.bad(what, "the last start has failed on every node that may lead");
     }
-    String alive = String.join(", ", lasting);
-    return lasting.size() == 1
-        ? Finding.note(what, "only " + alive + " can lead: if it is lost, there is no leader")
-        : Finding.good(what, alive + " can lead: tolerates the loss of " + (lasting.size() - 1));
+    LostLeaders lost = new LostLeaders(preview.election());
+    return standbys(
+        what, preview, lasting.stream().filter(node -> lost.of(node).isEmpty()).toList());
+  }
+
+  private static Finding standbys(String what, SuccessionPreview preview, List<String> reliable) {
+    String names = String.join(", ", reliable);
+    if (reliable.size() > 1) {
+      return Finding.good(
+          what, names + " can lead: tolerates the loss of " + (reliable.size() - 1));
+    }
+    if (reliable.isEmpty()) {
+      return Finding.note(what, "every node that may lead has recently failed or been lost");
+    }
+    List<String> doubtful =
+        preview.view().candidates().stream()
+            .filter(each -> preview.view().mayLead(each) || preview.failedWork().backsOff(each))
+            .filter(preview::isAlive)
+            .filter(preview::continuesTheWork)
+            .map(Candidate::node)
+            .filter(node -> !reliable.contains(node))
+            .toList();
+    return Finding.note(
+        what,
+        doubtful.isEmpty()
+            ? "only " + names + " can lead: if it is lost, there is no leader"
+            : "without "
+                + names
+                + ", the work depends on "
+                + String.join(", ", doubtful)
+                + ", where it may fail again");
   }
 }

@@ -63,6 +63,8 @@ public final class ExplainCommand implements Callable<Integer> {
           .work()
           .filter(work -> work != WorkState.ACTIVE)
           .ifPresent(work -> sentences.add("Its work is still " + Json.word(work) + "."));
+      sentences.addAll(preview.failedWork().all());
+      sentences.addAll(new LostLeaders(preview.election()).all());
       preview.silence().ifPresent(sentences::add);
       preview.idle().ifPresent(idle -> sentences.add("It is " + idle + "."));
       for (Directive directive : view.directives().all()) {
@@ -96,7 +98,6 @@ public final class ExplainCommand implements Callable<Integer> {
                           + ". The leader has not answered yet."));
       for (Candidate candidate : view.candidates()) {
         preview.whyNot(candidate).ifPresent(sentences::add);
-        preview.failedWork().of(candidate).ifPresent(sentences::add);
       }
       PendingFailback.in(preview.election()).ifPresent(why -> sentences.add(why + "."));
       return sentences;
@@ -115,7 +116,9 @@ public final class ExplainCommand implements Callable<Integer> {
           + elected.map(this::cause).orElse("")
           + ". Its session is "
           + preview.session(leader.node())
-          + ". While it renews the session, only a handover or failback changes the leader.";
+          + (view.candidate(leader.node()).flatMap(preview.election()::failure).isPresent()
+              ? "."
+              : ". While it renews the session, only a handover or failback changes the leader.");
     }
 
     private String cause(Transition elected) {
@@ -170,7 +173,10 @@ public final class ExplainCommand implements Callable<Integer> {
       List<Candidate> able =
           view.candidates().stream().filter(view::mayLead).filter(preview::isAlive).toList();
       if (able.isEmpty()) {
-        return noLeader + ": no candidate is alive and may lead.";
+        return noLeader
+            + (view.candidates().stream().anyMatch(preview.failedWork()::backsOff)
+                ? ": the work has failed, and is tried again after a cool-down."
+                : ": no candidate is alive and may lead.");
       }
       String next =
           able.stream()

@@ -1,12 +1,15 @@
 package io.primacy.election.node.operate;
 
 import io.primacy.election.ElectionView.Candidate;
+import io.primacy.election.internal.ElectionDetails.CoolDown;
 import io.primacy.election.internal.WorkFailure;
+import io.primacy.election.internal.WorkState;
 import io.primacy.election.service.internal.ElectionSnapshot;
 import io.primacy.election.service.internal.StoredTime;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** Describes the failed work in one election, in the same words for all commands. */
 record FailedWork(ElectionSnapshot election) {
@@ -17,22 +20,75 @@ record FailedWork(ElectionSnapshot election) {
   /** The longest back-off, and the minute of work that ends a failure. */
   private static final Duration RECENT = Duration.ofMinutes(2);
 
+  /** Each failure, and then the remedy. */
   List<String> all() {
-    return election.view().candidates().stream().flatMap(each -> of(each).stream()).toList();
+    return withRemedy(election.view().candidates());
   }
 
-  /** The failures that keep other nodes from counting as this node's successors. */
+  /** The same for the nodes that cannot be relied on as this node's successors. */
   List<String> ofSuccessors(String node) {
-    return election.view().candidates().stream()
-        .filter(each -> !each.node().equals(node) && election.failedToStart(each))
-        .flatMap(each -> of(each).stream())
+    return withRemedy(
+        election.view().candidates().stream()
+            .filter(each -> !each.node().equals(node) && election.failedToStart(each))
+            .toList());
+  }
+
+  private List<String> withRemedy(List<Candidate> nodes) {
+    return Stream.concat(nodes.stream().flatMap(each -> of(each).stream()), remedy(nodes).stream())
         .toList();
   }
 
   Optional<String> of(Candidate candidate) {
     return election
         .failure(candidate)
-        .map(failure -> what(candidate.node(), failure) + " " + effect(candidate.node(), failure));
+        .map(failure -> what(candidate.node(), failure) + effect(candidate, failure));
+  }
+
+  /** Whether work has failed, and the leader, if there is one, is only trying again. */
+  boolean isOutage() {
+    return election.view().candidates().stream()
+        .anyMatch(
+            each ->
+                election.isLed()
+                    ? leads(each) && election.failedToStart(each)
+                    : election.failedToStart(each) || backsOff(each));
+  }
+
+  /** Whether a candidate becomes eligible again when the cool-down after its failure ends. */
+  boolean backsOff(Candidate candidate) {
+    return election.failure(candidate).isPresent()
+        && election.coolDown(candidate).filter(CoolDown::afterFailure).isPresent()
+        && !election.view().directives().isDrained(candidate.node())
+        && SuccessionPreview.health(candidate).isEmpty();
+  }
+
+  Optional<String> remedy() {
+    return remedy(election.view().candidates());
+  }
+
+  private Optional<String> remedy(List<Candidate> nodes) {
+    List<String> waiting =
+        nodes.stream()
+            .filter(each -> election.failure(each).isPresent() && !leads(each))
+            .map(Candidate::node)
+            .toList();
+    if (waiting.isEmpty()) {
+      return Optional.empty();
+    }
+    String first = waiting.get(0);
+    String others = String.join(", ", waiting.subList(1, waiting.size()));
+    return Optional.of(
+        "Repair the cause or roll back. Then, to clear the failure at once, restart %s or run 'primacy resume %s --node %s --reason repaired'%s."
+            .formatted(
+                first, election.name(), first, others.isEmpty() ? "" : "; likewise for " + others));
+  }
+
+  private boolean leads(Candidate candidate) {
+    return election
+        .view()
+        .leader()
+        .filter(leader -> leader.node().equals(candidate.node()))
+        .isPresent();
   }
 
   private String what(String node, WorkFailure failure) {
@@ -44,21 +100,20 @@ record FailedWork(ElectionSnapshot election) {
             failure.error().replaceFirst("(?<!\\.)\\.$", ""));
   }
 
-  private String effect(String node, WorkFailure failure) {
-    if (election.view().leader().filter(leader -> leader.node().equals(node)).isPresent()) {
-      return "A minute of work clears this.";
+  private String effect(Candidate candidate, WorkFailure failure) {
+    if (isOutage()) {
+      return ""; // Each retry would move the end of the wait.
     }
-    String advice =
-        "Once it is repaired, restart it, or run 'primacy resume %s --node %s --reason repaired'."
-            .formatted(election.name(), node);
+    if (leads(candidate)) {
+      return " A minute of work clears this.";
+    }
     if (!failure.delaysFailback()) {
-      return "It has not worked for a minute since. " + advice;
+      return " It has not worked for a minute since.";
     }
-    return "Until %s, %sany failback to it waits. %s"
+    return " Until %s, %sany failback to it waits."
         .formatted(
             Texts.moment(failure.waitsUntil().getAsLong()),
-            failure.lastStartFailed() ? "it does not count as a successor, and " : "",
-            advice);
+            failure.lastStartFailed() ? "stop-check does not rely on it, and " : "");
   }
 
   /**
@@ -71,9 +126,19 @@ record FailedWork(ElectionSnapshot election) {
             .filter(failure -> failure.delaysFailback() && age(failure).compareTo(RECENT) < 0)
             .mapToLong(WorkFailure::count)
             .sum();
-    return recent < CRASH_LOOP
-        ? Optional.empty()
-        : Optional.of("its work keeps failing, " + recent + " times so far. See the nodes' logs");
+    if (recent < CRASH_LOOP) {
+      return Optional.empty();
+    }
+    boolean hasRecovered =
+        election.work().equals(Optional.of(WorkState.ACTIVE))
+            && election.view().candidates().stream()
+                .anyMatch(each -> leads(each) && election.failure(each).isEmpty());
+    return Optional.of(
+        hasRecovered
+            ? "its work is active again, but has failed "
+                + recent
+                + " times, the last less than two minutes ago"
+            : "its work keeps failing, " + recent + " times so far. See the nodes' logs");
   }
 
   private Duration age(WorkFailure failure) {

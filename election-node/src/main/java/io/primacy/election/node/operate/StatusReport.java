@@ -23,6 +23,7 @@ import io.primacy.election.service.internal.ClusterSnapshot;
 import io.primacy.election.service.internal.ElectionSnapshot;
 import io.primacy.election.service.internal.JobSnapshot;
 import io.primacy.election.service.internal.StatusFields;
+import io.primacy.election.service.internal.StoredTime;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
@@ -136,10 +137,11 @@ record StatusReport(ElectionsConfig config, ClusterSnapshot snapshot, Optional<M
     IdleLeader.in(preview)
         .ifPresent(
             found -> text.append(line(ansi, Style.fg_red, "  nobody works", ": " + found, 4)));
-    preview
-        .failedWork()
-        .all()
+    FailedWork failed = preview.failedWork();
+    view.candidates().stream()
+        .flatMap(each -> failed.of(each).stream())
         .forEach(failure -> text.append(line(ansi, Style.fg_red, "  failure", ": " + failure, 4)));
+    failed.remedy().ifPresent(remedy -> text.append(Table.wrapped("  " + remedy, 4)).append(nl));
     directives(view, ansi).forEach(text::append);
     if (!view.candidates().isEmpty()) {
       text.append(nl).append(candidates(preview).render(ansi, 2));
@@ -147,6 +149,7 @@ record StatusReport(ElectionsConfig config, ClusterSnapshot snapshot, Optional<M
       for (Candidate candidate : view.candidates()) {
         preview
             .coolDown(candidate)
+            .filter(any -> !failed.backsOff(candidate)) // The table shows that.
             .ifPresent(found -> text.append(Table.wrapped("  " + found, 4)).append(nl));
         SuccessionPreview.health(candidate)
             .map(why -> "  " + candidate.node() + ": health check failed: " + why)
@@ -205,6 +208,9 @@ record StatusReport(ElectionsConfig config, ClusterSnapshot snapshot, Optional<M
         };
     if (!preview.election().needsLeader()) {
       return line(ansi, Style.faint, view.election(), "  " + preview.idle().orElseThrow(), 2);
+    }
+    if (preview.failedWork().isOutage()) {
+      return line(ansi, Style.fg_red, view.election(), "  nobody works; " + found, 2);
     }
     String why = preview.idle().filter(any -> view.exists()).map(idle -> "; " + idle).orElse("");
     return line(
@@ -293,7 +299,7 @@ record StatusReport(ElectionsConfig config, ClusterSnapshot snapshot, Optional<M
     return ": " + by.reason() + " (" + by.name() + ")";
   }
 
-  private static Table candidates(SuccessionPreview preview) {
+  private Table candidates(SuccessionPreview preview) {
     ElectionView view = preview.view();
     Table table =
         new Table("candidate", "priority#", "may lead", "session", "process", "attributes")
@@ -315,7 +321,7 @@ record StatusReport(ElectionsConfig config, ClusterSnapshot snapshot, Optional<M
       table.row(
           candidate.node() + (leads ? " (leads)" : ""),
           Integer.toString(priority),
-          mayLead(view, candidate),
+          mayLead(preview, candidate),
           preview.sessions().containsKey(candidate.node()) ? preview.session(candidate.node()) : "",
           Optional.ofNullable(preview.sessions().get(candidate.node()))
               .flatMap(NodeView::process)
@@ -325,8 +331,13 @@ record StatusReport(ElectionsConfig config, ClusterSnapshot snapshot, Optional<M
     return table;
   }
 
-  private static String mayLead(ElectionView view, Candidate candidate) {
-    if (view.directives().isDrained(candidate.node())) {
+  private String mayLead(SuccessionPreview preview, Candidate candidate) {
+    if (preview.failedWork().backsOff(candidate)) {
+      Instant end =
+          StoredTime.instant(preview.election().coolDown(candidate).orElseThrow().until());
+      return end.isAfter(snapshot.readAt()) ? relative(end) : "soon";
+    }
+    if (preview.view().directives().isDrained(candidate.node())) {
       return "drained";
     }
     return candidate.eligible() ? "yes" : "no";

@@ -34,7 +34,7 @@ import picocli.CommandLine.Parameters;
       "Check whether a node can be stopped now.",
       "Shows what would happen in each election. Exits with 1 if an election that the node leads would"
           + " have no leader, or one that does no work or has just failed to start it, or if the store might lose its majority of"
-          + " voters. Exits with 2 if the node or the namespace has never been seen."
+          + " voters. While nobody works, a node whose own start has failed may stop. Exits with 2 if the node or the namespace has never been seen."
     },
     mixinStandardHelpOptions = true)
 public final class StopCheckCommand implements Callable<Integer> {
@@ -184,9 +184,44 @@ public final class StopCheckCommand implements Callable<Integer> {
     if (!preview.election().needsLeader()) {
       return new Finding(election, true, election + ": " + preview.idle().orElseThrow() + ".");
     }
-    if (!preview.isLedBy(node)) {
-      return checkStandby(preview, node);
-    }
+    Finding found =
+        checkFailed(preview, node)
+            .orElseGet(
+                () ->
+                    preview.isLedBy(node)
+                        ? checkLeader(preview, node)
+                        : checkStandby(preview, node));
+    List<String> sentences = new ArrayList<>(List.of(found.sentence()));
+    sentences.addAll(new LostLeaders(preview.election()).all());
+    return new Finding(election, found.harmless(), String.join(" ", sentences));
+  }
+
+  /** Such a stop interrupts no work, and a rollback needs it. */
+  private static Optional<Finding> checkFailed(SuccessionPreview preview, String node) {
+    String election = preview.view().election();
+    String pause =
+        preview
+            .pause(node)
+            .map(found -> " It is also " + Texts.directive(found, preview.clock()) + ".")
+            .orElse("");
+    return preview
+        .view()
+        .candidate(node)
+        .filter(own -> preview.election().failedToStart(own) && preview.failedWork().isOutage())
+        .map(
+            own ->
+                new Finding(
+                    election,
+                    true,
+                    election
+                        + ": nobody works, and the last start of "
+                        + node
+                        + " has failed."
+                        + pause));
+  }
+
+  private static Finding checkLeader(SuccessionPreview preview, String node) {
+    String election = preview.view().election();
     Optional<String> pause =
         preview.pause(node).map(directive -> Texts.directive(directive, preview.clock()));
     if (pause.isPresent()) {

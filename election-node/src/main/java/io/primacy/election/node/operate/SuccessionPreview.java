@@ -187,11 +187,15 @@ record SuccessionPreview(ElectionSnapshot election) {
                     + (found.afterFailure()
                         ? ", because its work failed."
                         : ", after its 'step-down'.")
-                    + " End the cool-down with 'primacy resume "
-                    + election.name()
-                    + " --node "
-                    + candidate.node()
-                    + " --reason needed-again'.");
+                    + howToEndCoolDown(candidate));
+  }
+
+  /* The remedy for a failure is the same command. */
+  private String howToEndCoolDown(Candidate candidate) {
+    return election.failure(candidate).isPresent()
+        ? ""
+        : " End the cool-down with 'primacy resume %s --node %s --reason needed-again'."
+            .formatted(election.name(), candidate.node());
   }
 
   private boolean hasSteppedDown(String node) {

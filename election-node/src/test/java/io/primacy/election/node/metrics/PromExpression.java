@@ -24,7 +24,7 @@ final class PromExpression {
           "\\s*(?:(\"(?:[^\"\\\\]|\\\\.)*\")|(\\$\\w+|\\$\\{\\w+})|([a-zA-Z_:][a-zA-Z0-9_:]*)"
               + "|([0-9.]+[a-z]*)|(=~|!~|!=|==|>=|<=|[-+*/%^=<>(){}\\[\\],:@]))");
   private static final Set<String> FUNCTIONS =
-      Set.of("sum", "max", "min", "count", "rate", "increase", "changes");
+      Set.of("sum", "max", "min", "count", "rate", "increase", "changes", "count_over_time");
   private static final Set<String> LISTS =
       Set.of("by", "without", "on", "ignoring", "group_left", "group_right");
   private static final Set<String> WORDS = Set.of("and", "or", "unless", "bool", "offset");
@@ -75,6 +75,9 @@ final class PromExpression {
         }
       } else if (token.equals("[")) {
         at++; // A length of time, or a variable that stands for one.
+        if (next().startsWith(":")) {
+          at++; // The step of a subquery.
+        }
         expect("]");
       }
     }

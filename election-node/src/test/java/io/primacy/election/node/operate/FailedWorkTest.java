@@ -12,13 +12,9 @@ import io.primacy.election.OwnedShard;
 import io.primacy.election.ShardWorker;
 import io.primacy.election.internal.ManagedElection;
 import io.primacy.election.service.internal.ClusterSnapshot;
-import io.primacy.election.service.internal.SnapshotReader;
 import io.primacy.election.tck.sim.SimulatedStore;
 import io.primacy.election.tck.sim.VirtualTime;
 import java.time.Duration;
-import java.time.Instant;
-import java.time.InstantSource;
-import java.time.ZoneOffset;
 import java.util.List;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
@@ -54,7 +50,9 @@ class FailedWorkTest {
     assertThat(status.json().at("/elections/0/candidates/0/failure/error").asText())
         .contains(ERROR);
     assertThat(explain()).contains(ERROR, "because the work of big failed", "failback waits");
-    assertThat(doctor()).contains(ERROR, "only small can lead").doesNotContain("GOOD", "BAD");
+    assertThat(doctor())
+        .contains(ERROR, "without small, the work depends on big")
+        .doesNotContain("GOOD", "BAD");
     assertThat(stopCheck("small").harmless()).isFalse();
     assertThat(stopCheck("small").sentence()).contains(ERROR, "resume ledger --node big");
     assertThat(stopCheck("big").harmless()).isTrue();
@@ -182,26 +180,7 @@ class FailedWorkTest {
   }
 
   private ClusterSnapshot snapshot() {
-    InstantSource now = () -> Instant.ofEpochMilli(small.wallMillis());
-    SnapshotReader reader =
-        new SnapshotReader(
-            small,
-            SnapshotReader.Calls.PLAIN,
-            8,
-            now.withZone(ZoneOffset.UTC),
-            time.time()::nanoTime);
-    List<String> names = List.of("ledger");
-    var read =
-        reader
-            .everything(names)
-            .thenCompose(
-                records ->
-                    reader
-                        .sessions(records.nodes(), records::addDamaged)
-                        .thenApply(sessions -> records.judge(names, sessions, now.instant())))
-            .toCompletableFuture();
-    assertThat(time.runUntil(read::isDone, Duration.ofSeconds(5))).isTrue();
-    return read.join();
+    return SimulatedPair.snapshot(small, time);
   }
 
   private SuccessionPreview preview() {
