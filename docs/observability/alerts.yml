@@ -11,6 +11,17 @@ groups:
           summary: "{{ $labels.election }} in {{ $labels.namespace }} has no leader."
           runbook: docs/reference/alerts.md#primacynoleader
 
+      # Counts the time without work, because each retry or restart would reset a "for".
+      # After a failure, work counts only once it has run for a minute.
+      - alert: PrimacyNobodyWorks
+        expr: >-
+          count_over_time((max by (namespace, election) (0 * (primacy_work_failed_recently == 1) or primacy_active) == 0)[4m:15s]) > 8
+          unless on (namespace, election) (primacy_active == 1 unless primacy_work_failed_recently == 1)
+        labels: { severity: critical }
+        annotations:
+          summary: "The work of {{ $labels.election }} in {{ $labels.namespace }} is not running, or keeps failing."
+          runbook: docs/reference/alerts.md#primacynobodyworks
+
       - alert: PrimacyTwoLeaders
         expr: sum by (namespace, election) (primacy_leader) > 1
         for: 1m

@@ -42,6 +42,19 @@ tests:
               runbook: docs/reference/alerts.md#primacyworkfailedrecently
       - { alertname: PrimacyWorkFailedRecently, eval_time: 12m, exp_alerts: [] }
 
+  - name: handovers with slow starts and the time between single runs are no outage, but nodes that never start are
+    interval: 15s
+    input_series:
+      - { series: 'primacy_active{namespace="d",node="n1",election="drill"}', values: '1x4 0x8 1x30' }
+      - { series: 'primacy_active{namespace="d",node="n2",election="drill"}', values: '0x8 1 0x34' }
+      - { series: 'primacy_active{namespace="d",node="n1",election="nightly"}', values: '0 1 1 0 stale' }
+      - { series: 'primacy_active{namespace="d",node="n1",election="minutely"}', values: '0 stale _ _ 0 stale _ _ 0 stale _ _ 0 stale _ _ 0 stale' }
+      - { series: 'primacy_active{namespace="other",node="n1",election="drill"}', values: '0x40' }
+    promql_expr_test:
+      - expr: 'max by (namespace, election, severity) (max_over_time(ALERTS{alertname="PrimacyNobodyWorks"}[10m]))'
+        eval_time: 10m
+        exp_samples: [ { labels: '{namespace="other",election="drill",severity="critical"}', value: 1 } ]
+
   - name: nobody leads
     interval: 15s
     input_series:
