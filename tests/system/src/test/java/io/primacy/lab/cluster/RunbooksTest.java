@@ -6,6 +6,13 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.primacy.election.Candidacy;
+import io.primacy.election.Contender;
+import io.primacy.election.Elections;
+import io.primacy.election.EndReason;
+import io.primacy.election.LeaderElection;
+import io.primacy.election.Leadership;
+import io.primacy.election.node.config.NodeConfig;
 import io.primacy.election.tck.wire.FreePorts;
 import io.primacy.postgres.PostgresServer;
 import java.io.IOException;
@@ -122,6 +129,59 @@ class RunbooksTest {
     assertFalse(Files.exists(root.resolve("etc/primacy")));
     assertEquals("0", sql("SELECT count(*) FROM pg_namespace WHERE nspname = 'primacy'"));
     assertEquals("0", sql("SELECT count(*) FROM pg_roles WHERE rolname = 'node'"));
+  }
+
+  @Test
+  @Tag("service")
+  void theOnlyWorkingNodeIsNotStoppedButABrokenOneIs() throws Exception {
+    servers.add(PostgresServer.start());
+    program("systemctl", "#!/bin/bash\necho \"$*\" >>\"$ROOT/log/systemctl\"\n");
+    String replace = commands("Replace a machine").get(0);
+    String restart =
+        commands("Change the password of the database").get(1).replace("NODE=n2", "NODE=n1");
+    try (Elections n1 = embedded("n1");
+        Elections n2 = embedded("n2")) {
+      LeaderElection working = n1.election("ledger");
+      working.campaign(Candidacy.plain()).toCompletableFuture().join();
+      working.awaitLeadership(Duration.ofMinutes(2));
+      n2.election("ledger")
+          .campaign(Candidacy.plain(), new BadRelease())
+          .toCompletableFuture()
+          .join();
+
+      assertThat(execute(restart, 1))
+          .contains("n2 did not become active", "n1 is no longer drained");
+      working.awaitLeadership(Duration.ofMinutes(2));
+      assertThat(execute(replace, 1)).contains("do not stop n1");
+      assertThat(root.resolve("log/systemctl")).doesNotExist();
+
+      working.withdraw().toCompletableFuture().join();
+      assertThat(execute(replace.replace("n1", "n2"), 0))
+          .contains("nobody works")
+          .doesNotContain("drained");
+      assertThat(root.resolve("log/systemctl")).hasContent("disable --now primacy@n2");
+    }
+  }
+
+  private Elections embedded(String node) throws IOException {
+    configure(
+        node,
+        "timing.lease = 20s, provider = postgres, postgres { url = \"jdbc:postgresql://127.0.0.1:"
+            + servers.get(0).port()
+            + "/postgres\", user = primacy }",
+        "elections = [ { name = ledger } ]");
+    return Elections.open(
+        NodeConfig.read(root.resolve("etc/primacy/" + node + ".conf")).elections());
+  }
+
+  private static final class BadRelease implements Contender {
+    @Override
+    public void granted(Leadership leadership) {
+      throw new IllegalStateException("no such table");
+    }
+
+    @Override
+    public void revoked(Leadership leadership, EndReason reason) {}
   }
 
   @Test
@@ -247,8 +307,12 @@ class RunbooksTest {
     execute(commands.replace("n1", "n2"));
   }
 
-  /* With the folders and the role of this test. */
   private void execute(String commands) {
+    execute(commands, 0);
+  }
+
+  /* With the folders and the role of this test. Returns the output. */
+  private String execute(String commands, int expectedCode) {
     String here =
         commands
             .replaceAll("(?<= )/(etc|opt|var)/", root + "/$1/")
@@ -257,7 +321,12 @@ class RunbooksTest {
       Path folder = root.resolve("etc/primacy");
       Path output = Files.createTempFile(root, "output", "");
       ProcessBuilder bash =
-          new ProcessBuilder("bash", "-euo", "pipefail", "-c", here)
+          new ProcessBuilder(
+                  "bash",
+                  "-euo",
+                  "pipefail",
+                  "-c",
+                  commands("Prepare to stop a node").get(0) + here)
               .directory((Files.exists(folder) ? folder : root).toFile())
               .redirectErrorStream(true)
               .redirectOutput(output.toFile());
@@ -272,7 +341,9 @@ class RunbooksTest {
         environment.put("PGUSER", "primacy");
       }
       int code = bash.start().waitFor();
-      assertEquals(0, code, () -> here + "\n" + text(output) + text(root.resolve("log/n1")));
+      assertEquals(
+          expectedCode, code, () -> here + "\n" + text(output) + text(root.resolve("log/n1")));
+      return text(output);
     } catch (IOException e) {
       throw new java.io.UncheckedIOException(e);
     } catch (InterruptedException e) {
