@@ -4,6 +4,7 @@ import io.primacy.election.ElectionsConfig;
 import io.primacy.election.node.config.CommandConfig;
 import io.primacy.election.node.console.CommandException;
 import io.primacy.election.node.console.ExitCode;
+import io.primacy.election.node.console.NodeThreads;
 import io.primacy.election.spi.BackendException;
 import io.primacy.election.spi.ElectionBackend;
 import io.primacy.election.spi.Environment;
@@ -54,7 +55,8 @@ final class StoreListing implements AutoCloseable {
     Duration limit = config.store().timing().callTimeout().multipliedBy(2);
     return paths()
         .thenApplyAsync(
-            paths -> paths.filter(all -> all.size() < MAX_RECORDS).map(StoreContents::new))
+            paths -> paths.filter(all -> all.size() < MAX_RECORDS).map(StoreContents::new),
+            task -> NodeThreads.start("listing", task))
         .toCompletableFuture()
         .orTimeout(limit.toNanos(), TimeUnit.NANOSECONDS);
   }
