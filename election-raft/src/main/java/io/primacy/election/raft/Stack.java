@@ -87,14 +87,16 @@ record Stack(VoterAddress self, List<VoterAddress> members, Duration silence, Se
     protocols.add(new UNICAST3().setXmitInterval(RESEND_MILLIS));
     protocols.add(new STABLE());
     protocols.add(new NoDuplicates());
-    protocols.add(
+    GMS membership =
         new GMS()
             .printLocalAddress(false)
             .setJoinTimeout(millis(0.5))
             .setLeaveTimeout(millis(0.25))
             .setMergeTimeout(millis(1))
             .setViewAckCollectionTimeout(millis(0.5))
-            .setMaxJoinAttempts(3));
+            .setMaxJoinAttempts(3);
+    protocols.add(MergeOrder.of(membership));
+    protocols.add(membership);
     protocols.add(new PlainMessages());
     protocols.add(election);
     protocols.add(raft);
@@ -170,6 +172,8 @@ record Stack(VoterAddress self, List<VoterAddress> members, Duration silence, Se
       others.removeIf(part -> is(part, NO_DUPES) || is(part, ELECTION) || is(part, RAFT_NAME));
       others.replaceAll(part -> is(part, "TCP") ? ours(ParallelTcp.class, part) : part);
       others.replaceAll(part -> is(part, "FRAG2") ? ours(PlainMessages.class, part) : part);
+      boolean hasPolicy =
+          parts.get(at(GMS)).getProperties().containsKey("membership_change_policy");
       try {
         others.forEach(ProtocolConfiguration::substituteVariables);
         List<Protocol> made =
@@ -178,6 +182,9 @@ record Stack(VoterAddress self, List<VoterAddress> members, Duration silence, Se
         made.add(at(NO_DUPES), new NoDuplicates());
         made.add(at(ELECTION), election);
         made.add(at(RAFT_NAME), raft);
+        if (!hasPolicy) {
+          made.add(at(GMS), MergeOrder.of((GMS) made.get(at(GMS))));
+        }
         return made;
       } catch (Exception e) {
         throw new BackendException(

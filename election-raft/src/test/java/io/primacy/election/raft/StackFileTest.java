@@ -12,6 +12,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.stream.Collectors;
 import org.jgroups.protocols.TP;
+import org.jgroups.protocols.pbcast.GMS;
+import org.jgroups.protocols.raft.ELECTION2;
+import org.jgroups.protocols.raft.RAFT;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -64,6 +67,28 @@ final class StackFileTest {
       assertInstanceOf(ParallelTcp.class, transport);
       assertEquals("sender-sends", transport.getBundlerType());
     }
+  }
+
+  @Test
+  void mergesFollowOurOrderUnlessTheFileSetsAPolicy() throws Exception {
+    Class<?> own = GMS.DefaultMembershipPolicy.class;
+
+    assertThat(policy("").getEnclosingClass()).isEqualTo(MergeOrder.class);
+    assertThat(policy("membership_change_policy=\"" + own.getName() + "\"")).isEqualTo(own);
+  }
+
+  private Class<?> policy(String attribute) throws Exception {
+    String stack =
+        GOOD.replace("${port}", "7800")
+            .replace("${hosts}", "127.0.0.1[7800]")
+            .replace("<pbcast.GMS", "<pbcast.GMS " + attribute);
+    return StackFile.read(write(stack).toString()).protocols(new RAFT(), new ELECTION2()).stream()
+        .filter(GMS.class::isInstance)
+        .map(GMS.class::cast)
+        .findAny()
+        .orElseThrow()
+        .getMembershipChangePolicy()
+        .getClass();
   }
 
   @Test
