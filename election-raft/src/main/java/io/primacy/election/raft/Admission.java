@@ -20,6 +20,7 @@ final class Admission {
 
   private final Path log;
   private volatile boolean admitted;
+  private volatile boolean storing;
   private final NavigableSet<Long> votes = new ConcurrentSkipListSet<>(); // Terms, in this run.
 
   private Admission(Path log) {
@@ -54,8 +55,22 @@ final class Admission {
     if (admitted) {
       return;
     }
+    storing = true;
+    try {
+      store();
+    } finally {
+      storing = false;
+    }
+    admitted = true;
+  }
+
+  private synchronized void store() throws IOException {
     byte[] text = "has had everything there was\n".getBytes(StandardCharsets.UTF_8);
     DataDirectory.replace(log, FILE, text);
-    admitted = true;
+  }
+
+  /** Whether {@link #admit} is waiting for the disk. */
+  boolean isBeingStored() {
+    return storing;
   }
 }

@@ -44,6 +44,7 @@ final class DurableLog implements Log {
   private final int newest;
   private final RandomAccessFile metadataFile;
   private volatile Consumer<String> onFailure = why -> {};
+  private volatile long currentWrite;
 
   // All fields below are guarded by this.
   private final List<Long> positions = new ArrayList<>();
@@ -53,6 +54,7 @@ final class DurableLog implements Log {
   private long end; // Where the next entry begins.
   private long size; // The size of the file, with the zeros at its end.
   private @Nullable IOException failure;
+  private long writes;
 
   private DurableLog(Path directory, int newest) throws IOException {
     this.directory = directory;
@@ -461,6 +463,15 @@ final class DurableLog implements Log {
         + commitIndex();
   }
 
+  /** The number of the write that is under way, or 0. Does not wait for the disk. */
+  long currentWrite() {
+    return currentWrite;
+  }
+
+  Path directory() {
+    return directory;
+  }
+
   /** An operation that writes to the disk. */
   private interface Write {
     void run() throws IOException;
@@ -471,10 +482,14 @@ final class DurableLog implements Log {
     if (failure != null) {
       throw new UncheckedIOException("The log has failed before", failure);
     }
+    writes++;
+    currentWrite = writes;
     try {
       write.run();
     } catch (IOException e) {
       throw failed(e);
+    } finally {
+      currentWrite = 0;
     }
   }
 

@@ -39,10 +39,8 @@ final class RaftGroup {
   /** The same in all versions, so that they form one cluster. */
   private static final String CLUSTER_SUFFIX = "/2";
 
-  private static final String STUCK = "the disk with its log is not responding";
-
   /**
-   * How often tend() may find the runner on the same task before it counts as stuck. This takes at
+   * How often tend() may find this voter on the same task before it counts as stuck. This takes at
    * least as long as the others wait for a silent voter.
    */
   private static final int MAX_OBSERVATIONS = 3;
@@ -61,7 +59,7 @@ final class RaftGroup {
   private final CountDownLatch closed = new CountDownLatch(1);
   private final Thread joining;
 
-  private long lastTask; // The last task seen on the library's runner. Used by tend() only.
+  private long lastTask; // Used by tend() only.
   private int observations; // How often that task was seen again. Used by tend() only.
   private volatile boolean stuck;
   private volatile @Nullable Joined joined;
@@ -161,18 +159,37 @@ final class RaftGroup {
       return;
     }
     // Count observations instead of measuring time, because the whole process may have been paused.
-    long task = now.raft().task();
+    long task = task(now.raft());
     observations = task != 0 && task == lastTask ? observations + 1 : 0;
     lastTask = task;
     stuck = observations >= MAX_OBSERVATIONS;
     if (now.raft().hasFailed()) {
       joinAgain("it could not apply an entry of the log", null, now.over());
     } else if (stuck && now.election().isNeeded()) {
-      joinAgain(STUCK, null, now.over());
+      joinAgain(hungDisk(), null, now.over());
     } else {
       now.election().tend();
       ownAddress.whenMoved(leader().isPresent(), now.over()::countDown);
+      if (observations == MAX_OBSERVATIONS) {
+        LOG.log(Level.WARNING, "No reads are answered at the moment: " + found());
+      }
     }
+  }
+
+  /*
+   * Identifies the current work that needs the disk; 0 if there is none. Terms, votes and the
+   * admission are not stored by the library's runner, so they get negative numbers.
+   */
+  private long task(SafeRaft raft) {
+    if (admission.isBeingStored()) {
+      return Long.MIN_VALUE;
+    }
+    long ofRunner = raft.task();
+    return ofRunner != 0 ? ofRunner : -log.currentWrite();
+  }
+
+  private String hungDisk() {
+    return "the disk with its log is not responding (" + log.directory() + ")";
   }
 
   /** Whether this voter does not apply entries at the moment, usually because of its disk. */
@@ -221,7 +238,7 @@ final class RaftGroup {
         + stack.members()
         + " and "
         + (leader().isPresent() ? "a leader" : "no leader")
-        + (stuck ? "; " + STUCK : "")
+        + (stuck ? "; " + hungDisk() : "")
         + (ignored.isEmpty() ? "" : "; the logs of " + ignored + " belong to another cluster")
         + (admission.isAdmitted()
             ? ""
@@ -379,8 +396,11 @@ final class RaftGroup {
    */
   private void awaitEnd(SafeRaft left) {
     left.fail();
-    while (left.task() != 0 && !isClosed()) {
+    while (task(left) != 0 && !isClosed()) {
       pause();
+    }
+    if (!isClosed()) {
+      left.failBetweenVotes();
     }
   }
 

@@ -90,10 +90,11 @@ final class SafeElection extends ELECTION2 {
   }
 
   /**
-   * Whether the others depend on this voter, as their leader or as the coordinator of elections.
+   * Whether the others may depend on this voter, as their leader or as the coordinator of
+   * elections. A voter that knows no leader may have been elected without hearing of it.
    */
   boolean isNeeded() {
-    return safe.isLeader() || (view != null && isViewCoordinator());
+    return safe.isLeader() || safe.leader() == null || (view != null && isViewCoordinator());
   }
 
   /*
@@ -188,11 +189,12 @@ final class SafeElection extends ELECTION2 {
 
   /*
    * After stop(), the library continues the election while a majority is present without a leader;
-   * if the channel is closed, it never ends. An interrupt ends it.
+   * if the channel is closed, it never ends. It also continues on a former coordinator, whose rounds
+   * can overtake those of its successor for ever. An interrupt ends it.
    */
   @Override
   protected void runVotingProcess() {
-    if (over) {
+    if (over || !isViewCoordinator()) {
       Thread.currentThread().interrupt();
     }
     super.runVotingProcess();
@@ -223,6 +225,9 @@ final class SafeElection extends ELECTION2 {
   protected void handleMessage(Message message, RaftHeader header) {
     if (!safe.hasFailed()) {
       synchronized (safe.gate()) {
+        if (safe.hasFailed()) {
+          return; // It has waited for a hung disk, and the log may belong to the next channel.
+        }
         if (header instanceof VoteResponse vote) {
           count(message.getSrc(), vote);
         } else if (isOfAnEarlierTerm(header) || isOfADecidedElection(header)) {

@@ -119,6 +119,13 @@ final class SafeRaft extends RAFT {
     failed = true;
   }
 
+  /** Like {@link #fail}, but also waits until a vote or term that is being stored is complete. */
+  void failBetweenVotes() {
+    synchronized (gate) {
+      fail();
+    }
+  }
+
   boolean hasFailed() {
     return failed;
   }
@@ -340,6 +347,9 @@ final class SafeRaft extends RAFT {
   @Override
   public long createNewTerm() {
     synchronized (gate) {
+      if (failed) {
+        return currentTerm(); // The log may belong to the next channel by now.
+      }
       if (log_impl.lastAppended() == 0 && !ClusterId.isRandom(currentTerm())) {
         currentTerm(ClusterId.randomTerm());
       }

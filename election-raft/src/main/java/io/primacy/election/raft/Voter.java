@@ -186,6 +186,7 @@ final class Voter implements RecordStore, ClientService, LogApplier.Listener {
       voter.listen();
       voter.group.start(voter.loop);
       voter.loop.execute(voter::tend);
+      voter.sending.execute(voter::tendGroup);
       return voter;
     } catch (BackendException e) {
       directory.close();
@@ -389,13 +390,18 @@ final class Voter implements RecordStore, ClientService, LogApplier.Listener {
     reads.answer();
   }
 
+  /* Has its own timer, because the loop waits for the disk while it stores the admission. */
+  private void tendGroup() {
+    sending.schedule(silence.dividedBy(2), this::tendGroup);
+    group.tend();
+  }
+
   /* On the loop. A later barrier shows which writes were lost. */
   private void tend() {
     loop.schedule(silence.dividedBy(2), this::tend); // First, so that an error below cannot stop
     // the timer.
-    sending.execute(group::tend);
-    if (group.isStuck() && setOpen(false)) { // It would otherwise serve stale records.
-      LOG.log(Level.WARNING, "No reads are answered at the moment: " + group.found());
+    if (group.isStuck()) {
+      setOpen(false); // It would otherwise serve stale records.
     }
     writes.sendWaiting();
     if (hasLeader() && (!reads.isOpen() || writes.areUnderWay())) {

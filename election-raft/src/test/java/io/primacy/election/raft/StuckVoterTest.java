@@ -6,17 +6,27 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import io.primacy.election.spi.ElectionBackend;
 import io.primacy.election.spi.ElectionBackend.StoredRecord;
 import io.primacy.election.spi.ElectionBackend.WriteOutcome;
+import io.primacy.testing.LogCapture;
+import io.primacy.testing.OwnThread;
+import java.io.IOException;
+import java.io.RandomAccessFile;
+import java.lang.reflect.Field;
+import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import org.jgroups.util.Util;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * A voter whose disk does not answer, although its process works. The test holds the lock of the
- * log, so that each access to it waits.
+ * A voter whose disk does not answer, although its process works. A test either holds the lock of
+ * the log, so that each access to it waits, or lets the writes to one file hang.
  */
 @Tag("service")
 final class StuckVoterTest {
+
+  private final CompletableFuture<Void> repaired = new CompletableFuture<>();
 
   @Test
   void theOtherVotersReplaceAFailedLeader() throws Exception {
@@ -50,6 +60,74 @@ final class StuckVoterTest {
         }
       }
     }
+  }
+
+  /* The thread that calls the election stores the term, while the library's runner is idle. */
+  @Test
+  void theOthersCarryOnIfTheCoordinatorCannotStoreATerm() throws Exception {
+    try (TestVoters voters = TestVoters.of("a", "b", "w")) {
+      startCoordinator(voters);
+      Object log = voters.raft("a").log();
+      Field file = Util.getField(DurableLog.class, "metadataFile");
+      ((RandomAccessFile) Util.getField(file, log)).close();
+      Util.setField(
+          file,
+          log,
+          new RandomAccessFile(logOfA(voters).resolve(Metadata.FILE).toFile(), "rw") {
+            @Override
+            public void write(byte[] bytes) throws IOException {
+              repaired.join();
+              super.write(bytes);
+            }
+          });
+
+      requireServiceWithoutA(voters);
+    }
+  }
+
+  /* The voter's own loop stores the admission. */
+  @Test
+  void theOthersCarryOnIfTheCoordinatorCannotStoreItsAdmission() throws Exception {
+    try (TestVoters voters = TestVoters.of("a", "b", "w")) {
+      startCoordinator(voters);
+      Object admission =
+          Util.getField(Util.getField(Voter.class, "admission"), voters.voter("a").store());
+      CompletableFuture<Void> locked = new CompletableFuture<>();
+      OwnThread.start(
+          () -> {
+            synchronized (admission) {
+              locked.complete(null);
+              repaired.join();
+            }
+          });
+      locked.join();
+
+      requireServiceWithoutA(voters);
+    }
+  }
+
+  private static void startCoordinator(TestVoters voters) {
+    voters.start("a");
+    await("a coordinates")
+        .until(() -> voters.channel("a") != null && voters.channel("a").isConnected());
+  }
+
+  private void requireServiceWithoutA(TestVoters voters) {
+    try (LogCapture log = TestVoters.captureLog()) {
+      voters.start("b");
+      voters.start("w");
+
+      await("the log names the disk")
+          .until(() -> log.contains("not responding (" + logOfA(voters)));
+      await("a write").until(() -> isWritten(voters.voter("b"), "x"));
+    } finally {
+      repaired.complete(null);
+    }
+    await("its own write").until(() -> isWritten(voters.voter("a"), "x"));
+  }
+
+  private static Path logOfA(TestVoters voters) {
+    return voters.directory("a").resolve("log");
   }
 
   private static String clientPort(TestVoters voters, String id) {

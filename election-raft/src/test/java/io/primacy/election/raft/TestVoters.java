@@ -11,10 +11,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import org.jgroups.JChannel;
 import org.jgroups.protocols.DISCARD;
 import org.jgroups.protocols.TP;
+import org.jgroups.stack.Protocol;
 import org.jgroups.stack.ProtocolStack;
 
 /** Voters in this process, each as the provider opens it. */
@@ -63,6 +65,12 @@ final class TestVoters extends LocalVoters<RaftBackend> {
     Settings settings = context(id, settings(id), LEASE, LEASE).settings();
     BackendContext context = new BackendContext("test", id, settings, LEASE, LEASE, environment);
     return started(id, RaftBackend.open(context, Formats.NEWEST));
+  }
+
+  /** Starts a voter with further protocols in each of its channels. */
+  RaftBackend startWith(String id, UnaryOperator<List<Protocol>> tap) {
+    return started(
+        id, RaftBackend.open(context(id, settings(id), LEASE, LEASE), Formats.NEWEST, tap));
   }
 
   /** Starts a voter that reads other formats than this version. */
