@@ -5,6 +5,7 @@ import io.atomix.cluster.MemberId;
 import io.atomix.primitive.PrimitiveTypeRegistry;
 import io.atomix.protocols.raft.RaftServer;
 import io.atomix.protocols.raft.impl.RaftContext;
+import io.atomix.protocols.raft.impl.RaftServiceManager;
 import io.atomix.protocols.raft.protocol.RaftServerProtocol;
 import io.atomix.protocols.raft.storage.RaftStorage;
 import io.atomix.protocols.raft.storage.log.RaftLogWriter;
@@ -48,6 +49,8 @@ final class SafeRaftContext extends RaftContext {
   /* The library's position in the log. The names are those of Atomix 3.1.12, the last release. */
   private static final VarHandle CURRENT;
   private static final VarHandle CHANNEL;
+  private static final VarHandle LAST_ENQUEUED =
+      LogReaders.field(RaftServiceManager.class, "lastEnqueued", long.class);
 
   static {
     try {
@@ -369,9 +372,21 @@ final class SafeRaftContext extends RaftContext {
               replacing = true;
             }
             super.reset(index);
+            applyFrom(index);
             syncNewSegment();
             return true;
           });
+    }
+
+    /*
+     * The library would queue one task for each index since the last that it applied, although
+     * those entries are compacted. A skip beyond the commit index is not final, because the log of
+     * the next leader may begin earlier.
+     */
+    private void applyFrom(long index) {
+      RaftServiceManager services = getServiceManager();
+      long queued = Math.min((long) LAST_ENQUEUED.get(services), getCommitIndex());
+      LAST_ENQUEUED.set(services, Math.max(queued, index - 1));
     }
 
     @Override

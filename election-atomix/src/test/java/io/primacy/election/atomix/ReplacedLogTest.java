@@ -1,8 +1,11 @@
 package io.primacy.election.atomix;
 
+import static io.primacy.testing.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.sun.management.ThreadMXBean;
+import io.atomix.protocols.raft.impl.RaftContext;
 import io.atomix.protocols.raft.storage.RaftStorage;
 import io.atomix.protocols.raft.storage.log.RaftLog;
 import io.atomix.protocols.raft.storage.log.RaftLogWriter;
@@ -11,6 +14,7 @@ import io.atomix.protocols.raft.storage.snapshot.Snapshot;
 import io.atomix.protocols.raft.storage.snapshot.SnapshotWriter;
 import io.atomix.utils.time.WallClockTimestamp;
 import java.io.IOException;
+import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
@@ -189,6 +193,43 @@ final class ReplacedLogTest {
     }
 
     assertThat(synced.join()).isTrue();
+  }
+
+  @Test
+  void compactedEntriesCostNoMemory() {
+    long compacted = 1_000_000;
+    writer().reset(compacted + 1);
+
+    assertThat(bytesToQueue(append())).isLessThan(compacted);
+    await("the entry is applied").until(() -> voters.raft("n1").getLastApplied() > compacted);
+  }
+
+  @Test
+  void theEntriesOfALaterLeaderWhoseLogBeginsEarlierAreApplied() {
+    writer().reset(SNAPSHOT);
+    append();
+    writer().reset(SNAPSHOT - 1);
+    append();
+    new LogReaders(voters.raft("n1").getLog()).forget(); // As after every replacement.
+
+    bytesToQueue(append());
+
+    await("the entry is applied").until(() -> voters.raft("n1").getLastApplied() == SNAPSHOT);
+  }
+
+  /* Commits as a follower does, and measures what it allocates to queue the entries. */
+  private long bytesToQueue(long index) {
+    RaftContext raft = voters.raft("n1");
+    ThreadMXBean threads = ManagementFactory.getPlatformMXBean(ThreadMXBean.class);
+    return CompletableFuture.supplyAsync(
+            () -> {
+              raft.setCommitIndex(index);
+              long before = threads.getCurrentThreadAllocatedBytes();
+              raft.getServiceManager().applyAll(index);
+              return threads.getCurrentThreadAllocatedBytes() - before;
+            },
+            raft.getThreadContext())
+        .join();
   }
 
   private void asEarlierRelease(Consumer<RaftLogWriter> change) {
