@@ -69,6 +69,7 @@ final class ZookeeperConnection {
   private final Consumer<ZookeeperSession> onConnected;
   private final CuratorFramework curator;
   private final Attempts attempts;
+  private final ServerOrder order = new ServerOrder();
   private final Duration connectionTimeout;
   private final Optional<TlsProbe> tlsProbe; // Only with TLS.
   private final CountDownLatch closing = new CountDownLatch(1);
@@ -596,6 +597,7 @@ final class ZookeeperConnection {
     /* The client calls this before each attempt. */
     @Override
     public InetSocketAddress next(long pauseOfClient) {
+      boolean isFirst = connection == null;
       connection = Thread.currentThread();
       Duration pause = attempts.begin(size(), time.nanoTime());
       try {
@@ -603,7 +605,7 @@ final class ZookeeperConnection {
       } catch (InterruptedException e) {
         Thread.currentThread().interrupt(); // The client is closed.
       }
-      return servers.next(0);
+      return isFirst ? order.first(servers) : order.next(servers);
     }
 
     @Override
