@@ -195,6 +195,10 @@ public interface Elections extends AutoCloseable {
    * can leave them in any state. All leaderships have then ended with {@link EndReason#FAILED}.
    * Close these elections and open new ones, or exit the process. Does not complete when the
    * elections are closed.
+   *
+   * <p>Nor does it complete when an embedded voter gives up, for example after a full disk, because
+   * the rest of the application can serve on. That node needs a restart before it leads again;
+   * {@link #session} and {@code NodeStatus.warning()} give the reason.
    */
   CompletionStage<ElectionException> failed();
 

@@ -99,9 +99,10 @@ public final class NodeStatus {
 
   /**
    * What an operator should look at, although this node works or has worked: another application
-   * takes part in one of its elections, a directive keeps it from leading, or the store does not
-   * answer or refuses this process. Do not report the application as unhealthy: a changed password
-   * affects all instances at the same moment, and a load balancer would remove them all.
+   * takes part in one of its elections, a directive keeps it from leading, its embedded voter has
+   * given up, or the store does not answer or refuses this process. Do not report the application
+   * as unhealthy: a changed password affects all instances at the same moment, and a load balancer
+   * would remove them all.
    */
   public Optional<String> warning() {
     return problem().isPresent() ? Optional.empty() : warning(session()).or(this::restriction);
@@ -116,10 +117,12 @@ public final class NodeStatus {
   }
 
   static Optional<String> warning(SessionView session) {
-    boolean open = session.state() == SessionView.State.OPEN;
+    boolean hasWorked =
+        session.state() == SessionView.State.OPEN
+            || (session.state() == SessionView.State.OPENING && session.incarnation() > 0);
     return session
         .refusal()
-        .or(() -> Optional.of(session.detail()).filter(why -> open && !why.isEmpty()));
+        .or(() -> Optional.of(session.detail()).filter(why -> hasWorked && !why.isEmpty()));
   }
 
   /**

@@ -23,6 +23,7 @@ class NodeProblemTest {
           OPENING | 0           | waiting, wrong user | wrong user     | wrong user    |
           OPENING | 3           | waiting, wrong user | wrong user     |               | wrong user
           OPENING | 0           | waiting             | No node leads until the store is recovered | | No node leads until the store is recovered
+          OPENING | 3           | waiting, disk full  |                |               | waiting, disk full
           OPEN    | 3           | ''                  |                |               |
           OPEN    | 3           | no answer           |                |               | no answer
           OPEN    | 3           | wrong user          | wrong user     |               | wrong user
