@@ -103,6 +103,21 @@ final class SafeMessagesTest {
   }
 
   @Test
+  void aDivergedLogNeitherGetsAVoteNorIsContinued() {
+    var last = voter.getLogWriter().getLastEntry();
+    long term = voter.getTerm() + 10;
+    long end = last.index() + 1;
+    assertTrue(
+        append(N2, term, last.index(), last.entry().term(), List.of(entry(term)), 0).succeeded());
+
+    assertFalse(vote(W, term + 1, end + 100, term - 1), "longer, but of an older term");
+    assertTrue(vote(W, term + 2, end, term + 1));
+
+    assertFalse(append(W, term + 2, end, term + 1, List.of(entry(term + 2)), 0).succeeded());
+    assertEquals(end, voter.getLogWriter().getLastIndex());
+  }
+
+  @Test
   void theLogIsNotReplacedWithoutASnapshot() {
     var last = voter.getLogWriter().getLastEntry();
     long term = voter.getTerm() + 10;
@@ -196,14 +211,18 @@ final class SafeMessagesTest {
   }
 
   private boolean vote(MemberId candidate, long term) {
+    return vote(candidate, term, 1_000_000, 1_000_000);
+  }
+
+  private boolean vote(MemberId candidate, long term, long lastIndex, long lastTerm) {
     return peers
         .vote(
             N1,
             VoteRequest.builder()
                 .withTerm(term)
                 .withCandidate(candidate)
-                .withLastLogIndex(1_000_000)
-                .withLastLogTerm(1_000_000)
+                .withLastLogIndex(lastIndex)
+                .withLastLogTerm(lastTerm)
                 .build())
         .join()
         .voted();
