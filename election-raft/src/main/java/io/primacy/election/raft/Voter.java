@@ -393,7 +393,7 @@ final class Voter implements RecordStore, ClientService, LogApplier.Listener {
   /* Has its own timer, because the loop waits for the disk while it stores the admission. */
   private void tendGroup() {
     sending.schedule(silence.dividedBy(2), this::tendGroup);
-    group.tend();
+    sending.execute(group::tend);
   }
 
   /* On the loop. A later barrier shows which writes were lost. */

@@ -88,7 +88,10 @@ final class StuckVoterTest {
   /* The voter's own loop stores the admission. */
   @Test
   void theOthersCarryOnIfTheCoordinatorCannotStoreItsAdmission() throws Exception {
-    try (TestVoters voters = TestVoters.of("a", "b", "w")) {
+    try (TestVoters voters = TestVoters.started("a", "b", "w")) {
+      voters.awaitLeader(); // The others must be admitted, or their votes would not count.
+      voters.ids().forEach(voters::stop);
+      TestVoters.delete(voters.directory("a"));
       startCoordinator(voters);
       Object admission =
           Util.getField(Util.getField(Voter.class, "admission"), voters.voter("a").store());
