@@ -6,6 +6,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.primacy.election.Candidacy;
+import io.primacy.election.Elections;
+import io.primacy.election.ElectionsConfig;
+import io.primacy.election.SessionView;
 import io.primacy.election.raft.Command.RequestId;
 import io.primacy.election.spi.ElectionBackend;
 import io.primacy.election.spi.ElectionBackend.StoredRecord;
@@ -17,6 +21,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.logging.Handler;
 import java.util.logging.LogRecord;
@@ -74,6 +79,38 @@ final class FullDiskTest {
     assertEquals(acknowledged, log.lastAppended());
     assertEquals(acknowledged + 1, log.append(acknowledged + 1, entry(acknowledged + 1)));
     log.closeFiles();
+  }
+
+  /* NodeStatus turns the detail of such a session into its warning. */
+  @Test
+  @Tag("service")
+  void theSessionOfAVoterThatHasGivenUpSaysWhy() throws Exception {
+    try (TestVoters voters = TestVoters.of("a").with("snapshot-after", "65536")) {
+      ElectionsConfig.Builder config =
+          ElectionsConfig.builder().provider("raft").node("a").lease(TestVoters.LEASE);
+      voters
+          .settings("a")
+          .forEach((key, value) -> config.set("primacy.election.raft." + key, value));
+      try (Elections node = Elections.open(config.build());
+          ElectionBackend client = TestVoters.open("client", Map.of("members", voters.members()))) {
+        node.election("ledger").campaign(Candidacy.plain()).toCompletableFuture().join();
+        Files.createDirectories(
+            voters.directory("a").resolve("log/" + SnapshotFile.NAME + ".new/in-the-way"));
+
+        await("a snapshot fails, and the session ends")
+            .until(
+                () -> {
+                  TestVoters.write(client, "x", 0, " ".repeat(40_000));
+                  return node.session();
+                },
+                session ->
+                    session.state() == SessionView.State.OPENING
+                        && session.detail().contains("repair the disk, then restart this process"));
+
+        assertThat(node.session().incarnation()).isPositive();
+        assertThat(node.failed()).isNotDone();
+      }
+    }
   }
 
   private static LogEntries entry(long index) {
