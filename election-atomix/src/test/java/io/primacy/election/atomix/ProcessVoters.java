@@ -11,7 +11,7 @@ import java.util.stream.Stream;
 /** Three voters in processes of their own. */
 final class ProcessVoters extends VoterProcesses {
 
-  private static final List<String> OPTIONS =
+  static final List<String> OPTIONS =
       List.of(
           "--add-opens=java.base/java.util=ALL-UNNAMED",
           "--add-opens=java.base/java.util.concurrent.atomic=ALL-UNNAMED");

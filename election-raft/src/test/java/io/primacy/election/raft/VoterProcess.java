@@ -44,7 +44,7 @@ final class VoterProcess {
     return why.contains("cannot serve") ? why : "waits";
   }
 
-  private static boolean leads(Voter voter) {
+  static boolean leads(Voter voter) {
     var channel = voter.group().channel();
     return channel != null
         && voter.group().leader().stream()

@@ -4,16 +4,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.primacy.election.Timing;
 import io.primacy.lab.cluster.Timeline.Accepted;
+import io.primacy.testing.NamespaceNetwork;
 import io.primacy.testing.NeedsLinux;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
@@ -49,8 +48,8 @@ class PowerLossTest {
             .findFirst()
             .orElseThrow();
     List<Duration> gaps = new ArrayList<>();
-    try (Network network = new Network(List.of("n1", "n2", "witness"));
-        Cluster cluster = Cluster.in(directory, network)) {
+    try (NamespaceNetwork network = new NamespaceNetwork(List.of("n1", "n2", "witness"));
+        Cluster cluster = Cluster.in(directory, new Machines(network))) {
       cluster.followLedger();
       Timeline timeline = cluster.timeline();
       store.start(cluster, TIMING, START);
@@ -74,7 +73,7 @@ class PowerLossTest {
 
   /* If the process is killed first, its kernel still closes the connections. */
   private static Duration powerOffLeader(
-      List<ClusterProcess> nodes, Network network, Timeline timeline, boolean networkFirst)
+      List<ClusterProcess> nodes, NamespaceNetwork network, Timeline timeline, boolean networkFirst)
       throws InterruptedException {
     Accepted last = lastAppend(timeline.events()).orElseThrow();
     ClusterProcess lost =
@@ -129,49 +128,12 @@ class PowerLossTest {
     return Timeline.only(events, Accepted.class).toList();
   }
 
-  /** A network with a switch and one machine for each process. */
-  private static final class Network implements ProcessLauncher {
-
-    private final String id = "primacy-" + ProcessHandle.current().pid();
-    private final List<String> names;
-
-    Network(List<String> names) {
-      this.names = names;
-      ip("netns add " + id);
-      ip("-n " + id + " link add switch type bridge");
-      ip("-n " + id + " link set switch up");
-      for (String name : names) {
-        String machine = machine(name);
-        ip("netns add " + machine);
-        ip(
-            ("-n " + id + " link add " + name + " type veth")
-                + (" peer name eth0 address " + mac(name) + " netns " + machine));
-        ip("-n " + machine + " address add " + address(name) + "/24 dev eth0");
-        ip("-n " + machine + " link set lo up");
-        ip("-n " + machine + " link set eth0 up");
-        ip("-n " + id + " link set " + name + " up");
-        plugIn(name);
-        // Permanent entries, as behind a router. Otherwise connecting would fail instead of
-        // hanging.
-        names.stream()
-            .filter(other -> !other.equals(name))
-            .map(other -> address(other) + " lladdr " + mac(other))
-            .forEach(other -> ip("-n " + machine + " neigh add " + other + " dev eth0"));
-      }
-    }
-
-    /** Drops all packets from and to a machine. */
-    void unplug(String name) {
-      ip("-n " + id + " link set " + name + " nomaster");
-    }
-
-    void plugIn(String name) {
-      ip("-n " + id + " link set " + name + " master switch");
-    }
+  /** Starts each process on its own machine. */
+  private record Machines(NamespaceNetwork network) implements ProcessLauncher {
 
     @Override
     public String address(String name) {
-      return "10.99.0." + (names.indexOf(name) + 1);
+      return network.address(name);
     }
 
     @Override
@@ -182,52 +144,10 @@ class PowerLossTest {
         Path log,
         Consumer<String> output)
         throws IOException {
-      List<String> command = new ArrayList<>(List.of("ip", "netns", "exec", machine(name)));
+      List<String> command = new ArrayList<>(network.enter(name));
       command.add(ProcessLauncher.java());
       command.addAll(arguments);
       return new LaunchedProcess(ProcessLauncher.start(command, environment, log), output);
-    }
-
-    @Override
-    public void close() {
-      names.forEach(name -> run("netns delete " + machine(name)));
-      run("netns delete " + id);
-    }
-
-    private String machine(String name) {
-      return id + "-" + name;
-    }
-
-    private String mac(String name) {
-      return "02:00:00:00:00:0" + (names.indexOf(name) + 1);
-    }
-
-    private static void ip(String arguments) {
-      String problem = run(arguments);
-      if (!problem.isEmpty()) {
-        throw new AssertionError(
-            "This test needs network namespaces: run it as root, with iproute2. 'ip "
-                + arguments
-                + "' said: "
-                + problem);
-      }
-    }
-
-    /* Returns the error message, or an empty string. */
-    private static String run(String arguments) {
-      List<String> command = new ArrayList<>(List.of("ip"));
-      command.addAll(List.of(arguments.split(" ", -1)));
-      try {
-        Process ip = new ProcessBuilder(command).redirectErrorStream(true).start();
-        String said = new String(ip.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-        boolean ended = ip.waitFor(START.toMillis(), TimeUnit.MILLISECONDS);
-        return ended && ip.exitValue() == 0 ? "" : said.strip() + " (exit code not 0)";
-      } catch (IOException e) {
-        return String.valueOf(e.getMessage());
-      } catch (InterruptedException e) {
-        Thread.currentThread().interrupt();
-        return "interrupted";
-      }
     }
   }
 }

@@ -1,0 +1,44 @@
+package io.primacy.election.raft;
+
+import io.primacy.election.spi.ElectionBackend;
+import io.primacy.election.spi.ElectionProvider;
+import io.primacy.testing.NeedsLinux;
+import io.primacy.voters.sites.SiteStore;
+import io.primacy.voters.sites.ThreeSites;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Tag;
+
+@Tag("soak")
+@NeedsLinux(value = "network namespaces", root = true)
+final class ThreeSitesTest extends ThreeSites {
+
+  ThreeSitesTest() {
+    super(Store.class, 1, List.of());
+  }
+
+  public static final class Store implements SiteStore {
+
+    @Override
+    public ElectionProvider provider() {
+      return new RaftProvider();
+    }
+
+    @Override
+    public Map<String, String> start(String site, Map<String, String> addresses, Path directory) {
+      return Map.of(
+          "members",
+          SiteStore.members(addresses),
+          "log-dir",
+          directory.toString(),
+          "insecure",
+          "true");
+    }
+
+    @Override
+    public boolean leads(ElectionBackend backend) {
+      return VoterProcess.leads((Voter) ((RaftBackend) backend).store());
+    }
+  }
+}
