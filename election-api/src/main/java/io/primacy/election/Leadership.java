@@ -3,6 +3,7 @@ package io.primacy.election;
 import java.time.Duration;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One leadership of this node: begins once, ends once and never resumes.
@@ -54,7 +55,8 @@ public interface Leadership {
    *     run, or no longer leads after it, so that another node may have led in the meantime
    * @throws Exception of the action
    */
-  default <T> T whileHeld(Callable<T> action) throws Exception {
+  @SuppressWarnings("exports") // Callers compile without the annotation's module.
+  default <T extends @Nullable Object> T whileHeld(Callable<T> action) throws Exception {
     if (!isHeld()) {
       throw NotLeadingException.before(election(), token());
     }

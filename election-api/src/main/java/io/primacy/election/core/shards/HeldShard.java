@@ -8,6 +8,7 @@ import io.primacy.election.ShardLocks;
 import java.time.Duration;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
 
 /** The leadership of a shard's election. */
 record HeldShard(String shard, Leadership leadership, ShardLocks locks) implements OwnedShard {
@@ -33,7 +34,7 @@ record HeldShard(String shard, Leadership leadership, ShardLocks locks) implemen
   }
 
   @Override
-  public <T> T whileHeld(Callable<T> action) throws Exception {
+  public <T extends @Nullable Object> T whileHeld(Callable<T> action) throws Exception {
     return leadership.whileHeld(action);
   }
 

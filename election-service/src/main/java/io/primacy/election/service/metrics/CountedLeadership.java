@@ -8,6 +8,7 @@ import io.primacy.election.NotLeadingException;
 import java.time.Duration;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A leadership that counts the actions it refuses.
@@ -39,7 +40,7 @@ record CountedLeadership(Leadership leadership, Counter before, Counter during)
   }
 
   @Override
-  public <T> T whileHeld(Callable<T> action) throws Exception {
+  public <T extends @Nullable Object> T whileHeld(Callable<T> action) throws Exception {
     try {
       return leadership.whileHeld(action);
     } catch (NotLeadingException e) {

@@ -19,7 +19,8 @@ import org.jspecify.annotations.Nullable;
 public final class FenceEntry {
 
   /** The work of a transaction. */
-  public interface Work<T> {
+  @SuppressWarnings("exports") // Callers compile without the annotation's module.
+  public interface Work<T extends @Nullable Object> {
     /**
      * Reads and writes the database.
      *
@@ -251,7 +252,8 @@ public final class FenceEntry {
    *     the connection was lost, and the database cannot be asked or has recovered since
    * @throws Exception as thrown by the work; the transaction is rolled back
    */
-  public <T> T transact(Work<T> work) throws Exception {
+  @SuppressWarnings("exports") // Callers compile without the annotation's module.
+  public <T extends @Nullable Object> T transact(Work<T> work) throws Exception {
     return transact(requireNonNull(work, "work"), () -> {});
   }
 
@@ -260,7 +262,7 @@ public final class FenceEntry {
    *
    * @param mayCommitLater called after a failure if the server may still be executing it
    */
-  <T> T transact(Work<T> work, Runnable mayCommitLater) throws Exception {
+  <T extends @Nullable Object> T transact(Work<T> work, Runnable mayCommitLater) throws Exception {
     try (Connection connection = source.getConnection()) {
       boolean autoCommit = connection.getAutoCommit();
       connection.setAutoCommit(false);
@@ -279,8 +281,8 @@ public final class FenceEntry {
     }
   }
 
-  private <T> T executeAndCommit(Connection connection, Work<T> work, Runnable mayCommitLater)
-      throws Exception {
+  private <T extends @Nullable Object> T executeAndCommit(
+      Connection connection, Work<T> work, Runnable mayCommitLater) throws Exception {
     FenceTable table = FenceTables.of(connection);
     T result;
     FenceTable.Transaction transaction;

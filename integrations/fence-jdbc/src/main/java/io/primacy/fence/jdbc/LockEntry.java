@@ -40,7 +40,8 @@ public final class LockEntry {
    * @throws StaleTokenException if the lock has ended, or its holder has been shut out; the
    *     transaction is rolled back
    */
-  public <T> T transact(FenceEntry.Work<T> work) throws Exception {
+  @SuppressWarnings("exports") // Callers compile without the annotation's module.
+  public <T extends @Nullable Object> T transact(FenceEntry.Work<T> work) throws Exception {
     requireNonNull(work, "work");
     try (HeldLock.Pin pin = pin()) {
       try {

@@ -8,6 +8,7 @@ import io.primacy.election.NotLeadingException;
 import java.time.Duration;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The leadership that this instance has at the time of each call. Without one, {@link #isHeld} is
@@ -46,7 +47,7 @@ public final class CurrentLeadership implements Leadership {
   }
 
   @Override
-  public <T> T whileHeld(Callable<T> action) throws Exception {
+  public <T extends @Nullable Object> T whileHeld(Callable<T> action) throws Exception {
     return present().whileHeld(action);
   }
 
