@@ -18,6 +18,7 @@
     <!-- The example's own POM stands alone, so that users can copy the folder. This module builds the same sources. -->
     <example>${project.basedir}/../../examples/spring-boot</example>
     <maven.compiler.parameters>true</maven.compiler.parameters>
+    <tests.opens>${opens.for.atomix}</tests.opens>
     <spring-boot.version>3.5.16</spring-boot.version>
     <!-- The versions that Spring Boot 3.5 uses. -->
     <hikari.version>6.3.3</hikari.version>
@@ -76,6 +77,32 @@
     <dependency>
       <groupId>io.primacy</groupId>
       <artifactId>primacy-tck</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.primacy</groupId>
+      <artifactId>primacy-election-zookeeper</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.primacy</groupId>
+      <artifactId>primacy-election-raft</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.primacy</groupId>
+      <artifactId>primacy-election-atomix</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <!-- The ZooKeeper server needs these two. -->
+    <dependency>
+      <groupId>io.dropwizard.metrics</groupId>
+      <artifactId>metrics-core</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.xerial.snappy</groupId>
+      <artifactId>snappy-java</artifactId>
       <scope>test</scope>
     </dependency>
     <dependency>
