@@ -53,7 +53,8 @@ public interface ElectionBackend extends AutoCloseable {
   /**
    * Writes a record if it has the expected version.
    *
-   * @param expectedVersion the version that the record must have; 0 if it must not exist
+   * @param expectedVersion the version that the record must have; 0 if it must not exist. Nodes
+   *     also pass 2<sup>62</sup>, which no record has, to get the current record from the conflict
    * @param value the new content, at most {@link StoredRecord#MAX_BYTES} bytes; not modified after
    *     the call by either side
    * @return the outcome; this stage never fails, an unknown outcome is {@link WriteOutcome.Unknown}

@@ -162,8 +162,9 @@ public interface BackendHarness {
 
   /**
    * The faults of each single server, or an empty list if the harness cannot inject them. READ-6
-   * needs them together with {@link Fault#FREEZE_ONE_SERVER}, and CALL-9 uses them to measure the
-   * client's reconnect backoff. The kit also calls this method while servers are stopped.
+   * and a part of CALL-8 need them together with {@link Fault#FREEZE_ONE_SERVER}, and CALL-9 uses
+   * them to measure the client's reconnect backoff. The kit also calls this method while servers
+   * are stopped.
    */
   default List<ServerFaults> faultsOfEachServer() {
     return List.of();

@@ -90,6 +90,24 @@ final class WriteMutants {
                   }
                 }),
         mutant(
+            "cuts the expected version down to 32 bits",
+            (b, c, h) ->
+                new MutantBackend(b, c) {
+                  @Override
+                  public CompletionStage<WriteOutcome> write(RecordKey k, long e, byte[] v) {
+                    return b.write(k, (int) e, v);
+                  }
+                }),
+        mutant(
+            "takes a huge expected version for any version",
+            (b, c, h) ->
+                new MutantBackend(b, c) {
+                  @Override
+                  public CompletionStage<WriteOutcome> write(RecordKey k, long e, byte[] v) {
+                    return e > Integer.MAX_VALUE ? force(k, e, v) : b.write(k, e, v);
+                  }
+                }),
+        mutant(
             "reports a conflict as committed",
             (b, c, h) ->
                 new MutantBackend(b, c) {

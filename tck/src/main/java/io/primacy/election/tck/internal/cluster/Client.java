@@ -21,6 +21,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 
 /** A backend as the store rules use it: waits for results, checks them, and logs all calls. */
 public final class Client {
@@ -174,24 +175,36 @@ public final class Client {
   }
 
   /** For a store that need not respond: a call that outlasts the limit is not held against it. */
-  OptionalLong tryToCommit(Duration limit, RecordKey key, long expected, String value) {
+  public OptionalLong tryToCommit(Duration limit, RecordKey key, long expected, String value) {
+    return tryToWrite(limit, key, expected, value, outcome -> confirmedVersion(outcome, value) != 0)
+        .stream()
+        .mapToLong(outcome -> confirmedVersion(outcome, value))
+        .findAny();
+  }
+
+  /** The outcome of creating a record that should exist; empty if the store gives none in time. */
+  public Optional<WriteOutcome> tryToProbe(Duration limit, RecordKey key) {
+    return tryToWrite(limit, key, 0, PROBE, outcome -> !(outcome instanceof WriteOutcome.Unknown));
+  }
+
+  private Optional<WriteOutcome> tryToWrite(
+      Duration limit, RecordKey key, long expected, String value, Predicate<WriteOutcome> isFinal) {
     AtomicReference<CompletableFuture<WriteOutcome>> latest =
         new AtomicReference<>(sendWrite(key, expected, value).toCompletableFuture());
-    AtomicLong version = new AtomicLong();
-    boolean committed =
+    boolean hasEnded =
         rule.holdsWithin(
             limit,
             () -> {
               CompletableFuture<WriteOutcome> write = requireNonNull(latest.get());
               if (write.isDone()) {
-                version.set(confirmedVersion(rule.result("a write to " + key, write), value));
-                if (version.get() == 0) {
-                  latest.set(sendWrite(key, expected, value).toCompletableFuture());
+                if (isFinal.test(rule.result("a write to " + key, write))) {
+                  return true;
                 }
+                latest.set(sendWrite(key, expected, value).toCompletableFuture());
               }
-              return version.get() != 0;
+              return false;
             });
-    return committed ? OptionalLong.of(version.get()) : OptionalLong.empty();
+    return hasEnded ? Optional.of(requireNonNull(latest.get()).join()) : Optional.empty();
   }
 
   /* 0 unless the outcome shows that the value is stored. */

@@ -17,7 +17,8 @@ import java.util.concurrent.CompletableFuture;
 
 /**
  * Makes one server miss changes, and then makes it the only server that some nodes can reach. The
- * others are suspended by then, so it cannot catch up however fast or slow the machine is.
+ * others are suspended by then, so it cannot catch up however fast or slow the machine is. In the
+ * opposite order, the same steps make the others miss this server's changes.
  */
 public final class LaggingServer {
 
@@ -135,6 +136,11 @@ public final class LaggingServer {
     }
   }
 
+  /** Resumes the other servers, and lets the nodes connect to them. */
+  public void resumeOthers() throws Exception {
+    endAll(whileItIsAlone);
+  }
+
   /** Lets the nodes connect only to the server that lags. */
   public void redirectNodes() throws Exception {
     for (ServerFaults other : others) {
@@ -165,7 +171,7 @@ public final class LaggingServer {
   public void end() throws Exception {
     resume();
     endAll(whileItMissesChanges);
-    endAll(whileItIsAlone);
+    resumeOthers();
   }
 
   private static void endAll(List<Outage> outages) throws Exception {

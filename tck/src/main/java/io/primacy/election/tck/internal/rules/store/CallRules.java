@@ -165,9 +165,13 @@ public class CallRules {
   @Rule(value = "CALL-8", needs = Fault.STOP_ONE_SERVER)
   @Timeout(value = Rule.MINUTES_FOR_TURNS, unit = TimeUnit.MINUTES)
   final void writesAndReadsContinueAfterTheLossOfOneServer(TckCluster cluster) throws Exception {
+    boolean canFreeze = cluster.harness().faults().contains(Fault.FREEZE_ONE_SERVER);
+    if (canFreeze) {
+      new LoneWriteScenario(cluster).run();
+    }
     // Two passes, because stopping the leader may move its role to a server that has had its turn.
     ServerLoss.ofEveryServer(cluster, loss -> requireNoLostWrites(cluster, loss));
-    if (cluster.harness().faults().contains(Fault.FREEZE_ONE_SERVER)) {
+    if (canFreeze) {
       ServerLoss.inTurns(
           cluster, Fault.FREEZE_ONE_SERVER, loss -> requireNoOldReads(cluster, loss));
     }

@@ -27,6 +27,9 @@ public class WriteRules {
   private static final int ROUNDS_OF_SEVERAL = 3;
   private static final int SEVERAL = 100;
 
+  /* Nodes expect this version on purpose, to get the current record from the conflict. */
+  private static final long NO_VERSION = 1L << 62;
+
   @Rule("WRITE-1")
   final void aMissingRecordIsCreated(TckCluster cluster) {
     Client a = cluster.client("a");
@@ -70,9 +73,13 @@ public class WriteRules {
 
     a.conflict(KEY, first, "version is too old");
     a.conflict(KEY, second + 1, "version does not exist yet");
+    a.conflict(KEY, NO_VERSION, "");
     a.requireStored(KEY, "second");
 
-    a.commit(KEY, second, "first");
+    if (a.commit(KEY, second, "first") >= NO_VERSION) {
+      throw new AssertionError(
+          "After a refused write that expected version 2^62, the record's version reached 2^62");
+    }
     a.conflict(KEY, first, "version is too old, although it had the same value");
     a.requireStored(KEY, "first");
   }
@@ -84,6 +91,7 @@ public class WriteRules {
     Optional<StoredRecord> existing = a.conflict(KEY, 1, "record does not exist");
 
     Client.requireMissing(existing, "The Conflict for a missing record");
+    Client.requireMissing(a.conflict(KEY, NO_VERSION, ""), "The Conflict for version 2^62");
     Client.requireMissing(a.read(KEY), "A read after the Conflict for a missing record");
   }
 

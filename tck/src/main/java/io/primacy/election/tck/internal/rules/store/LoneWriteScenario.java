@@ -1,0 +1,101 @@
+package io.primacy.election.tck.internal.rules.store;
+
+import io.primacy.election.spi.ElectionBackend.RecordKey;
+import io.primacy.election.spi.ElectionBackend.StoredRecord;
+import io.primacy.election.spi.ElectionBackend.WriteOutcome;
+import io.primacy.election.tck.internal.cluster.CallLog;
+import io.primacy.election.tck.internal.cluster.Client;
+import io.primacy.election.tck.internal.cluster.LaggingServer;
+import io.primacy.election.tck.internal.cluster.TckCluster;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.OptionalLong;
+
+/**
+ * The part of CALL-8 that need not win a race with replication. To one server, suspended peers look
+ * like a partition. It may still confirm writes, as a stateless front end does, and its peers may
+ * stop without it. Only an answer that lacks a confirmed write is held against the store.
+ */
+final class LoneWriteScenario {
+
+  private static final int MAX_ROUNDS = 3;
+
+  private final TckCluster cluster;
+  private int turns;
+
+  LoneWriteScenario(TckCluster cluster) {
+    this.cluster = cluster;
+  }
+
+  void run() throws Exception {
+    int count = cluster.servers().each().size();
+    boolean isDecided = count < 3; // One of a pair has to go on alone, if it goes on at all.
+    for (int round = 0; round < MAX_ROUNDS && !isDecided; round++) {
+      isDecided = true;
+      OptionalInt named = cluster.servers().leader();
+      for (int i = 0; i < count; i++) {
+        isDecided &= isolate((named.orElse(0) + i) % count, named.isPresent() && i == 0);
+      }
+      cluster.pass(cluster.lease()); // Lets the servers find each other again.
+    }
+  }
+
+  /* Returns false if the server gave up so early that the buffers may have saved its writes. */
+  private boolean isolate(int index, boolean isNamedLeader) throws Exception {
+    LaggingServer server = new LaggingServer(cluster, List.of("a", "b"), index, turns++);
+    RecordKey key = server.key("alone");
+    Client writer = cluster.client("a");
+    long shared = writer.commitWhenPossible(key, 0, "known to all servers");
+    boolean isDecided = true;
+
+    // Suspending the leader can move its role to a server that has had its turn. So that happens
+    // only briefly, and not at all for a follower that takes no writes.
+    server.redirectNodes();
+    if (server.commitsWithin(isNamedLeader ? cluster.eventually() : cluster.lease(), writer)) {
+      server.suspendOthers();
+      Duration limit = cluster.lease().dividedBy(isNamedLeader ? 1 : 3);
+      OptionalLong first = writer.tryToCommit(limit, key, shared, "confirmed alone");
+      if (first.isPresent()) {
+        long filled = server.fillBuffersWhilePossible(writer, key, first.getAsLong());
+        OptionalLong last = writer.tryToCommit(limit, key, filled, "fits into no buffer");
+        requireSurvival(server, key, last.orElse(filled));
+        isDecided = last.isPresent();
+      }
+    }
+    server.end();
+    writer.close();
+    return isDecided;
+  }
+
+  private void requireSurvival(LaggingServer server, RecordKey key, long version) throws Exception {
+    server.suspend();
+    server.keepNodesAway();
+    server.resumeOthers();
+    // Not the writer, which could hide the loss by refusing versions older than its own.
+    Client reader = cluster.disconnectedClient("b", cluster.namespace(), cluster.lease());
+    requireNoLoss(reader, key, version);
+    server.end();
+    requireNoLoss(reader, key, version); // A server may discard its writes only when it rejoins.
+    reader.close();
+  }
+
+  /* Reads with a write that conflicts, because a plain read may be stale. */
+  private void requireNoLoss(Client reader, RecordKey key, long version) {
+    Optional<WriteOutcome> answer = reader.tryToProbe(cluster.eventually(), key);
+    if (answer.isEmpty()) {
+      return;
+    }
+    Optional<StoredRecord> found =
+        answer.get() instanceof WriteOutcome.Conflict conflict
+            ? conflict.current()
+            : Optional.empty();
+    if (found.map(StoredRecord::version).orElse(0L) < version
+        || Client.PROBE.equals(Client.text(found))) {
+      throw new AssertionError(
+          "The store lost a write that one server had confirmed while all others were suspended. Expected version %d of %s after a failover, but found %s"
+              .formatted(version, key, CallLog.describe(found)));
+    }
+  }
+}
