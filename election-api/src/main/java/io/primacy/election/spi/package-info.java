@@ -55,8 +55,8 @@
  *
  * <h2>How to start</h2>
  *
- * <p>{@code java -jar primacy-tck.jar NAME} creates a project with both classes and the test that
- * certifies them. {@code docs/vendors/write-a-store.md} is the tutorial, and {@code
+ * <p>{@code java -jar primacy-tck-VERSION.jar NAME} creates a project with both classes and the
+ * test that certifies them. {@code docs/vendors/write-a-store.md} is the tutorial, and {@code
  * docs/vendors/spec.md} has the rules. A store uses only these packages and the value types of
  * {@code io.primacy.election}.
  */

@@ -33,8 +33,8 @@ import org.testcontainers.containers.GenericContainer;
  * containers, and injects faults into the connections.
  *
  * <p>It needs a container engine, and {@code org.testcontainers:testcontainers} 2 as a test
- * dependency of your project. {@code java -jar primacy-tck.jar --containers NAME} creates such a
- * project, with a complete example.
+ * dependency of your project. {@code java -jar primacy-tck-VERSION.jar --containers NAME} creates
+ * such a project, with a complete example.
  *
  * <p>A container keeps its files and addresses across restarts, and is removed at the end. Its
  * output remains in {@code target/tck}.

@@ -15,7 +15,7 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 
 /**
- * Creates a Maven project for a new store: {@code java -jar primacy-tck.jar [--blocking]
+ * Creates a Maven project for a new store: {@code java -jar primacy-tck-VERSION.jar [--blocking]
  * [--containers] NAME [PACKAGE]}. The project compiles, runs one rule, and builds the folder that a
  * node loads. It also contains the examples of {@code docs/vendors/write-a-store.md}, as projects
  * that run all rules.

@@ -191,6 +191,22 @@ class CertificateTest {
   }
 
   @Test
+  void aPartialReportDoesNotClaimAFaultThatTheHarnessLacks() {
+    KitRuns.run(
+        new SimulatedHarness(time) {
+          @Override
+          public Set<Fault> faults() {
+            return EnumSet.complementOf(EnumSet.of(Fault.COMPACT_LOG));
+          }
+        },
+        "WRITE-1",
+        reports);
+
+    assertReport(
+        "md", "Not claimed", "log compaction", "| compact log | untested |", "| drip | claimed |");
+  }
+
+  @Test
   void faultsThatTheKitCannotProveAreDisclosed() {
     KitRuns.run(
         new SimulatedHarness(time) {

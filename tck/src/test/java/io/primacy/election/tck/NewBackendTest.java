@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import javax.tools.ToolProvider;
 import javax.xml.parsers.DocumentBuilderFactory;
@@ -55,6 +56,12 @@ class NewBackendTest {
         assertThat(text).doesNotContainPattern("@[a-z]+@");
         if (file.startsWith(project.resolve("src")) && file.toString().endsWith(".java")) {
           assertThat(text).startsWith("package com.example.store;");
+          assertThat(Pattern.compile("Mariadb[A-Z]\\w+").matcher(text).results())
+              .as("the classes that %s names", file)
+              .allSatisfy(
+                  name ->
+                      assertThat(project)
+                          .isDirectoryRecursivelyContaining("glob:**/" + name.group() + ".java"));
           arguments.add(file.toString());
         }
       }

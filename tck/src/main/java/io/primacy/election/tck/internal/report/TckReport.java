@@ -126,6 +126,7 @@ public record TckReport(
     List<Verdict> verdicts =
         results.stream()
             .filter(result -> result.needs().contains(property))
+            .filter(result -> !setup.unclaimed().contains(result.id())) // Even if it did not run.
             .map(Result::verdict)
             .filter(verdict -> verdict != Verdict.NOT_CLAIMED)
             .toList();

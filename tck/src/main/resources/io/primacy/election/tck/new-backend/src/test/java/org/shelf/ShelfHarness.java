@@ -38,7 +38,7 @@ final class ShelfHarness extends ServersHarness {
 
   @Override
   public void deleteRecord(String namespace, RecordKey key) throws Exception {
-    // Replace: delete the record like an operator, not through ShelfBackend.
+    // Replace: delete the record like an operator, with a tool or a client for connect().
     throw new UnsupportedOperationException("not implemented");
   }
 }
