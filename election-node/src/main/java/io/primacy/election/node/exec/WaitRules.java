@@ -98,7 +98,10 @@ record WaitRules(String election, OnceOptions options) {
     String state =
         holder
             .map(name -> (options.noWait() ? "not being taken over from " : "held by ") + name)
-            .orElse("free, but this node could not take it");
+            .orElse(
+                view.directives().pausesOf(node).isEmpty()
+                    ? "free, but this node could not take it"
+                    : "free, but an operator has paused it");
     return new GiveUp(
         code, "The election is %s. See 'primacy explain %s'".formatted(state, election));
   }

@@ -8,6 +8,7 @@ import io.primacy.election.Directives.Directive;
 import io.primacy.election.ElectionView;
 import io.primacy.election.internal.Administration;
 import io.primacy.election.internal.ElectionDetails;
+import io.primacy.election.internal.WorkFailure;
 import io.primacy.election.node.console.CommandException;
 import io.primacy.election.node.console.ExitCode;
 import io.primacy.election.node.console.Json;
@@ -542,23 +543,34 @@ public final class DirectiveCommands {
                 + name
                 + " --reason no-successor'.");
       }
-      previews.stream()
-          .filter(preview -> preview.isLedBy(name))
-          .forEach(preview -> awaitWork(operator, preview.view(), name));
+      if (startTimeout > 0) {
+        previews.forEach(preview -> awaitWork(operator, preview, name));
+      }
       if (seen) {
         options.printProgress(name + " leads no election.");
       }
     }
 
-    private void awaitWork(OperatorSession operator, ElectionView before, String name) {
+    private void awaitWork(OperatorSession operator, SuccessionPreview preview, String name) {
+      ElectionView before = preview.view();
+      boolean isRepeated = isRepeated(preview, name);
+      if (!preview.isLedBy(name) && !isRepeated) {
+        return;
+      }
       String remedy =
           " %s is still drained. Let it lead again with 'primacy undrain %s --reason no-successor'."
               .formatted(name, name);
+      Optional<String> trouble = isRepeated ? troubleOfLeader(preview) : Optional.empty();
+      if (trouble.isPresent()) {
+        throw new CommandException(ExitCode.NO, before.election() + ": " + trouble.get() + remedy);
+      }
+      // The successor of an earlier drain has the present token.
+      long afterToken = before.token().orElseThrow().value() - (isRepeated ? 1 : 0);
       Optional<WorkStart> start;
       try {
         start =
             WorkStart.Waiter.within(startTimeout)
-                .await(options, operator, before, Optional.empty());
+                .await(options, operator, before.election(), afterToken, Optional.empty());
       } catch (InterruptedException e) {
         Thread.currentThread().interrupt();
         throw new CommandException(ExitCode.NO, "The wait was interrupted." + remedy);
@@ -570,6 +582,36 @@ public final class DirectiveCommands {
         }
         options.printProgress(result);
       }
+    }
+
+    /** Whether an earlier drain keeps this node from work that it could do. */
+    private static boolean isRepeated(SuccessionPreview preview, String name) {
+      return !preview.isLedBy(name)
+          && preview.view().directives().isDrained(name)
+          && preview.election().idle().isEmpty()
+          && preview
+              .view()
+              .candidate(name)
+              .filter(own -> !preview.election().failedToStart(own))
+              .isPresent();
+    }
+
+    private static Optional<String> troubleOfLeader(SuccessionPreview preview) {
+      if (!preview.hasLivingLeader()) {
+        return Optional.of("No live node leads.");
+      }
+      return preview
+          .view()
+          .leader()
+          .flatMap(leader -> preview.view().candidate(leader.node()))
+          .filter(
+              leader ->
+                  preview
+                      .election()
+                      .failure(leader)
+                      .filter(WorkFailure::delaysFailback)
+                      .isPresent())
+          .flatMap(preview.failedWork()::of);
     }
 
     /** The elections that this node leads and that no other node could take over. */

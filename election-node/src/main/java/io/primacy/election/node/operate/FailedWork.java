@@ -129,8 +129,9 @@ record FailedWork(ElectionSnapshot election) {
     if (recent < CRASH_LOOP) {
       return Optional.empty();
     }
+    boolean isActive = election.work().equals(Optional.of(WorkState.ACTIVE));
     boolean hasRecovered =
-        election.work().equals(Optional.of(WorkState.ACTIVE))
+        isActive
             && election.view().candidates().stream()
                 .anyMatch(each -> leads(each) && election.failure(each).isEmpty());
     return Optional.of(
@@ -138,7 +139,12 @@ record FailedWork(ElectionSnapshot election) {
             ? "its work is active again, but has failed "
                 + recent
                 + " times, the last less than two minutes ago"
-            : "its work keeps failing, " + recent + " times so far. See the nodes' logs");
+            : "its work keeps failing, "
+                + recent
+                + " times so far. "
+                + (isActive
+                    ? "It is active at the moment, but for less than a minute"
+                    : "See the nodes' logs"));
   }
 
   private Duration age(WorkFailure failure) {

@@ -197,16 +197,27 @@ record WorkStart(
         ElectionView before,
         Optional<String> target)
         throws InterruptedException {
+      long token = before.token().map(FencingToken::value).orElse(0L);
+      return await(options, operator, before.election(), token, target);
+    }
+
+    /** The same for the first leadership after a token. */
+    Optional<WorkStart> await(
+        CommandOptions options,
+        OperatorSession operator,
+        String election,
+        long token,
+        Optional<String> target)
+        throws InterruptedException {
       if (timeout == 0) {
         return Optional.empty();
       }
       Snapshots snapshots = operator.snapshots();
-      long token = before.token().map(FencingToken::value).orElse(0L);
       long begun = System.nanoTime();
       boolean announced = false;
       while (true) {
         long millis = Duration.ofNanos(System.nanoTime() - begun).toMillis();
-        WorkStart start = of(snapshots.election(before.election()), token, target, millis);
+        WorkStart start = of(snapshots.election(election), token, target, millis);
         if (start.result() != Result.STARTING || millis >= timeout * 1_000L) {
           return Optional.of(start);
         }

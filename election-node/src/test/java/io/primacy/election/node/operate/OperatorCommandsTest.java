@@ -14,6 +14,7 @@ import io.primacy.election.ElectionsConfig;
 import io.primacy.election.EndReason;
 import io.primacy.election.HandoverOutcome;
 import io.primacy.election.Leadership;
+import io.primacy.election.internal.ManagedElection;
 import io.primacy.election.node.Commands;
 import io.primacy.election.node.Commands.Answer;
 import io.primacy.election.node.config.NodeConfig;
@@ -162,6 +163,27 @@ class OperatorCommandsTest {
     assertEquals(code, answer.code(), answer.out() + answer.err());
     assertThat(answer.out() + answer.err()).contains(text);
     assertEquals(List.of(Directive.Kind.DRAIN), directives());
+  }
+
+  @Test
+  void aRepeatedDrainNoticesThatTheSuccessorsWorkHasDied() throws Exception {
+    campaign(n1, () -> {});
+    n1.election("ledger").awaitLeadership(LIMIT);
+    campaign(n2, () -> {});
+    String[] drain = "drain n1 --start-timeout 2m --reason test --yes".split(" ", -1);
+    assertEquals(0, run(drain).code());
+    assertEquals(0, run(drain).code());
+
+    var successor = n2.election("ledger").awaitLeadership(LIMIT);
+    ManagedElection.of(n2, "ledger").orElseThrow().fail(successor.token(), "no such table");
+    get(successor.ended());
+    n2.election("ledger").awaitLeadership(LIMIT);
+    Answer retrying = run(drain);
+    assertEquals(1, retrying.code());
+    assertThat(retrying.err()).contains("no such table", "undrain n1");
+
+    get(n2.election("ledger").withdraw());
+    assertThat(run(drain).err()).contains("No live node leads");
   }
 
   @Test

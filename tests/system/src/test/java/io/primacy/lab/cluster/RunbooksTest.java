@@ -326,7 +326,11 @@ class RunbooksTest {
                   "-euo",
                   "pipefail",
                   "-c",
-                  commands("Prepare to stop a node").get(0) + here)
+                  commands("Prepare to stop a node")
+                          .get(0)
+                          .replace("{1..10}", "{1..2}")
+                          .replace("sleep 5", "")
+                      + here)
               .directory((Files.exists(folder) ? folder : root).toFile())
               .redirectErrorStream(true)
               .redirectOutput(output.toFile());
