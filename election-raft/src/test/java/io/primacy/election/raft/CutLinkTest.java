@@ -114,6 +114,18 @@ final class CutLinkTest {
     voters = TestVoters.of(ids).with("failure-timeout", "1s");
     voters.ids().forEach(this::start);
     TestVoters.commit(voters.voter(voters.awaitLeader()), "before", 0, "the cut");
+    await("a witness is the youngest").until(() -> isLastOrRestarts(ids[ids.length - 1]));
+  }
+
+  /* On a busy machine, voters can exclude each other while they start, and return in any order. */
+  private boolean isLastOrRestarts(String id) {
+    voters.awaitLeader();
+    if (view(id).getMembers().indexOf(voters.channel(id).getAddress()) == voters.ids().size() - 1) {
+      return true;
+    }
+    voters.stop(id);
+    start(id);
+    return false;
   }
 
   private void start(String id) {
