@@ -1,5 +1,5 @@
 # ZooKeeper for development: three servers and two nodes in a private network. See
-# docs/internals/container-tests.md.
+# docs/internals/testing.md.
 #   PRIMACY_ZOOKEEPER_IMAGE, PRIMACY_JAVA_IMAGE   other images than the official ones
 
 version: "3.8" # Required by docker-compose 1; later versions ignore it.

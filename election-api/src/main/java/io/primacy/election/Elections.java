@@ -92,7 +92,8 @@ public interface Elections extends AutoCloseable {
   }
 
   /**
-   * The election with the given name. Returns the same object for the same name.
+   * The election with the given name. Returns the same object for the same name. A name is never
+   * freed, so use {@link #locks} instead of an election for each order or customer.
    *
    * @throws IllegalArgumentException if the name is not valid, see {@link Names}
    */

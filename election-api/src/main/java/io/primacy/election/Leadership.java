@@ -71,6 +71,9 @@ public interface Leadership {
    * Completes when the leadership begins to end, and at the latest with {@link #ended}. With an
    * {@linkplain EndReason#isOrderly orderly} reason, this node still leads. Does not wait for the
    * contender, so that a start which takes long can be cancelled.
+   *
+   * <p>Each call keeps some memory until the end, so keep the result instead of calling this in a
+   * loop.
    */
   default CompletionStage<EndReason> ending() {
     return ended();

@@ -89,7 +89,7 @@ public final class TortureCommand implements Callable<Integer> {
       description =
           "Run each process in a container, so that it can be disconnected from the network."
               + " Requires Linux, a container engine that 'docker' can use, and an image: see"
-              + " docs/internals/container-tests.md.")
+              + " docs/internals/testing.md.")
   private boolean containers;
 
   @Option(
