@@ -48,11 +48,6 @@ public final class LocalShards implements Shards {
   private final CompletableFuture<Void> left = new CompletableFuture<>();
 
   public LocalShards(
-      ShardGroup group, Function<String, ShardWorker> workers, GroupContext context) {
-    this(group, workers, context, ShardRules.RULES);
-  }
-
-  public LocalShards(
       ShardGroup group,
       Function<String, ShardWorker> workers,
       GroupContext context,

@@ -38,8 +38,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * All attacks on voters of JGroups-raft and on nodes that once had an effect, at the same time and
- * from other addresses. Some attackers have valid certificates.
+ * Voters of JGroups-raft and nodes keep working under several attacks at the same time and from
+ * other addresses. Some attackers have valid certificates.
  */
 @Timeout(value = 400, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 @Tag("soak")

@@ -53,10 +53,6 @@ public final class JobCall {
     return call;
   }
 
-  Leadership leadership() {
-    return leadership;
-  }
-
   /** Calls the task. Its exception goes to the error handler of the scheduler. */
   public void run(Runnable task) {
     boolean succeeded = false;

@@ -162,7 +162,7 @@ class NodeTest extends ManualNodeFixture {
     assertThat(failure(drained)).contains(" s. Nothing was changed. ");
   }
 
-  /* After REVOKE, nobody led, and the log said only that a lease had expired. */
+  /* After REVOKE, an expired lease alone would not explain why nobody leads. */
   @Test
   @Tag("no-pit")
   void aLeaderThatLosesTheRightToWriteSaysSoOnceAnHour() {
