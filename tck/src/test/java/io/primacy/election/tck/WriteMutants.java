@@ -95,7 +95,7 @@ final class WriteMutants {
                 new MutantBackend(b, c) {
                   @Override
                   public CompletionStage<WriteOutcome> write(RecordKey k, long e, byte[] v) {
-                    return b.write(k, (int) e, v);
+                    return b.write(k, e & 0xFFFFFFFFL, v);
                   }
                 }),
         mutant(
