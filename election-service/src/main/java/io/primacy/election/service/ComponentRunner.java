@@ -10,6 +10,7 @@ import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -42,6 +43,8 @@ final class ComponentRunner implements LeaderWork {
   // Needs no lock: calls never overlap.
   private final ArrayDeque<Component> started = new ArrayDeque<>();
   private @Nullable ComponentCall stopping; // Of the first of them, once it has been called.
+  // Logged after the stop, or with a stuck component, because each line can delay a halt.
+  private final List<String> interrupts = new ArrayList<>();
   // Tokens by component name.
   private final Map<String, Long> stuck = new ConcurrentSkipListMap<>();
 
@@ -90,6 +93,10 @@ final class ComponentRunner implements LeaderWork {
         LowMemory.pause();
       }
     }
+    if (!interrupts.isEmpty()) {
+      String warning = takeInterrupts();
+      log.write(() -> LOG.log(Level.WARNING, warning));
+    }
   }
 
   private void refuseWhileStuck() throws StartFailedException {
@@ -109,7 +116,9 @@ final class ComponentRunner implements LeaderWork {
     if (!inTime) {
       call.interrupt();
       if (!activation.isCancelled()) {
-        warnOfInterrupt("start", component, activation, setting("lifecycle.start-limit", limit));
+        String warning =
+            interrupted("start", component, activation, setting("lifecycle.start-limit", limit));
+        log.write(() -> LOG.log(Level.WARNING, warning));
       }
       if (!returns(call, stopLimit(activation), activation)) {
         giveUp(call, component, activation, reports, "did not return from start", true);
@@ -178,7 +187,8 @@ final class ComponentRunner implements LeaderWork {
       boolean leaseEnds = System.nanoTime() - begun < beforeInterrupt.toNanos();
       boolean returned = returns(call, limit.minus(beforeInterrupt), activation);
       boolean late = System.nanoTime() - begun >= limit.toNanos();
-      warnOfInterrupt("stop", component, activation, stopSetting(limit, leaseEnds, activation));
+      interrupts.add(
+          interrupted("stop", component, activation, stopSetting(limit, leaseEnds, activation)));
       if (!returned) {
         String what =
             "did not stop "
@@ -208,12 +218,16 @@ final class ComponentRunner implements LeaderWork {
     return "primacy." + key + " (" + value.toMillis() + " ms)";
   }
 
-  private void warnOfInterrupt(
+  private static String interrupted(
       String call, Component component, Activation activation, String setting) {
-    String warning =
-        "Interrupted the %s of %s in %s, because it took too long for %s"
-            .formatted(call, component.name(), activation, setting);
-    log.write(() -> LOG.log(Level.WARNING, warning));
+    return "Interrupted the %s of %s in %s, because it took too long for %s"
+        .formatted(call, component.name(), activation, setting);
+  }
+
+  private String takeInterrupts() {
+    String all = String.join(". ", interrupts);
+    interrupts.clear();
+    return all;
   }
 
   /* An orderly reason invites a component to finish its work, for which it may be too late. */
@@ -284,7 +298,7 @@ final class ComponentRunner implements LeaderWork {
       String what,
       boolean starting) {
     String message = component.name() + " " + what;
-    String where = call.where();
+    String where = call.where() + (interrupts.isEmpty() ? "" : ". " + takeInterrupts());
     log.write(() -> LOG.log(Level.WARNING, "{0} in {1}; it is at {2}", message, activation, where));
     stuck.put(component.name(), activation.token().value());
     reports.stuck(component.name(), what);

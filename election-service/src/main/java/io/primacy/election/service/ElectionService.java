@@ -199,7 +199,8 @@ public final class ElectionService implements AutoCloseable {
 
   /**
    * Stops the components, hands over, and closes the elections, the health checks and the
-   * extensions. Takes at most the drain limit and two calls to the store.
+   * extensions. Takes at most the drain limit and two calls to the store. A slow log adds up to 5
+   * s. With a blocked one, it gives up later, and the successor waits for the lease.
    */
   @Override
   public void close() {

@@ -48,10 +48,25 @@ class InterruptLogTest {
     awaitLine("stop", setting);
   }
 
+  @Test
+  void itCostsAHaltNoFurtherLine() throws Exception {
+    play.with(Rehearsal.LONG, Rehearsal.SHORT, WhenStuck.HALT);
+    Lifecycle lifecycle = play.lifecycle(play.journal.stops(FakeComponent.deafUntil(play.release)));
+    lifecycle.granted(leadership);
+    lifecycle.revoked(leadership, EndReason.HANDED_OVER);
+
+    awaitLine("stop", "primacy.lifecycle.stop-limit (200 ms)");
+    assertThat(log.messages())
+        .filteredOn(line -> line.contains("Interrupted"))
+        .singleElement()
+        .asString()
+        .startsWith("journal did not stop");
+  }
+
   private void awaitLine(String call, String setting) {
     String line =
         "Interrupted the %s of journal in activation 5 of 'ledger', because it took too long for %s"
             .formatted(call, setting);
-    await().untilAsserted(() -> assertThat(log.messages()).anyMatch(each -> each.startsWith(line)));
+    await().untilAsserted(() -> assertThat(log.messages()).anyMatch(each -> each.contains(line)));
   }
 }
