@@ -17,8 +17,8 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 
 /** HINT-*: every change of a watched record causes a hint. Additional hints do no harm. */
@@ -267,21 +267,32 @@ public class HintRules {
   final void aReadInsideAHintDoesNotBlockLaterHints(TckCluster cluster) {
     Client a = cluster.client("a");
     Client b = cluster.client("b");
-    AtomicInteger reads = new AtomicInteger();
-    b.backend().watch(KEY, version -> b.sendRead(KEY).thenRun(reads::incrementAndGet));
+    List<CompletionStage<?>> finished = new CopyOnWriteArrayList<>();
+    b.backend()
+        .watch(
+            KEY,
+            version -> {
+              CompletionStage<?> read = b.sendRead(KEY);
+              read.whenComplete((record, failure) -> finished.add(read));
+            });
     b.read(KEY);
 
     long version = a.commit(KEY, 0, "first");
-    cluster.until(
-        "b receives a hint for 'first', and a read that starts in its callback completes",
-        () -> reads.get() > 0);
+    awaitReadInHint(cluster, "first", finished, 0);
     cluster.pass(Duration.ofMillis(1));
-    int before = reads.get();
+    int before = finished.size();
     a.commit(KEY, version, "second");
 
+    awaitReadInHint(cluster, "second", finished, before);
+  }
+
+  /* A read that fails is reported as that, and not as a lost hint, which no load could excuse. */
+  private static void awaitReadInHint(
+      TckCluster cluster, String value, List<CompletionStage<?>> finished, int index) {
     cluster.until(
-        "b receives a hint for 'second', and a read that starts in its callback completes",
-        () -> reads.get() > before);
+        "b receives a hint for '" + value + "', and a read that starts in its callback completes",
+        () -> finished.size() > index);
+    cluster.result("a read inside a hint", finished.get(index));
   }
 
   @Rule(
