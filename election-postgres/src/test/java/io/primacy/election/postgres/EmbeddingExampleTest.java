@@ -55,7 +55,7 @@ class EmbeddingExampleTest {
   @Test
   @Tag("service")
   void anotherNodeTakesOverAtOnceWhenTheApplicationHasItsOwnHook() throws Exception {
-    String waiting = "Thread.currentThread().join();";
+    String waiting = "throw elections.failed().toCompletableFuture().get();";
     String withHook =
         """
         var stop = new java.util.concurrent.CountDownLatch(1);

@@ -133,6 +133,7 @@ class PreparedMoveSimulationTest {
     afterPreparing(
         MoveSafety.CHECKS,
         () -> {
+          awaitReadyNodes();
           standby.machine.kill();
           Data old = shared.oldServer().data();
           Map<String, StoredRecord> records = new HashMap<>(old.records());
@@ -181,13 +182,17 @@ class PreparedMoveSimulationTest {
   }
 
   /* A lost answer makes a node report for a moment that it is not ready. */
+  private void awaitReadyNodes() {
+    shared.runUntil(
+        "ready nodes",
+        () ->
+            SuspectRecords.of(shared.oldServer().data().records()).sessions().values().stream()
+                .allMatch(SessionRecord::guardsMove));
+  }
+
   private void move(boolean force) {
     if (!force) {
-      shared.runUntil(
-          "ready nodes",
-          () ->
-              SuspectRecords.of(shared.oldServer().data().records()).sessions().values().stream()
-                  .allMatch(SessionRecord::guardsMove));
+      awaitReadyNodes();
     }
     shared.command("shop", Stores.MOVING, store -> store.move(OPERATOR, force, moved -> {}));
   }
