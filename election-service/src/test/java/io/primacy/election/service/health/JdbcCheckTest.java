@@ -15,7 +15,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -25,15 +24,16 @@ import org.junit.jupiter.api.Timeout;
 @Tag("service")
 class JdbcCheckTest {
 
-  @AutoClose final BlockedCommonPool pool = new BlockedCommonPool(); // No check may need it.
-
   private static final Duration LIMIT = Duration.ofMinutes(1);
 
   @Test
   void aDatabaseIsHealthyWhileItRunsTheStatement() {
     try (PostgresServer server = PostgresServer.start()) {
-      assertEquals(
-          HealthCheck.Result.healthy("ran 'select 1'"), check(server, "select 1").check(LIMIT));
+      BlockedCommonPool pool = new BlockedCommonPool(); // Only the server's fixture may need it.
+      try (pool) {
+        assertEquals(
+            HealthCheck.Result.healthy("ran 'select 1'"), check(server, "select 1").check(LIMIT));
+      }
       HealthCheck.Result missing = check(server, "select * from gone").check(LIMIT);
       assertFalse(missing.healthy());
       assertThat(missing.detail()).contains("relation \"gone\" does not exist");

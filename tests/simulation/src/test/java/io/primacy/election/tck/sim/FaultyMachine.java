@@ -7,6 +7,7 @@ import io.primacy.election.spi.TimeSource;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.concurrent.Executor;
+import java.util.function.LongSupplier;
 
 /**
  * The environment of one process in a random run. Its clocks drift, its tasks start after random
@@ -89,7 +90,9 @@ public final class FaultyMachine implements Environment {
 
   @Override
   public EventLoop newLoop(String name) {
-    return new Loop();
+    // The guard's routine checks draw no random numbers, so they do not change what a seed finds.
+    return new Loop(
+        name.endsWith("-guard") ? () -> MEAN_TASK_DELAY : () -> scheduler.delay(MEAN_TASK_DELAY));
   }
 
   /* Callbacks can overtake each other, as if each had its own thread. */
@@ -107,13 +110,18 @@ public final class FaultyMachine implements Environment {
   private final class Loop implements EventLoop {
 
     private final ArrayDeque<Runnable> tasks = new ArrayDeque<>();
+    private final LongSupplier taskDelay;
     private boolean closed;
+
+    Loop(LongSupplier taskDelay) {
+      this.taskDelay = taskDelay;
+    }
 
     @Override
     public void execute(Runnable task) {
       if (!closed) {
         tasks.add(task);
-        FaultyMachine.this.schedule(scheduler.delay(MEAN_TASK_DELAY), this::turn);
+        FaultyMachine.this.schedule(taskDelay.getAsLong(), this::turn);
       }
     }
 
