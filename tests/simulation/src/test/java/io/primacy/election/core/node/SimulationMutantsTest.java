@@ -106,7 +106,7 @@ class SimulationMutantsTest {
               "S2"),
           mutant(
               "a supervisor never closes a session",
-              16,
+              28,
               Mutations.of(Defect.SUPERVISOR_NEVER_CLOSES),
               "L13"),
           mutant(
