@@ -6,32 +6,19 @@ import io.primacy.election.spi.ElectionBackend.RecordKey;
 import io.primacy.election.spi.ElectionBackend.StoredRecord;
 import io.primacy.election.spi.ElectionBackend.WriteOutcome;
 import io.primacy.election.threads.ThreadNames;
-import io.primacy.election.threads.Threads;
-import java.lang.System.Logger;
-import java.lang.System.Logger.Level;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Collection;
-import java.util.Collections;
 import java.util.HashMap;
-import java.util.HashSet;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
-import java.util.concurrent.ArrayBlockingQueue;
-import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.Semaphore;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 
 /**
  * A complete backend for a client library whose calls block, for example JDBC. The vendor only
@@ -132,45 +119,14 @@ public final class BlockingBackend implements ElectionBackend {
   @SuppressWarnings("ArrayRecordComponent") // Opaque bytes; writes are not compared.
   public record Write(String path, long expectedVersion, byte[] value) {}
 
-  private record Scan(String after, int limit) {}
-
-  private static final Logger LOG = System.getLogger(BlockingBackend.class.getName());
-
-  private static final int MAX_WAITING = 20_000;
-  private static final int MAX_BATCH = 100; // 6 MB. MariaDB, for example, accepts 16 MB.
-  private static final Duration FIRST_PAUSE = Duration.ofMillis(100);
-  private static final Duration LOCKED_PAUSE = Duration.ofMillis(5);
-  private static final Duration RECOVERY_POLL = Duration.ofMillis(100);
-
-  /* How often the worker is checked per call timeout. */
-  private static final int CHECKS_PER_TIMEOUT = 4;
-
-  private static final int MAX_ABANDONED = 20; // Threads that are stuck in the client library.
-
   private final BackendContext context;
-  private final String store;
-  private final long pollNanos;
-  private final Callable<? extends RecordConnection> connector;
-  private final Optional<Supplier<String>> vendorState; // Present only in a patient backend.
-  private final EventLoop loop;
-  private final Calls calls;
+  private final Optional<Supplier<String>> vendorState; // Present if workers are never replaced.
+  private final CallQueue queue = new CallQueue(this::state);
   private final Watchers watchers = new Watchers();
-
-  /* The pending calls, in the order of arrival. All are guarded by this. */
-  private final Map<CompletableFuture<Optional<StoredRecord>>, String> reads =
-      new LinkedHashMap<>();
-  private final Map<CompletableFuture<WriteOutcome>, QueuedWrite> writes = new LinkedHashMap<>();
-  private final Map<CompletableFuture<List<String>>, String> warningCalls = new LinkedHashMap<>();
-  private final Map<CompletableFuture<Optional<Set<String>>>, Integer> listings =
-      new LinkedHashMap<>();
-  private final Map<CompletableFuture<Map<String, StoredRecord>>, Scan> scans =
-      new LinkedHashMap<>();
-
-  private final List<Thread> abandoned = new ArrayList<>(); // Confined to the loop.
-  private volatile Worker worker;
+  private final BlockingStore store;
+  private final Calls calls;
+  private final WorkerSupervisor supervisor;
   private volatile Optional<StoreRecovery> recovery = Optional.empty();
-  private volatile boolean closed;
-  private volatile long leaseEnd = System.nanoTime(); // The node has no valid lease after that.
 
   /**
    * Returns at once. The connection is opened in the background.
@@ -213,111 +169,27 @@ public final class BlockingBackend implements ElectionBackend {
       Optional<Supplier<String>> vendorState) {
     this.vendorState = vendorState;
     this.context = context;
-    this.store = store;
-    this.pollNanos = poll.toNanos();
-    this.connector = connector;
-    this.loop = context.environment().newLoop(ThreadNames.storeLoop(context.node()));
-    this.calls = new Calls(context.callTimeout(), loop, () -> named(state()));
-    this.worker = new Worker("");
-    worker.thread.start();
-    worker.turn.release();
+    EventLoop loop = context.environment().newLoop(ThreadNames.storeLoop(context.node()));
+    this.store =
+        new BlockingStore(
+            context,
+            store,
+            poll.toNanos(),
+            connector,
+            loop,
+            queue,
+            watchers,
+            this::needsRecovery,
+            new AtomicLong(System.nanoTime()));
+    this.calls = new Calls(context.callTimeout(), loop, this::state);
+    this.supervisor = new WorkerSupervisor(this.store);
     if (vendorState.isEmpty()) {
-      checkWorkerLater();
+      supervisor.watchForHangs();
     }
   }
 
   private String state() {
-    return vendorState.map(Supplier::get).orElseGet(() -> worker.problem + worker.reason);
-  }
-
-  /* Adds the store's name, unless the message is a refusal that already starts with it. */
-  private String named(String problem) {
-    return problem.startsWith(store) ? problem : store + ": " + problem;
-  }
-
-  private void checkWorkerLater() {
-    loop.schedule(context.callTimeout().dividedBy(CHECKS_PER_TIMEOUT), this::checkWorker);
-  }
-
-  /*
-   * A client library without a timeout can wait forever for a server that has disappeared. Checks
-   * are counted instead of measuring time, so that a pause of this process does not look like a
-   * hang.
-   */
-  private void checkWorker() {
-    if (closed) {
-      return;
-    }
-    checkWorkerLater();
-    if (worker.isCalling
-        && worker.checksDuringCall.incrementAndGet()
-            > (allowsTwoTimeouts() ? 2 : 1) * CHECKS_PER_TIMEOUT) {
-      abandoned.removeIf(thread -> !thread.isAlive());
-      if (abandoned.size() < MAX_ABANDONED) {
-        replaceWorker();
-      }
-    }
-  }
-
-  /* A new connection must come early enough to renew the session before the lease is over. */
-  private boolean allowsTwoTimeouts() {
-    return context.callTimeout().multipliedBy(4).compareTo(context.lease()) <= 0;
-  }
-
-  private void replaceWorker() {
-    Worker old = worker;
-    String reason =
-        "; the client library did not return within "
-            + (allowsTwoTimeouts() ? "twice " : "")
-            + "the call timeout. Set its timeouts below the call timeout of "
-            + context.callTimeout().toMillis()
-            + " ms";
-    Worker next;
-    try {
-      next = new Worker(reason);
-      next.thread.start();
-    } catch (OutOfMemoryError noThread) { // The next check tries again.
-      old.problem = "the connection does not respond, and no thread can be created for another";
-      return;
-    }
-    List<CompletableFuture<?>> unanswered;
-    synchronized (this) {
-      worker = next; // From now on, the old worker starts no call.
-      unanswered = old.executing;
-    }
-    // Fail them before the new worker starts, because no write may be executed twice.
-    BackendException failure = new BackendException(named(old.problem + reason));
-    unanswered.forEach(result -> result.completeExceptionally(failure));
-    next.turn.release();
-    abandoned.add(old.thread);
-    abortInBackground(old);
-    LOG.log(
-        old.reason.isEmpty() ? Level.WARNING : Level.DEBUG, // Warn only once per outage.
-        "{0}: replacing a connection that does not respond{1}.",
-        store,
-        reason);
-    if (abandoned.size() >= MAX_ABANDONED) {
-      LOG.log(
-          Level.WARNING,
-          "{0}: {1} threads are stuck in the client library. No connection is replaced until one of them returns.",
-          store,
-          abandoned.size());
-    }
-  }
-
-  private void abortInBackground(Worker old) {
-    try {
-      abandoned.add(Threads.start(ThreadNames.storeAbort(context.node()), old::abort));
-    } catch (OutOfMemoryError noThread) {
-      loop.schedule(context.callTimeout(), () -> abortInBackground(old));
-    }
-  }
-
-  /*
-   * Fails the node, so that an error such as running out of memory cannot kill the worker silently.
-   */
-  private void failNode(Throwable error) {
-    throw new AssertionError("The thread that uses " + store + " has ended", error);
+    return store.named(vendorState.map(Supplier::get).orElseGet(supervisor::state));
   }
 
   @Override
@@ -326,7 +198,7 @@ public final class BlockingBackend implements ElectionBackend {
   }
 
   CompletionStage<Optional<StoredRecord>> readPath(String name, String path) {
-    return answerOrFail("read " + name, submit(reads, path));
+    return answerOrFail("read " + name, queue.read(path));
   }
 
   private <T> CompletionStage<T> answerOrFail(String request, CompletableFuture<T> answer) {
@@ -352,12 +224,12 @@ public final class BlockingBackend implements ElectionBackend {
 
   CompletionStage<WriteOutcome> enqueue(String name, QueuedWrite write) {
     return calls.follow(
-        "write " + name, submit(writes, write), Function.identity(), WriteOutcome.Unknown::new);
+        "write " + name, queue.write(write), Function.identity(), WriteOutcome.Unknown::new);
   }
 
   @Override
   public CompletionStage<List<String>> warnings(String node) {
-    return answerOrFail("check the configuration", submit(warningCalls, store));
+    return answerOrFail("check the configuration", queue.check(node));
   }
 
   /**
@@ -382,8 +254,8 @@ public final class BlockingBackend implements ElectionBackend {
   }
 
   CompletionStage<Map<String, StoredRecord>> openSessionsAfter(String node, int limit) {
-    Scan scan = new Scan(path(new RecordKey(RecordKinds.SESSIONS, node)), limit);
-    return answerOrFail("read the open sessions", submit(scans, scan));
+    String after = path(new RecordKey(RecordKinds.SESSIONS, node));
+    return answerOrFail("read the open sessions", queue.scan(after, limit));
   }
 
   private boolean needsRecovery() {
@@ -392,7 +264,7 @@ public final class BlockingBackend implements ElectionBackend {
 
   @Override
   public CompletionStage<Optional<Set<String>>> listRecords(int limit) {
-    return answerOrFail("list the records", submit(listings, limit));
+    return answerOrFail("list the records", queue.list(limit));
   }
 
   @Override
@@ -402,414 +274,13 @@ public final class BlockingBackend implements ElectionBackend {
 
   @Override
   public void close() {
-    closed = true;
+    queue.close();
     watchers.clear();
-    worker.wakeUp();
-    calls.close(ThreadNames.storeClose(context.node()), this::awaitWorker);
-  }
-
-  private void awaitWorker() {
-    try {
-      worker.thread.join(Math.max(1, context.callTimeout().toMillis()));
-      if (worker.thread.isAlive()) {
-        worker.abort();
-      }
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-    }
+    calls.close(ThreadNames.storeClose(context.node()), supervisor::awaitWorker);
   }
 
   /* Names contain no slash, so two keys never have the same path. */
   private String path(RecordKey key) {
     return context.namespace() + "/" + key;
-  }
-
-  private <T, C> CompletableFuture<T> submit(Map<CompletableFuture<T>, C> waiting, C call) {
-    CompletableFuture<T> result = new CompletableFuture<>();
-    synchronized (this) {
-      if (waiting.size() >= MAX_WAITING) {
-        return CompletableFuture.failedFuture(
-            new BackendException(MAX_WAITING + " calls are already queued; " + named(state())));
-      }
-      waiting.put(result, call);
-    }
-    result.whenComplete((value, error) -> remove(waiting, result));
-    worker.wakeUp();
-    return result;
-  }
-
-  /* Runs however a call ends, so that no call is executed twice or after it has timed out. */
-  @SuppressWarnings("CollectionUndefinedEquality") // Futures are compared by identity.
-  private synchronized <T> void remove(
-      Map<CompletableFuture<T>, ?> waiting, CompletableFuture<T> ended) {
-    waiting.remove(ended);
-  }
-
-  /** A thread and its connection. */
-  private final class Worker {
-
-    private final Thread thread =
-        Threads.newEssential(
-            ThreadNames.storeWorker(context.node()),
-            this::work,
-            error -> loop.execute(() -> failNode(error)));
-
-    /** Holds the thread back until the calls of its predecessor have failed. */
-    private final Semaphore turn = new Semaphore(0);
-
-    /** Holds at most one signal, which means that there is a new call or the backend closes. */
-    private final BlockingQueue<Boolean> wakeUps = new ArrayBlockingQueue<>(1);
-
-    private volatile String problem = "no connection yet";
-
-    /* Why this worker replaced another one. Empty after the first answer. */
-    private volatile String reason;
-
-    /*
-     * Whether the thread is inside the client library, and how many checks have seen the current
-     * call.
-     */
-    private volatile boolean isCalling;
-    private final AtomicInteger checksDuringCall = new AtomicInteger();
-
-    private List<CompletableFuture<?>> executing = List.of(); // Guarded by the backend.
-    private @Nullable RecordConnection open; // Guarded by this.
-
-    /* The latest known versions, and when to compare them next. Both confined to the thread. */
-    private final Map<String, Long> seen = new HashMap<>();
-    private long nextComparison = System.nanoTime();
-
-    private final ReconnectPause pause = new ReconnectPause(FIRST_PAUSE);
-    private final SlowWrites slow = new SlowWrites(context.lease());
-
-    Worker(String reason) {
-      this.reason = reason;
-    }
-
-    private boolean isNeeded() {
-      return !closed && worker == this;
-    }
-
-    @SuppressWarnings("try") // An InterruptedException is handled like any other exception.
-    private void work() {
-      turn.acquireUninterruptibly();
-      while (isNeeded()) {
-        boolean isConnected = false;
-        try {
-          begin(List.of());
-          RecordConnection connection = connector.call();
-          isConnected = true;
-          synchronized (this) {
-            open = connection;
-          }
-          problem = "no answer yet";
-          while (isNeeded()) {
-            executeWrites(connection);
-            executeReads(connection); // After the writes, so that no read returns an older version.
-            if (System.nanoTime() - nextComparison >= 0) {
-              findChanges(connection);
-              readChangesBeforeASlowWrite(connection);
-              nextComparison = System.nanoTime() + pollNanos;
-            }
-            check(connection);
-            list(connection);
-            scan(connection);
-            isCalling = false;
-            reason = "";
-            awaitCalls();
-          }
-        } catch (Exception e) {
-          problem = String.valueOf(e.getMessage());
-          LOG.log(Level.DEBUG, "Cannot use " + store, e);
-          // Only a refused connection proves that no call has had an effect.
-          failWaiting(e, !isConnected && e instanceof BackendException why && why.isRefusal());
-        }
-        checksDuringCall.set(0);
-        close();
-        isCalling = false;
-        pause();
-      }
-    }
-
-    /* Call this before each call into the client library. */
-    private void begin(Collection<? extends CompletableFuture<?>> calls) {
-      synchronized (BlockingBackend.this) {
-        if (worker != this) {
-          throw new IllegalStateException("Another thread has replaced this one");
-        }
-        executing = List.copyOf(calls);
-      }
-      checksDuringCall.set(0);
-      isCalling = true;
-    }
-
-    /* Called by another thread. Closing the connection usually ends a call that does not return. */
-    void abort() {
-      thread.interrupt();
-      close();
-    }
-
-    /* Closes the connection once, although two threads can call this method. */
-    private void close() {
-      RecordConnection closing;
-      synchronized (this) {
-        closing = open;
-        open = null;
-      }
-      if (closing != null) {
-        try {
-          closing.close();
-        } catch (Exception e) {
-          LOG.log(Level.DEBUG, "Cannot close the connection to " + store, e);
-        }
-      }
-    }
-
-    private void awaitRenewal() {
-      while (isNeeded()) {
-        long now = System.nanoTime();
-        long delay;
-        synchronized (BlockingBackend.this) {
-          delay = slow.delayNanos(writes.values(), now);
-        }
-        if (delay <= 0) {
-          return;
-        }
-        awaitWakeUp(now + delay); // New calls wake the thread, too.
-      }
-    }
-
-    private void executeWrites(RecordConnection connection) throws Exception {
-      Map<String, QueuedWrite> batch = new TreeMap<>();
-      Map<String, CompletableFuture<WriteOutcome>> results = new HashMap<>();
-      awaitRenewal();
-      synchronized (BlockingBackend.this) {
-        slow.nextBatch(writes.values(), MAX_BATCH).forEach(write -> batch.put(write.path(), write));
-        // A second write of the same record waits for the next batch.
-        writes.forEach(
-            (result, write) -> {
-              if (batch.containsKey(write.path())) {
-                results.putIfAbsent(write.path(), result);
-              }
-            });
-        if (batch.isEmpty()) {
-          return;
-        }
-        // Under the same lock, so that no other worker can execute them too.
-        begin(results.values());
-      }
-      Map<String, Long> versions;
-      long began = System.nanoTime();
-      try {
-        versions = QueuedWrite.execute(batch.values(), connection);
-        slow.batchEnded(batch.values(), versions, began, System.nanoTime());
-      } catch (Exception e) {
-        slow.batchFailed(batch.values(), began, System.nanoTime());
-        if (!(e instanceof BackendException why) || !why.isRefusal() || batch.size() > 1) {
-          throw e; // In a batch, some of the writes may have taken effect.
-        }
-        results.values().forEach(result -> result.complete(new WriteOutcome.Unknown(why)));
-        return;
-      }
-      if (!versions.isEmpty()) {
-        leaseEnd = System.nanoTime() + context.lease().toNanos();
-      }
-      Map<String, CompletableFuture<WriteOutcome>> conflicts = new HashMap<>();
-      results.forEach(
-          (path, result) -> {
-            Long version = versions.get(path);
-            if (version == null) {
-              conflicts.put(path, result);
-            } else {
-              result.complete(new WriteOutcome.Committed(version));
-              notice(path, version);
-            }
-          });
-      if (!conflicts.isEmpty()) {
-        begin(conflicts.values());
-        Map<String, StoredRecord> current = connection.read(conflicts.keySet());
-        // A write that was skipped had no effect, so it keeps waiting and others go ahead.
-        boolean hasSkipped = conflicts.keySet().removeAll(skipped(batch.values(), current));
-        conflicts.forEach(
-            (path, result) ->
-                result.complete(new WriteOutcome.Conflict(Optional.ofNullable(current.get(path)))));
-        current.forEach((path, record) -> notice(path, record.version()));
-        if (hasSkipped) {
-          awaitWakeUp(System.nanoTime() + LOCKED_PAUSE.toNanos());
-        }
-      }
-    }
-
-    private static Set<String> skipped(
-        Collection<QueuedWrite> batch, Map<String, StoredRecord> current) {
-      Set<String> paths = new HashSet<>();
-      for (QueuedWrite write : batch) {
-        StoredRecord record = current.get(write.path());
-        if (write.expectedVersion() == (record == null ? 0 : record.version())) {
-          paths.add(write.path());
-        }
-      }
-      return paths;
-    }
-
-    private void executeReads(RecordConnection connection) throws Exception {
-      Map<CompletableFuture<Optional<StoredRecord>>, String> batch = new LinkedHashMap<>();
-      synchronized (BlockingBackend.this) {
-        reads.entrySet().stream()
-            .limit(MAX_BATCH)
-            .forEach(call -> batch.put(call.getKey(), call.getValue()));
-      }
-      if (!batch.isEmpty()) {
-        begin(batch.keySet());
-        Map<String, StoredRecord> found = connection.read(Set.copyOf(batch.values()));
-        batch.forEach((result, path) -> result.complete(Optional.ofNullable(found.get(path))));
-        found.forEach((path, record) -> notice(path, record.version()));
-      }
-    }
-
-    private void check(RecordConnection connection) throws Exception {
-      List<CompletableFuture<List<String>>> asked;
-      synchronized (BlockingBackend.this) {
-        asked = List.copyOf(warningCalls.keySet());
-      }
-      if (!asked.isEmpty()) {
-        begin(asked);
-        List<String> warnings = List.copyOf(connection.warnings());
-        asked.forEach(result -> result.complete(warnings));
-      }
-    }
-
-    private void list(RecordConnection connection) throws Exception {
-      Map<CompletableFuture<Optional<Set<String>>>, Integer> asked;
-      synchronized (BlockingBackend.this) {
-        if (listings.isEmpty()) {
-          return;
-        }
-        asked = new LinkedHashMap<>(listings);
-      }
-      begin(asked.keySet());
-      Optional<Set<String>> paths =
-          connection
-              .list(Collections.max(asked.values()))
-              // Set.copyOf takes quadratic time for numbered names, whose hash codes are adjacent.
-              .map(listed -> Collections.unmodifiableSet(new HashSet<>(listed)));
-      asked.keySet().forEach(result -> result.complete(paths));
-    }
-
-    private void scan(RecordConnection connection) throws Exception {
-      Map<CompletableFuture<Map<String, StoredRecord>>, Scan> asked;
-      synchronized (BlockingBackend.this) {
-        asked = Map.copyOf(scans);
-      }
-      for (var call : asked.entrySet()) {
-        if (slow.isSlow()) {
-          call.getKey()
-              .completeExceptionally(
-                  new BackendException(named("too slow to spare time between renewals")));
-        } else {
-          begin(List.of(call.getKey()));
-          call.getKey()
-              .complete(connection.openSessionsAfter(call.getValue().after, call.getValue().limit));
-        }
-      }
-    }
-
-    private void findChanges(RecordConnection connection) throws Exception {
-      List<String> watched = watchers.paths();
-      seen.keySet().retainAll(Set.copyOf(watched));
-      if (!watched.isEmpty()) {
-        begin(List.of());
-        Map<String, Long> versions = connection.versions(watched);
-        watched.forEach(path -> notice(path, versions.getOrDefault(path, Hint.UNKNOWN)));
-      }
-    }
-
-    /*
-     * The reads that hints cause would otherwise wait behind the next write. A node that learns of
-     * renewals two slow writes late takes its peers for dead.
-     */
-    private void readChangesBeforeASlowWrite(RecordConnection connection) throws Exception {
-      if (slow.isSlow()) {
-        long end = System.nanoTime() + context.lease().toNanos() / 200;
-        while (isNeeded() && System.nanoTime() - end < 0) {
-          awaitWakeUp(end);
-        }
-        executeReads(connection);
-      }
-    }
-
-    /*
-     * Also called for the results of calls, so that the deletion of a short-lived record is
-     * noticed.
-     */
-    private void notice(String path, long version) {
-      Long before = seen.put(path, version);
-      if (before == null || before != version) {
-        loop.execute(
-            () -> {
-              if (isNeeded()) { // A replaced worker may report an old version.
-                watchers.hint(path, version);
-              }
-            });
-      }
-    }
-
-    private void awaitCalls() {
-      boolean isIdle;
-      synchronized (BlockingBackend.this) {
-        isIdle =
-            reads.isEmpty()
-                && writes.isEmpty()
-                && warningCalls.isEmpty()
-                && listings.isEmpty()
-                && scans.isEmpty();
-      }
-      if (isIdle && isNeeded()) {
-        awaitWakeUp(nextComparison);
-      }
-    }
-
-    private void failWaiting(Exception cause, boolean isRefused) {
-      BackendException failure =
-          isRefused
-              ? BackendException.refused(problem, cause)
-              : new BackendException(named(problem), cause);
-      List<CompletableFuture<?>> waiting = new ArrayList<>();
-      synchronized (BlockingBackend.this) {
-        if (worker == this) {
-          waiting.addAll(writes.keySet());
-          waiting.addAll(reads.keySet());
-          waiting.addAll(warningCalls.keySet());
-          waiting.addAll(listings.keySet());
-          waiting.addAll(scans.keySet());
-        }
-      }
-      waiting.forEach(result -> result.completeExceptionally(failure));
-    }
-
-    private void pause() {
-      long now = System.nanoTime();
-      long end = now + pause.begin(now, leaseEnd - now > 0).toNanos();
-      boolean awaitsRecovery = needsRecovery();
-      while (isNeeded() && System.nanoTime() - end < 0 && (!awaitsRecovery || needsRecovery())) {
-        // New calls wake the thread, too. The end of a recovery does not.
-        long soon = System.nanoTime() + RECOVERY_POLL.toNanos();
-        awaitWakeUp(awaitsRecovery && soon - end < 0 ? soon : end);
-      }
-    }
-
-    void wakeUp() {
-      wakeUps.offer(true);
-    }
-
-    /** Waits for {@link #wakeUp}, at most until a time on the monotonic clock. */
-    private void awaitWakeUp(long end) {
-      try {
-        wakeUps.poll(end - System.nanoTime(), TimeUnit.NANOSECONDS);
-      } catch (InterruptedException e) {
-        // Only abort() interrupts this thread, and the callers then see that it is no longer
-        // needed.
-      }
-    }
   }
 }

@@ -1,0 +1,404 @@
+package io.primacy.election.spi;
+
+import io.primacy.election.spi.BlockingBackend.RecordConnection;
+import io.primacy.election.spi.ElectionBackend.Hint;
+import io.primacy.election.spi.ElectionBackend.StoredRecord;
+import io.primacy.election.spi.ElectionBackend.WriteOutcome;
+import io.primacy.election.threads.ThreadNames;
+import io.primacy.election.threads.Threads;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.jspecify.annotations.Nullable;
+
+/** The thread that executes the calls of a {@link BlockingBackend}, and its connection. */
+final class BlockingWorker implements CallQueue.Consumer {
+
+  private static final Logger LOG = System.getLogger(BlockingBackend.class.getName());
+
+  private static final Duration FIRST_BACKOFF = Duration.ofMillis(100);
+  private static final Duration LOCKED_BACKOFF = Duration.ofMillis(5);
+  private static final Duration RECOVERY_POLL = Duration.ofMillis(100);
+
+  private final BlockingStore store;
+  private final CallQueue queue;
+  private final Thread thread;
+
+  /** Holds the thread back until the calls of its predecessor have failed. */
+  private final Semaphore turn = new Semaphore(0);
+
+  /** Holds at most one signal, which means that there is a new call or the backend closes. */
+  private final BlockingQueue<Boolean> wakeUps = new ArrayBlockingQueue<>(1);
+
+  private volatile String problem = "no connection yet";
+
+  /* Why this worker replaced another one. Empty after the first answer. */
+  private volatile String reason;
+
+  /*
+   * Whether the thread is inside the client library, and how many checks have seen the current
+   * call.
+   */
+  private volatile boolean isCalling;
+  private final AtomicInteger checksDuringCall = new AtomicInteger();
+
+  private @Nullable RecordConnection open; // Guarded by this.
+
+  /* The latest known versions, and when to compare them next. Both confined to the thread. */
+  private final Map<String, Long> seen = new HashMap<>();
+  private long nextComparison = System.nanoTime();
+
+  private final ReconnectPause backoff = new ReconnectPause(FIRST_BACKOFF);
+  private final SlowWrites slow;
+
+  private BlockingWorker(BlockingStore store, String reason) {
+    this.store = store;
+    this.queue = store.queue();
+    this.reason = reason;
+    this.slow = new SlowWrites(store.context().lease());
+    this.thread =
+        Threads.newEssential(
+            ThreadNames.storeWorker(store.context().node()),
+            this::work,
+            error -> store.loop().execute(() -> failNode(error)));
+  }
+
+  /**
+   * Starts a thread that waits for {@link #proceed}.
+   *
+   * @param reason why it replaces another worker, or empty
+   */
+  static BlockingWorker start(BlockingStore store, String reason) {
+    BlockingWorker worker = new BlockingWorker(store, reason);
+    worker.thread.start();
+    return worker;
+  }
+
+  void proceed() {
+    turn.release();
+  }
+
+  Thread thread() {
+    return thread;
+  }
+
+  String problem() {
+    return problem;
+  }
+
+  void setProblem(String text) {
+    problem = text;
+  }
+
+  String reason() {
+    return reason;
+  }
+
+  /** Returns how many checks, including this one, have seen the current call; 0 without a call. */
+  int countCheck() {
+    return isCalling ? checksDuringCall.incrementAndGet() : 0;
+  }
+
+  /* An error such as running out of memory must not kill the worker silently. */
+  private void failNode(Throwable error) {
+    throw new AssertionError("The thread that uses " + store.name() + " has ended", error);
+  }
+
+  private boolean isNeeded() {
+    return queue.needs(this);
+  }
+
+  @SuppressWarnings("try") // An InterruptedException is handled like any other exception.
+  private void work() {
+    turn.acquireUninterruptibly();
+    while (isNeeded()) {
+      boolean isConnected = false;
+      try {
+        begin(List.of());
+        RecordConnection connection = store.connector().call();
+        isConnected = true;
+        synchronized (this) {
+          open = connection;
+        }
+        problem = "no answer yet";
+        while (isNeeded()) {
+          executeWrites(connection);
+          executeReads(connection); // After the writes, so that no read returns an older version.
+          if (System.nanoTime() - nextComparison >= 0) {
+            findChanges(connection);
+            readChangesBeforeASlowWrite(connection);
+            nextComparison = System.nanoTime() + store.pollNanos();
+          }
+          check(connection);
+          list(connection);
+          scan(connection);
+          isCalling = false;
+          reason = "";
+          awaitCalls();
+        }
+      } catch (Exception e) {
+        problem = String.valueOf(e.getMessage());
+        LOG.log(Level.DEBUG, "Cannot use " + store.name(), e);
+        // Only a refused connection proves that no call has had an effect.
+        failWaiting(e, !isConnected && e instanceof BackendException why && why.isRefusal());
+      }
+      checksDuringCall.set(0);
+      close();
+      isCalling = false;
+      backOff();
+    }
+  }
+
+  /* Call this before each call into the client library. */
+  private void begin(Collection<? extends CompletableFuture<?>> calls) {
+    queue.begin(this, calls);
+    markCalling();
+  }
+
+  private void markCalling() {
+    checksDuringCall.set(0);
+    isCalling = true;
+  }
+
+  /* Called by another thread. Closing the connection usually ends a call that does not return. */
+  void abort() {
+    thread.interrupt();
+    close();
+  }
+
+  /* Closes the connection once, although two threads can call this method. */
+  private void close() {
+    RecordConnection closing;
+    synchronized (this) {
+      closing = open;
+      open = null;
+    }
+    if (closing != null) {
+      try {
+        closing.close();
+      } catch (Exception e) {
+        LOG.log(Level.DEBUG, "Cannot close the connection to " + store.name(), e);
+      }
+    }
+  }
+
+  private void awaitRenewal() {
+    while (isNeeded()) {
+      long now = System.nanoTime();
+      long delay = queue.writeDelayNanos(slow, now);
+      if (delay <= 0) {
+        return;
+      }
+      awaitWakeUp(now + delay); // New calls wake the thread, too.
+    }
+  }
+
+  private void executeWrites(RecordConnection connection) throws Exception {
+    awaitRenewal();
+    Optional<CallQueue.WriteBatch> next = queue.beginWrites(this, slow);
+    if (next.isEmpty()) {
+      return;
+    }
+    markCalling();
+    Map<String, QueuedWrite> batch = next.get().writes();
+    Map<String, CompletableFuture<WriteOutcome>> results = next.get().results();
+    Map<String, Long> versions;
+    long began = System.nanoTime();
+    try {
+      versions = QueuedWrite.execute(batch.values(), connection);
+      slow.batchEnded(batch.values(), versions, began, System.nanoTime());
+    } catch (Exception e) {
+      slow.batchFailed(batch.values(), began, System.nanoTime());
+      if (!(e instanceof BackendException why) || !why.isRefusal() || batch.size() > 1) {
+        throw e; // In a batch, some of the writes may have taken effect.
+      }
+      results.values().forEach(result -> result.complete(new WriteOutcome.Unknown(why)));
+      return;
+    }
+    if (!versions.isEmpty()) {
+      store.leaseEnd().set(System.nanoTime() + store.context().lease().toNanos());
+    }
+    Map<String, CompletableFuture<WriteOutcome>> conflicts = new HashMap<>();
+    results.forEach(
+        (path, result) -> {
+          Long version = versions.get(path);
+          if (version == null) {
+            conflicts.put(path, result);
+          } else {
+            result.complete(new WriteOutcome.Committed(version));
+            notice(path, version);
+          }
+        });
+    if (!conflicts.isEmpty()) {
+      begin(conflicts.values());
+      Map<String, StoredRecord> current = connection.read(conflicts.keySet());
+      // A write that was skipped had no effect, so it keeps waiting and others go ahead.
+      boolean hasSkipped = conflicts.keySet().removeAll(skipped(batch.values(), current));
+      conflicts.forEach(
+          (path, result) ->
+              result.complete(new WriteOutcome.Conflict(Optional.ofNullable(current.get(path)))));
+      current.forEach((path, record) -> notice(path, record.version()));
+      if (hasSkipped) {
+        awaitWakeUp(System.nanoTime() + LOCKED_BACKOFF.toNanos());
+      }
+    }
+  }
+
+  private static Set<String> skipped(
+      Collection<QueuedWrite> batch, Map<String, StoredRecord> current) {
+    Set<String> paths = new HashSet<>();
+    for (QueuedWrite write : batch) {
+      StoredRecord record = current.get(write.path());
+      if (write.expectedVersion() == (record == null ? 0 : record.version())) {
+        paths.add(write.path());
+      }
+    }
+    return paths;
+  }
+
+  private void executeReads(RecordConnection connection) throws Exception {
+    Map<CompletableFuture<Optional<StoredRecord>>, String> batch = queue.nextReads();
+    if (!batch.isEmpty()) {
+      begin(batch.keySet());
+      Map<String, StoredRecord> found = connection.read(Set.copyOf(batch.values()));
+      batch.forEach((result, path) -> result.complete(Optional.ofNullable(found.get(path))));
+      found.forEach((path, record) -> notice(path, record.version()));
+    }
+  }
+
+  private void check(RecordConnection connection) throws Exception {
+    List<CompletableFuture<List<String>>> asked = queue.checks();
+    if (!asked.isEmpty()) {
+      begin(asked);
+      List<String> warnings = List.copyOf(connection.warnings());
+      asked.forEach(result -> result.complete(warnings));
+    }
+  }
+
+  private void list(RecordConnection connection) throws Exception {
+    Map<CompletableFuture<Optional<Set<String>>>, Integer> asked = queue.listings();
+    if (asked.isEmpty()) {
+      return;
+    }
+    begin(asked.keySet());
+    Optional<Set<String>> paths =
+        connection
+            .list(Collections.max(asked.values()))
+            // Set.copyOf takes quadratic time for numbered names, whose hash codes are adjacent.
+            .map(listed -> Collections.unmodifiableSet(new HashSet<>(listed)));
+    asked.keySet().forEach(result -> result.complete(paths));
+  }
+
+  private void scan(RecordConnection connection) throws Exception {
+    for (var call : queue.scans().entrySet()) {
+      if (slow.isSlow()) {
+        call.getKey()
+            .completeExceptionally(
+                new BackendException(store.named("too slow to spare time between renewals")));
+      } else {
+        begin(List.of(call.getKey()));
+        call.getKey()
+            .complete(
+                connection.openSessionsAfter(call.getValue().after(), call.getValue().limit()));
+      }
+    }
+  }
+
+  private void findChanges(RecordConnection connection) throws Exception {
+    List<String> watched = store.watchers().paths();
+    seen.keySet().retainAll(Set.copyOf(watched));
+    if (!watched.isEmpty()) {
+      begin(List.of());
+      Map<String, Long> versions = connection.versions(watched);
+      watched.forEach(path -> notice(path, versions.getOrDefault(path, Hint.UNKNOWN)));
+    }
+  }
+
+  /*
+   * The reads that hints cause would otherwise wait behind the next write. A node that learns of
+   * renewals two slow writes late takes its peers for dead.
+   */
+  private void readChangesBeforeASlowWrite(RecordConnection connection) throws Exception {
+    if (slow.isSlow()) {
+      long end = System.nanoTime() + store.context().lease().toNanos() / 200;
+      while (isNeeded() && System.nanoTime() - end < 0) {
+        awaitWakeUp(end);
+      }
+      executeReads(connection);
+    }
+  }
+
+  /*
+   * Also called for the results of calls, so that the deletion of a short-lived record is
+   * noticed.
+   */
+  private void notice(String path, long version) {
+    Long before = seen.put(path, version);
+    if (before == null || before != version) {
+      store
+          .loop()
+          .execute(
+              () -> {
+                if (isNeeded()) { // A replaced worker may report an old version.
+                  store.watchers().hint(path, version);
+                }
+              });
+    }
+  }
+
+  private void awaitCalls() {
+    if (queue.isEmpty() && isNeeded()) {
+      awaitWakeUp(nextComparison);
+    }
+  }
+
+  private void failWaiting(Exception cause, boolean isRefused) {
+    BackendException failure =
+        isRefused
+            ? BackendException.refused(problem, cause)
+            : new BackendException(store.named(problem), cause);
+    queue.failAll(this, failure);
+  }
+
+  private void backOff() {
+    long now = System.nanoTime();
+    long end = now + backoff.begin(now, store.leaseEnd().get() - now > 0).toNanos();
+    boolean awaitsRecovery = store.needsRecovery().getAsBoolean();
+    while (isNeeded()
+        && System.nanoTime() - end < 0
+        && (!awaitsRecovery || store.needsRecovery().getAsBoolean())) {
+      // New calls wake the thread, too. The end of a recovery does not.
+      long soon = System.nanoTime() + RECOVERY_POLL.toNanos();
+      awaitWakeUp(awaitsRecovery && soon - end < 0 ? soon : end);
+    }
+  }
+
+  @Override
+  public void wakeUp() {
+    wakeUps.offer(true);
+  }
+
+  /** Waits for {@link #wakeUp}, at most until a time on the monotonic clock. */
+  private void awaitWakeUp(long end) {
+    try {
+      wakeUps.poll(end - System.nanoTime(), TimeUnit.NANOSECONDS);
+    } catch (InterruptedException e) {
+      // Only abort() interrupts this thread, and the callers then see that it is no longer
+      // needed.
+    }
+  }
+}

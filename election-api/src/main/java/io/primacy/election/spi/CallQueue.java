@@ -1,0 +1,197 @@
+package io.primacy.election.spi;
+
+import io.primacy.election.spi.ElectionBackend.StoredRecord;
+import io.primacy.election.spi.ElectionBackend.WriteOutcome;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The pending calls of a {@link BlockingBackend}, in the order of arrival. A call stays here until
+ * it has a result. Only one worker at a time may begin calls, so that no write is executed twice.
+ * Thread-safe.
+ */
+final class CallQueue {
+
+  record Scan(String after, int limit) {}
+
+  /** Writes of different records, and their results, by path. */
+  record WriteBatch(
+      Map<String, QueuedWrite> writes, Map<String, CompletableFuture<WriteOutcome>> results) {}
+
+  private static final int MAX_WAITING = 20_000;
+  private static final int MAX_BATCH = 100; // 6 MB. MariaDB, for example, accepts 16 MB.
+
+  private final Supplier<String> state;
+
+  // All guarded by this.
+  private final Map<CompletableFuture<WriteOutcome>, QueuedWrite> writes = new LinkedHashMap<>();
+  private final Map<CompletableFuture<Optional<StoredRecord>>, String> reads =
+      new LinkedHashMap<>();
+  private final Map<CompletableFuture<List<String>>, String> checks = new LinkedHashMap<>();
+  private final Map<CompletableFuture<Optional<Set<String>>>, Integer> listings =
+      new LinkedHashMap<>();
+  private final Map<CompletableFuture<Map<String, StoredRecord>>, Scan> scans =
+      new LinkedHashMap<>();
+  private final List<Map<? extends CompletableFuture<?>, ?>> all =
+      List.of(writes, reads, checks, listings, scans);
+  private List<CompletableFuture<?>> executing = List.of();
+
+  private volatile @Nullable Consumer consumer; // Written under the lock.
+  private volatile boolean closed;
+
+  /** Executes the calls. */
+  interface Consumer {
+    /** There is a new call, or the queue has closed. Must not block. */
+    void wakeUp();
+  }
+
+  /**
+   * @param state says why calls are waiting
+   */
+  CallQueue(Supplier<String> state) {
+    this.state = state;
+  }
+
+  CompletableFuture<WriteOutcome> write(QueuedWrite write) {
+    return submit(writes, write);
+  }
+
+  CompletableFuture<Optional<StoredRecord>> read(String path) {
+    return submit(reads, path);
+  }
+
+  CompletableFuture<List<String>> check(String node) {
+    return submit(checks, node);
+  }
+
+  CompletableFuture<Optional<Set<String>>> list(int limit) {
+    return submit(listings, limit);
+  }
+
+  CompletableFuture<Map<String, StoredRecord>> scan(String after, int limit) {
+    return submit(scans, new Scan(after, limit));
+  }
+
+  private <T, C> CompletableFuture<T> submit(Map<CompletableFuture<T>, C> waiting, C call) {
+    CompletableFuture<T> result = new CompletableFuture<>();
+    synchronized (this) {
+      if (waiting.size() >= MAX_WAITING) {
+        return CompletableFuture.failedFuture(
+            new BackendException(MAX_WAITING + " calls are already queued; " + state.get()));
+      }
+      waiting.put(result, call);
+    }
+    result.whenComplete((value, error) -> remove(waiting, result));
+    wakeUp();
+    return result;
+  }
+
+  /* Runs however a call ends, so that no call is executed twice or after it has timed out. */
+  @SuppressWarnings("CollectionUndefinedEquality") // Futures are compared by identity.
+  private synchronized <T> void remove(
+      Map<CompletableFuture<T>, ?> waiting, CompletableFuture<T> ended) {
+    waiting.remove(ended);
+  }
+
+  private void wakeUp() {
+    Consumer current = consumer;
+    if (current != null) {
+      current.wakeUp();
+    }
+  }
+
+  /** From now on, the previous consumer begins no call. Returns those that it began last. */
+  synchronized List<CompletableFuture<?>> handOverTo(Consumer next) {
+    List<CompletableFuture<?>> begun = executing;
+    consumer = next;
+    executing = List.of();
+    return begun;
+  }
+
+  boolean needs(Consumer caller) {
+    return !closed && caller.equals(consumer);
+  }
+
+  /**
+   * @throws IllegalStateException if the caller has been replaced
+   */
+  synchronized void begin(Consumer caller, Collection<? extends CompletableFuture<?>> calls) {
+    if (!caller.equals(consumer)) {
+      throw new IllegalStateException("Another thread has replaced this one");
+    }
+    executing = List.copyOf(calls);
+  }
+
+  /** Chooses and begins writes in one step, so that no other consumer can execute them too. */
+  synchronized Optional<WriteBatch> beginWrites(Consumer caller, SlowWrites slow) {
+    Map<String, QueuedWrite> batch = new TreeMap<>();
+    slow.nextBatch(writes.values(), MAX_BATCH).forEach(write -> batch.put(write.path(), write));
+    if (batch.isEmpty()) {
+      return Optional.empty();
+    }
+    Map<String, CompletableFuture<WriteOutcome>> results = new HashMap<>();
+    // A second write of the same record waits for the next batch.
+    writes.forEach(
+        (result, write) -> {
+          if (batch.containsKey(write.path())) {
+            results.putIfAbsent(write.path(), result);
+          }
+        });
+    begin(caller, results.values());
+    return Optional.of(new WriteBatch(batch, results));
+  }
+
+  synchronized long writeDelayNanos(SlowWrites slow, long now) {
+    return slow.delayNanos(writes.values(), now);
+  }
+
+  synchronized Map<CompletableFuture<Optional<StoredRecord>>, String> nextReads() {
+    Map<CompletableFuture<Optional<StoredRecord>>, String> batch = new LinkedHashMap<>();
+    reads.entrySet().stream()
+        .limit(MAX_BATCH)
+        .forEach(call -> batch.put(call.getKey(), call.getValue()));
+    return batch;
+  }
+
+  synchronized List<CompletableFuture<List<String>>> checks() {
+    return List.copyOf(checks.keySet());
+  }
+
+  synchronized Map<CompletableFuture<Optional<Set<String>>>, Integer> listings() {
+    return new LinkedHashMap<>(listings);
+  }
+
+  synchronized Map<CompletableFuture<Map<String, StoredRecord>>, Scan> scans() {
+    return Map.copyOf(scans);
+  }
+
+  synchronized boolean isEmpty() {
+    return all.stream().allMatch(Map::isEmpty);
+  }
+
+  /** Does nothing if the caller has been replaced. */
+  void failAll(Consumer caller, BackendException failure) {
+    List<CompletableFuture<?>> waiting = new ArrayList<>();
+    synchronized (this) {
+      if (caller.equals(consumer)) {
+        all.forEach(calls -> waiting.addAll(calls.keySet()));
+      }
+    }
+    waiting.forEach(result -> result.completeExceptionally(failure));
+  }
+
+  void close() {
+    closed = true;
+    wakeUp();
+  }
+}

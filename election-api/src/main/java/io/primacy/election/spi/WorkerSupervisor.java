@@ -1,0 +1,122 @@
+package io.primacy.election.spi;
+
+import io.primacy.election.threads.ThreadNames;
+import io.primacy.election.threads.Threads;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+
+/** Starts the worker of a {@link BlockingBackend}, and replaces one that hangs. */
+final class WorkerSupervisor {
+
+  private static final Logger LOG = System.getLogger(BlockingBackend.class.getName());
+
+  /* How often the worker is checked per call timeout. */
+  private static final int CHECKS_PER_TIMEOUT = 4;
+
+  private static final int MAX_ABANDONED = 20; // Threads that are stuck in the client library.
+
+  private final BlockingStore store;
+  private final BackendContext context;
+  private final List<Thread> abandoned = new ArrayList<>(); // Confined to the loop.
+  private volatile BlockingWorker worker;
+
+  WorkerSupervisor(BlockingStore store) {
+    this.store = store;
+    this.context = store.context();
+    this.worker = BlockingWorker.start(store, "");
+    store.queue().handOverTo(worker);
+    worker.proceed();
+  }
+
+  /** Why a call may have no answer. */
+  String state() {
+    return worker.problem() + worker.reason();
+  }
+
+  /** Unless this is called, the first worker is never replaced. */
+  void watchForHangs() {
+    store.loop().schedule(context.callTimeout().dividedBy(CHECKS_PER_TIMEOUT), this::checkWorker);
+  }
+
+  /*
+   * A client library without a timeout can wait forever for a server that has disappeared. Checks
+   * are counted instead of measuring time, so that a pause of this process does not look like a
+   * hang.
+   */
+  private void checkWorker() {
+    if (!store.queue().needs(worker)) { // The backend has closed.
+      return;
+    }
+    watchForHangs();
+    if (worker.countCheck() > (allowsTwoTimeouts() ? 2 : 1) * CHECKS_PER_TIMEOUT) {
+      abandoned.removeIf(thread -> !thread.isAlive());
+      if (abandoned.size() < MAX_ABANDONED) {
+        replaceWorker();
+      }
+    }
+  }
+
+  /* A new connection must come early enough to renew the session before the lease is over. */
+  private boolean allowsTwoTimeouts() {
+    return context.callTimeout().multipliedBy(4).compareTo(context.lease()) <= 0;
+  }
+
+  private void replaceWorker() {
+    BlockingWorker old = worker;
+    String reason =
+        "; the client library did not return within "
+            + (allowsTwoTimeouts() ? "twice " : "")
+            + "the call timeout. Set its timeouts below the call timeout of "
+            + context.callTimeout().toMillis()
+            + " ms";
+    BlockingWorker next;
+    try {
+      next = BlockingWorker.start(store, reason);
+    } catch (OutOfMemoryError noThread) { // The next check tries again.
+      old.setProblem("the connection does not respond, and no thread can be created for another");
+      return;
+    }
+    worker = next;
+    List<CompletableFuture<?>> unanswered = store.queue().handOverTo(next);
+    // Fail them before the new worker starts, because no write may be executed twice.
+    BackendException failure = new BackendException(store.named(old.problem() + reason));
+    unanswered.forEach(result -> result.completeExceptionally(failure));
+    next.proceed();
+    abandoned.add(old.thread());
+    abortInBackground(old);
+    LOG.log(
+        old.reason().isEmpty() ? Level.WARNING : Level.DEBUG, // Warn only once per outage.
+        "{0}: replacing a connection that does not respond{1}.",
+        store.name(),
+        reason);
+    if (abandoned.size() >= MAX_ABANDONED) {
+      LOG.log(
+          Level.WARNING,
+          "{0}: {1} threads are stuck in the client library. No connection is replaced until one of them returns.",
+          store.name(),
+          abandoned.size());
+    }
+  }
+
+  private void abortInBackground(BlockingWorker old) {
+    try {
+      abandoned.add(Threads.start(ThreadNames.storeAbort(context.node()), old::abort));
+    } catch (OutOfMemoryError noThread) {
+      store.loop().schedule(context.callTimeout(), () -> abortInBackground(old));
+    }
+  }
+
+  void awaitWorker() {
+    try {
+      worker.thread().join(Math.max(1, context.callTimeout().toMillis()));
+      if (worker.thread().isAlive()) {
+        worker.abort();
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+  }
+}
