@@ -1,18 +1,12 @@
 package io.primacy.election.internal;
 
 import io.primacy.election.Candidacy;
-import io.primacy.election.Elections;
 import io.primacy.election.FencingToken;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
 
 /** What Primacy's own modules need to run an application's work in an election. Thread-safe. */
 public interface ManagedElection {
-
-  /** Also works through wrappers that delegate. Empty for an application's test double. */
-  static Optional<ManagedElection> of(Elections elections, String name) {
-    return Administration.find(elections).map(ours -> ours.managed(name));
-  }
 
   /**
    * Sets what applies on top of every candidacy that the application chooses, such as the veto of a

@@ -1,6 +1,5 @@
 package io.primacy.election.internal;
 
-import io.primacy.election.Elections;
 import java.time.Duration;
 import java.util.concurrent.CompletionStage;
 
@@ -8,7 +7,7 @@ import java.util.concurrent.CompletionStage;
 public interface RecoveryControl {
 
   /**
-   * Like {@link Elections#closeAsync}. But if the store has a recovery, which would wait for an
+   * Like {@code Elections.closeAsync}. But if the store has a recovery, which would wait for an
    * open session, the node keeps trying to close its session, and takes part in recoveries
    * meanwhile.
    *

@@ -6,6 +6,7 @@ import io.primacy.election.Candidacy;
 import io.primacy.election.Contender;
 import io.primacy.election.Elections;
 import io.primacy.election.LeaderElection;
+import io.primacy.election.internal.Internals;
 import io.primacy.election.internal.ManagedElection;
 import java.util.Map;
 import java.util.Optional;
@@ -51,7 +52,7 @@ final class CandidacyController implements LifecycleListener {
   /** Creates the controller. The node becomes a candidate only with {@link #campaign}. */
   CandidacyController(Elections elections, String name, Candidacy configured) {
     this.election = elections.election(name);
-    this.managed = ManagedElection.of(elections, name);
+    this.managed = Internals.election(elections, name);
     this.configured = requireNonNull(configured, "configured");
   }
 

@@ -7,8 +7,8 @@ import io.primacy.election.ConfigurationException;
 import io.primacy.election.Contender;
 import io.primacy.election.Elections;
 import io.primacy.election.Names;
-import io.primacy.election.internal.Administration;
 import io.primacy.election.internal.FailureText;
+import io.primacy.election.internal.Internals;
 import io.primacy.election.internal.LogWriter;
 import io.primacy.election.internal.LowMemory;
 import io.primacy.election.internal.UnappliedSettings;
@@ -70,7 +70,7 @@ public final class ElectionService implements AutoCloseable {
   private ElectionService(Builder builder) {
     this.elections = builder.elections;
     this.components = Map.copyOf(builder.components);
-    this.log = Administration.logOf(elections);
+    this.log = Internals.log(elections);
     this.extensions = new Extensions(builder.extensions, log);
     this.healthLog = new HealthLog(elections::node, log);
     this.settings = builder.settings();

@@ -8,11 +8,10 @@ import io.primacy.election.ElectionView;
 import io.primacy.election.Elections;
 import io.primacy.election.EndReason;
 import io.primacy.election.Leadership;
-import io.primacy.election.internal.Administration;
 import io.primacy.election.internal.Advice;
 import io.primacy.election.internal.FailureText;
+import io.primacy.election.internal.Internals;
 import io.primacy.election.internal.LogWriter;
-import io.primacy.election.internal.ManagedElection;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
@@ -50,7 +49,7 @@ final class Lifecycle implements Contender, ElectionObserver {
     this.elections = requireNonNull(elections, "elections");
     this.election = requireNonNull(election, "election");
     this.work = work;
-    this.log = Administration.logOf(elections);
+    this.log = Internals.log(elections);
     this.board = new StateBoard(election, clock, Advice.in(elections.config().namespace()), log);
     FailureText.initialize();
   }
@@ -87,7 +86,7 @@ final class Lifecycle implements Contender, ElectionObserver {
             settings,
             elections.config().timing(),
             halt,
-            Administration.logOf(elections),
+            Internals.log(elections),
             ServiceThreads.FACTORY);
     return new Lifecycle(elections, election, work, InstantSource.system());
   }
@@ -146,7 +145,7 @@ final class Lifecycle implements Contender, ElectionObserver {
       String why = String.valueOf(e.getMessage());
       board.post(new LifecycleStateMachine.Input.StartFailed(token, FailureText.redact(why)));
       // Operators should read the component's exception, not the name of this wrapper.
-      ManagedElection.of(elections, election)
+      Internals.election(elections, election)
           .ifPresent(own -> own.noteFailure(begun.token(), FailureText.of(why, e)));
       throw e;
     } catch (Exception | Error e) {
@@ -169,7 +168,7 @@ final class Lifecycle implements Contender, ElectionObserver {
     board.post(
         new LifecycleStateMachine.Input.StartFailed(
             dead.token().value(), "a component died: " + error));
-    ManagedElection.of(elections, election)
+    Internals.election(elections, election)
         .ifPresentOrElse(
             own -> own.fail(dead.token(), error),
             () -> elections.election(election).stepDown(Duration.ZERO));

@@ -10,7 +10,7 @@ import io.primacy.election.FencingToken;
 import io.primacy.election.LeaderElection;
 import io.primacy.election.Leadership;
 import io.primacy.election.Timing;
-import io.primacy.election.internal.Administration;
+import io.primacy.election.internal.Internals;
 import io.primacy.election.internal.LogWriter;
 import io.primacy.election.service.health.Prober;
 import io.primacy.election.service.health.Prober.Answer;
@@ -73,7 +73,7 @@ public final class LockMigration implements AutoCloseable {
       BooleanSupplier oldLock,
       Environment environment) {
     this.election = elections.election(election);
-    this.log = Administration.logOf(elections);
+    this.log = Internals.log(elections);
     this.timing = elections.config().timing();
     this.candidacy = requireNonNull(candidacy, "candidacy");
     this.contender = requireNonNull(contender, "contender");

@@ -11,6 +11,7 @@ import io.primacy.election.Operations;
 import io.primacy.election.StoreMove;
 import io.primacy.election.Timing;
 import io.primacy.election.internal.Administration;
+import io.primacy.election.internal.Internals;
 import io.primacy.election.internal.WorkState;
 import io.primacy.election.node.config.CommandConfig;
 import io.primacy.election.node.console.CommandException;
@@ -309,7 +310,7 @@ final class OperatorSession implements AutoCloseable {
   }
 
   Administration administration() {
-    return Administration.of(elections);
+    return Internals.administration(elections);
   }
 
   private void requireAnswer() {

@@ -1,5 +1,6 @@
 package io.primacy.election.node.run;
 
+import io.primacy.election.internal.Internals;
 import io.primacy.election.internal.RecoveryControl;
 import io.primacy.election.node.console.EventSink;
 import io.primacy.election.node.console.ExitCode;
@@ -79,7 +80,7 @@ final class NodeEnding {
   private void closePatiently() {
     events.accept(NodeEvents.closing());
     service.leave(); // Also frees the HTTP port for the next run.
-    RecoveryControl node = (RecoveryControl) service.status().elections();
+    RecoveryControl node = Internals.recovery(service.status().elections());
     if (!node.closePatiently(LONGEST_STAY, this::stays).toCompletableFuture().join()) {
       events.accept(NodeEvents.sessionLeftOpen());
     }

@@ -3,7 +3,7 @@ package io.primacy.election.node.supervise;
 import io.primacy.election.Elections;
 import io.primacy.election.ElectionsConfig;
 import io.primacy.election.ReapOutcome;
-import io.primacy.election.internal.RecoveryControl;
+import io.primacy.election.internal.Internals;
 import io.primacy.election.node.console.EventSink;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
@@ -54,7 +54,7 @@ final class SessionCloser implements AutoCloseable {
   /** A supervisor's heap is too small for all records of a large store. */
   static Elections connect(ElectionsConfig clientConfig) {
     Elections opened = Elections.open(clientConfig);
-    ((RecoveryControl) opened).skipInspections();
+    Internals.recovery(opened).skipInspections();
     return opened;
   }
 

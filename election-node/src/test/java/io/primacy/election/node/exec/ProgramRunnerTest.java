@@ -15,6 +15,7 @@ import io.primacy.election.EndReason;
 import io.primacy.election.FencingToken;
 import io.primacy.election.Leadership;
 import io.primacy.election.internal.Administration;
+import io.primacy.election.internal.Internals;
 import io.primacy.election.node.config.NodeConfig;
 import io.primacy.election.node.console.NodeEvent;
 import io.primacy.election.node.run.AnsweringSupervisor;
@@ -507,7 +508,7 @@ class ProgramRunnerTest {
         await().until(() -> kinds().contains("program-ended"));
         runner.revoked(held, EndReason.NOT_ELIGIBLE);
       }
-      Administration records = Administration.of(node);
+      Administration records = Internals.administration(node);
       await()
           .untilAsserted(
               () ->

@@ -10,7 +10,7 @@ import io.primacy.election.EndReason;
 import io.primacy.election.Leadership;
 import io.primacy.election.OwnedShard;
 import io.primacy.election.ShardWorker;
-import io.primacy.election.internal.ManagedElection;
+import io.primacy.election.internal.Internals;
 import io.primacy.election.service.internal.ClusterSnapshot;
 import io.primacy.election.tck.sim.SimulatedStore;
 import io.primacy.election.tck.sim.VirtualTime;
@@ -89,7 +89,7 @@ class FailedWorkTest {
     start(Failback.NEVER);
     for (Elections node : List.of(small, big, small, big)) {
       Leadership leadership = node.election("ledger").leadership().orElseThrow();
-      ManagedElection.of(node, "ledger").orElseThrow().fail(leadership.token(), "exit code 77");
+      Internals.election(node, "ledger").orElseThrow().fail(leadership.token(), "exit code 77");
       pass(10);
     }
     assertThat(doctor()).contains("BAD its work keeps failing, 4 times", "exit code 77");

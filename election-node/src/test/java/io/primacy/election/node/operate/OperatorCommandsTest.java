@@ -14,7 +14,7 @@ import io.primacy.election.ElectionsConfig;
 import io.primacy.election.EndReason;
 import io.primacy.election.HandoverOutcome;
 import io.primacy.election.Leadership;
-import io.primacy.election.internal.ManagedElection;
+import io.primacy.election.internal.Internals;
 import io.primacy.election.node.Commands;
 import io.primacy.election.node.Commands.Answer;
 import io.primacy.election.node.config.NodeConfig;
@@ -175,7 +175,7 @@ class OperatorCommandsTest {
     assertEquals(0, run(drain).code());
 
     var successor = n2.election("ledger").awaitLeadership(LIMIT);
-    ManagedElection.of(n2, "ledger").orElseThrow().fail(successor.token(), "no such table");
+    Internals.election(n2, "ledger").orElseThrow().fail(successor.token(), "no such table");
     get(successor.ended());
     n2.election("ledger").awaitLeadership(LIMIT);
     Answer retrying = run(drain);

@@ -12,7 +12,7 @@ import io.primacy.election.ElectionsConfig;
 import io.primacy.election.EndReason;
 import io.primacy.election.Leadership;
 import io.primacy.election.Timing;
-import io.primacy.election.internal.ManagedElection;
+import io.primacy.election.internal.Internals;
 import io.primacy.election.service.ElectionService;
 import io.primacy.election.service.internal.ClusterSnapshot;
 import io.primacy.election.service.internal.SnapshotReader;
@@ -169,7 +169,7 @@ public final class SimulatedPair implements AutoCloseable {
           timers.schedule(
               Duration.ofSeconds(20),
               () ->
-                  ManagedElection.of(elections, "ledger")
+                  Internals.election(elections, "ledger")
                       .orElseThrow()
                       .fail(leadership.token(), ERROR));
         }

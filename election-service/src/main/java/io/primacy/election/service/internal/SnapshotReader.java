@@ -8,6 +8,7 @@ import io.primacy.election.NodeView;
 import io.primacy.election.ShardGroupView;
 import io.primacy.election.internal.Administration;
 import io.primacy.election.internal.ElectionDetails;
+import io.primacy.election.internal.Internals;
 import io.primacy.election.internal.ShardPlan;
 import io.primacy.election.internal.WorkState;
 import java.time.Clock;
@@ -139,7 +140,7 @@ public final class SnapshotReader {
 
   public SnapshotReader(
       Elections elections, Calls calls, int readsAtOnce, Clock clock, LongSupplier nanos) {
-    this.store = Administration.of(elections);
+    this.store = Internals.administration(elections);
     this.calls = calls;
     this.readsAtOnce = readsAtOnce;
     this.clock = clock;

@@ -17,6 +17,7 @@ import io.primacy.election.Leadership;
 import io.primacy.election.NodeView;
 import io.primacy.election.Renewals;
 import io.primacy.election.SessionView;
+import io.primacy.election.internal.Internals;
 import io.primacy.election.internal.ManagedElection;
 import io.primacy.election.internal.WorkFailure;
 import io.primacy.election.service.ElectionStatus;
@@ -282,7 +283,7 @@ public final class ElectionMetrics implements NodeExtension {
   }
 
   private void registerFailures(NodeStatus node, String election) {
-    Optional<ManagedElection> own = ManagedElection.of(node.elections(), election);
+    Optional<ManagedElection> own = Internals.election(node.elections(), election);
     Gauge.builder(
             "primacy.work.failures",
             () -> own.flatMap(ManagedElection::failure).map(WorkFailure::count).orElse(0L))

@@ -11,7 +11,7 @@ import io.primacy.election.LeaderElection;
 import io.primacy.election.Leadership;
 import io.primacy.election.OwnedShard;
 import io.primacy.election.ShardWorker;
-import io.primacy.election.internal.Administration;
+import io.primacy.election.internal.Internals;
 import io.primacy.election.service.ElectionService;
 import io.primacy.election.tck.sim.SimulatedStore;
 import io.primacy.election.tck.sim.VirtualTime;
@@ -52,7 +52,7 @@ class ClusterSnapshotTest {
     assertThat(silent.elections().get(0).work()).isEmpty();
     assertThat(silent.isWell()).isFalse();
 
-    get(Administration.of(operator).retire(silent.views().get(0), ALICE));
+    get(Internals.administration(operator).retire(silent.views().get(0), ALICE));
     assertThat(read().isWell()).isTrue();
 
     store.reconnect("n1");
@@ -88,7 +88,7 @@ class ClusterSnapshotTest {
     assertThat(job().result()).isEqualTo(JobRun.Result.UNFINISHED);
     assertThat(job().isOverdue()).isTrue();
 
-    get(Administration.of(operator).retire(read().views().get(0), ALICE));
+    get(Internals.administration(operator).retire(read().views().get(0), ALICE));
     assertThat(job().run()).isEqualTo(run);
     assertThat(job().problem()).isEmpty();
     assertThat(job().isOverdue()).isFalse();

@@ -16,6 +16,7 @@ import io.primacy.election.StoreMove;
 import io.primacy.election.core.record.RaiseRecord;
 import io.primacy.election.internal.Administration;
 import io.primacy.election.internal.ElectionDetails;
+import io.primacy.election.internal.Internals;
 import io.primacy.election.internal.WorkFailure;
 import io.primacy.election.internal.WorkState;
 import io.primacy.election.node.config.NodeConfig;
@@ -203,7 +204,7 @@ class StoredFeaturesTest {
   void workCoolDownsSingleRunsAndRetirementsAreRead() throws Exception {
     StoredDataTest.restore(postgres.url(), dump("b138b42c", "notes-postgres.sql"));
     try (Elections n3 = open(store("demo"))) {
-      Administration records = Administration.of(n3);
+      Administration records = Internals.administration(n3);
       ElectionDetails ledger = get(records.details("ledger"));
       assertThat(ledger.work()).contains(WorkState.ACTIVE);
       assertThat(ledger.coolDowns()).containsOnlyKeys("n1");
@@ -221,7 +222,7 @@ class StoredFeaturesTest {
   void failedWorkTheFailbackPolicyAndAFinishedRunAreRead() throws Exception {
     StoredDataTest.restore(postgres.url(), dump("3f7f01c8", "failures-postgres.sql"));
     try (Elections n3 = open(store("demo"))) {
-      Administration records = Administration.of(n3);
+      Administration records = Internals.administration(n3);
       assertThat(get(records.details("billing")).finished()).isPresent();
       ElectionDetails ledger = get(records.details("ledger"));
       assertThat(ledger.failures()).containsOnlyKeys("n2");

@@ -4,7 +4,7 @@ import io.primacy.election.Elections;
 import io.primacy.election.JobHistory;
 import io.primacy.election.JobRun;
 import io.primacy.election.Leadership;
-import io.primacy.election.internal.Administration;
+import io.primacy.election.internal.Internals;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
@@ -56,7 +56,7 @@ final class RemovedJobs {
     dueAfter = leadingForMillis + DELAY;
     // A single read, because an application without jobs does not follow their record.
     attempt =
-        Administration.of(elections)
+        Internals.administration(elections)
             .jobs(leadership.election())
             .thenCompose(this::unscheduleOthers)
             .whenComplete(

@@ -5,7 +5,7 @@ import static java.util.Objects.requireNonNull;
 import io.primacy.election.Elections;
 import io.primacy.election.EndReason;
 import io.primacy.election.Leadership;
-import io.primacy.election.internal.Administration;
+import io.primacy.election.internal.Internals;
 import io.primacy.election.internal.LogWriter;
 import io.primacy.election.internal.TimeLimited;
 import io.primacy.election.service.Activation;
@@ -46,7 +46,7 @@ public final class LeaderSequence implements Component, TimeLimited {
     this.listeners = methods.listeners();
     this.events = events;
     this.drainLimit = elections.config().timing().drainLimit();
-    this.log = Administration.logOf(elections);
+    this.log = Internals.log(elections);
   }
 
   @Override

@@ -12,7 +12,7 @@ import io.primacy.election.JobRun;
 import io.primacy.election.JobRun.Result;
 import io.primacy.election.LastRecovery;
 import io.primacy.election.core.record.RecoveryRecord;
-import io.primacy.election.internal.Administration;
+import io.primacy.election.internal.Internals;
 import io.primacy.election.service.ElectionService;
 import io.primacy.election.service.internal.JobSnapshot;
 import io.primacy.election.spi.ElectionBackend;
@@ -153,7 +153,11 @@ final class JobRunnerTest {
     /** The job as operators see it. */
     JobSnapshot shown(Instant at) throws Exception {
       JobRun run =
-          Administration.of(elections).jobs("ledger").toCompletableFuture().get().get("daily");
+          Internals.administration(elections)
+              .jobs("ledger")
+              .toCompletableFuture()
+              .get()
+              .get("daily");
       return new JobSnapshot("daily", run, Optional.empty(), false, at);
     }
 

@@ -11,7 +11,7 @@ import io.primacy.election.Elections;
 import io.primacy.election.ElectionsConfig;
 import io.primacy.election.JobRun;
 import io.primacy.election.JobRun.Result;
-import io.primacy.election.internal.Administration;
+import io.primacy.election.internal.Internals;
 import io.primacy.election.service.internal.JobSnapshot;
 import io.primacy.election.spi.ElectionBackend;
 import io.primacy.election.spi.ElectionBackend.RecordKey;
@@ -205,7 +205,7 @@ final class StoredJobRecordsTest {
                 .namespace("payments")
                 .provider(store)
                 .build())) {
-      assertThat(Administration.of(operator).jobs("payments").toCompletableFuture().get())
+      assertThat(Internals.administration(operator).jobs("payments").toCompletableFuture().get())
           .isEqualTo(stored)
           .allSatisfy(
               (job, run) ->

@@ -10,8 +10,8 @@ import io.primacy.election.HandoverOutcome;
 import io.primacy.election.LeaderElection;
 import io.primacy.election.Timing;
 import io.primacy.election.core.record.ElectionRecord;
-import io.primacy.election.internal.Administration;
 import io.primacy.election.internal.ElectionDetails;
+import io.primacy.election.internal.Internals;
 import io.primacy.election.internal.WorkState;
 import io.primacy.election.spi.ElectionBackend.RecordKey;
 import io.primacy.testing.LogCapture;
@@ -156,7 +156,7 @@ class ElectionNotesTest extends ManualNodeFixture {
       assertThat(first.leadership()).isEmpty();
       assertThat(details().coolDowns().get("n1").afterFailure()).isFalse();
 
-      Administration.of(other).endCoolDown("ledger", "n1", ALICE);
+      Internals.administration(other).endCoolDown("ledger", "n1", ALICE);
       pass(100);
       assertThat(first.leadership()).isPresent();
       assertThat(details().coolDowns()).isEmpty();
@@ -168,7 +168,7 @@ class ElectionNotesTest extends ManualNodeFixture {
     join(node).withdraw();
     pass(100);
     ElectionView before = details().view();
-    Administration.of(node).retire(before, ALICE);
+    Internals.administration(node).retire(before, ALICE);
     pass(100);
     assertThat(details().retiredBy()).contains(ALICE);
     assertThat(details().view().token()).isEqualTo(before.token());
@@ -177,7 +177,7 @@ class ElectionNotesTest extends ManualNodeFixture {
     assertThat(details().retiredBy()).isEmpty();
 
     join(node);
-    var late = Administration.of(node).retire(before, ALICE);
+    var late = Internals.administration(node).retire(before, ALICE);
     pass(100);
     assertThat(failure(late)).contains("has just joined");
   }
@@ -198,7 +198,7 @@ class ElectionNotesTest extends ManualNodeFixture {
     joinAndLeave(once);
     assertThat(details().onDemand()).isFalse();
 
-    Administration.of(node).retire(details().view(), ALICE);
+    Internals.administration(node).retire(details().view(), ALICE);
     pass(100);
     joinAndLeave(once);
     joinAndLeave(once);
@@ -224,7 +224,7 @@ class ElectionNotesTest extends ManualNodeFixture {
                   kind.equals("on-demand") ? Map.of("primacy.once", "true") : Map.of()));
     }
     if (kind.equals("retired")) {
-      Administration.of(node).retire(details().view(), ALICE);
+      Internals.administration(node).retire(details().view(), ALICE);
       pass(100);
     }
     ElectionDetails before = details();
@@ -247,7 +247,7 @@ class ElectionNotesTest extends ManualNodeFixture {
   }
 
   private ElectionDetails details() {
-    var read = Administration.of(node).details("ledger").toCompletableFuture();
+    var read = Internals.administration(node).details("ledger").toCompletableFuture();
     pass(20);
     return read.getNow(null);
   }

@@ -4,7 +4,7 @@ import io.primacy.election.Actor;
 import io.primacy.election.Directives.Directive;
 import io.primacy.election.Directives.Directive.Kind;
 import io.primacy.election.Operations;
-import io.primacy.election.internal.Administration;
+import io.primacy.election.internal.Internals;
 import io.primacy.election.tck.sim.SeededScheduler;
 import java.time.Duration;
 import java.util.List;
@@ -111,8 +111,9 @@ final class RandomOperator {
                   .exceptionally(checker::failOn));
     }
     for (SimulatedNode node : nodes) {
-      if (node.isUp() && Administration.of(node.process).managed(election).failure().isPresent()) {
-        Administration.of(client.process)
+      if (node.isUp()
+          && Internals.administration(node.process).managed(election).failure().isPresent()) {
+        Internals.administration(client.process)
             .endCoolDown(election, node.name, OPERATOR)
             .exceptionally(checker::failOn);
       }
