@@ -19,9 +19,6 @@ public record OnceOptions(
     Optional<Integer> conflictCode,
     long startedAt) {
 
-  static final OnceOptions PLAIN =
-      new OnceOptions(false, Optional.empty(), Duration.ZERO, Optional.empty(), 0);
-
   /** Whether the job includes the processes that outlive its script, as with flock. */
   boolean waitsForChildren() {
     return limitsWait() || !minHold.isZero();

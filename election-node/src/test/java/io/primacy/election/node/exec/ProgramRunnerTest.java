@@ -68,7 +68,8 @@ class ProgramRunnerTest {
   private final List<NodeEvent> events = new CopyOnWriteArrayList<>();
   private final ProcessGroup group = ProcessGroup.withoutCgroup();
   private final TestLeadership leadership = new TestLeadership();
-  private OnceOptions options = OnceOptions.PLAIN;
+  private OnceOptions options =
+      new OnceOptions(false, Optional.empty(), Duration.ZERO, Optional.empty(), 0);
   private String settings = "";
   private AnsweringSupervisor supervisor;
 

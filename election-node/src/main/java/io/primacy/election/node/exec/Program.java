@@ -1,0 +1,383 @@
+package io.primacy.election.node.exec;
+
+import static java.util.Objects.requireNonNull;
+
+import io.primacy.election.Leadership;
+import io.primacy.election.node.config.ExecConfig;
+import io.primacy.election.node.config.NodeConfig;
+import io.primacy.election.node.config.StopMode;
+import io.primacy.election.node.console.EventSink;
+import io.primacy.election.node.console.NodeEvent;
+import io.primacy.election.node.console.NodeThreads;
+import io.primacy.election.node.run.SupervisorConnection;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.lang.ProcessBuilder.Redirect;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The processes of one leadership.
+ *
+ * <p>A program starts in four steps, so that a crash at any point cannot leave it running
+ * unsupervised: a shell is started and waits; it is moved to the process group; the supervisor
+ * confirms that it kills this group in time; and only then does the shell become the program. If
+ * this process dies before the last step, the shell reads end of file and exits.
+ */
+final class Program {
+
+  // Users' log configurations know this name.
+  private static final Logger LOG = System.getLogger("io.primacy.election.node.exec.ProgramRunner");
+
+  private static final String CONFIRMATION = "start";
+  private static final String SHELL =
+      "read -r word && [ \"$word\" = " + CONFIRMATION + " ] && exec \"$@\" </dev/null; exit 125";
+
+  private static final Duration TICK = Duration.ofMillis(100);
+  private static final Duration POLL = Duration.ofMillis(10);
+
+  private final String election;
+  private final Supplier<String> node;
+  private final ExecConfig config;
+  private final Duration drainLimit;
+  private final Duration lease;
+  private final ProcessGroup group;
+  private final EventSink events;
+  private final RunPolicy policy;
+
+  private final Leadership leadership;
+  private final long token;
+  private final ReadyCheck ready;
+  private final long begun = System.nanoTime();
+  private @Nullable Process process;
+  private @Nullable RemainingProcesses remaining;
+  private @Nullable Thread watch;
+  private boolean began; // Whether the shell was told to exec the program.
+  private volatile boolean stopping;
+  private volatile boolean killed;
+
+  // Both guarded by this, and set once the main process has exited by itself.
+  private @Nullable Long outputEnd;
+  private boolean sparesOutput;
+
+  Program(
+      Leadership leadership,
+      String election,
+      Supplier<String> node,
+      NodeConfig settings,
+      ProcessGroup group,
+      EventSink events,
+      RunPolicy policy) {
+    this.election = election;
+    this.node = node;
+    this.config = settings.exec();
+    this.drainLimit = settings.elections().timing().drainLimit();
+    this.lease = settings.elections().timing().lease();
+    this.group = group;
+    this.events = events;
+    this.policy = policy;
+    this.ready = new ReadyCheck(config.ready(), this::outputLost);
+    this.leadership = leadership;
+    this.token = leadership.token().value();
+  }
+
+  void start(Optional<SupervisorConnection> supervisor) throws IOException, InterruptedException {
+    if (!group.isEmpty()) {
+      throw new IOException("processes of an earlier program still run");
+    }
+    Process shell = launch(config.command());
+    process = shell;
+    StopMode mode = config.stopMode().orElse(policy.defaultStopMode());
+    NodeEvent notice =
+        mode == StopMode.TOGETHER
+            ? ProgramEvents.pipelineAborted(election, token)
+            : ProgramEvents.pipelineFinishing(election, token);
+    remaining = new RemainingProcesses(group, shell, mode, () -> events.accept(notice));
+    group.add(shell.toHandle());
+    SupervisorConnection guard =
+        supervisor.orElseThrow(() -> new IOException("the supervisor has ended"));
+    if (!guard.guard(node.get(), shell.pid(), lease)) {
+      throw new IOException("the supervisor did not confirm that it can kill the program in time");
+    }
+    watch = NodeThreads.start("program-" + token, () -> watch(shell));
+    if (!mayRun()) {
+      throw new IOException("the lease is almost over, so the program was not started");
+    }
+    began = true;
+    policy.starting();
+    ready.follow(shell);
+    confirm(shell);
+    events.accept(ProgramEvents.started(election, token, shell.pid()));
+    awaitReady(shell);
+  }
+
+  private void outputLost(IOException cause) {
+    events.accept(ProgramEvents.outputLost(election, token, String.valueOf(cause.getMessage())));
+  }
+
+  private boolean mayRun() {
+    return leadership.remaining().compareTo(config.killBefore()) > 0;
+  }
+
+  /* Everything that runs for a leadership starts as a shell that waits for a confirmation. */
+  private Process launch(List<String> command) throws IOException {
+    List<String> words = new ArrayList<>(group.launcher());
+    words.addAll(List.of("/bin/sh", "-c", group.shellCommand() + SHELL, "primacy"));
+    words.addAll(command);
+    ProcessBuilder builder = new ProcessBuilder(words);
+    config.withholdSecrets(builder.environment());
+    builder.environment().putAll(group.environment());
+    builder.environment().put("PRIMACY_ELECTION", election);
+    builder.environment().put("PRIMACY_NODE", node.get());
+    builder.environment().put("PRIMACY_TOKEN", Long.toString(token));
+    if (process != null) {
+      builder.environment().put("PRIMACY_PID", Long.toString(process.pid()));
+    }
+    Redirect output = ready.readsOutput() && process == null ? Redirect.PIPE : Redirect.INHERIT;
+    return builder.redirectOutput(output).redirectError(output).start();
+  }
+
+  private static void confirm(Process shell) throws IOException {
+    try (OutputStream input = shell.getOutputStream()) {
+      input.write((CONFIRMATION + "\n").getBytes(StandardCharsets.US_ASCII));
+    }
+  }
+
+  private void awaitReady(Process running) throws IOException, InterruptedException {
+    var ending = leadership.ending().toCompletableFuture();
+    while (!ready.isReady()) {
+      if (running.waitFor(POLL.toMillis(), TimeUnit.MILLISECONDS)) {
+        policy.exitedBeforeReady(leadership, running.exitValue());
+        return;
+      }
+      if (ending.isDone()) {
+        return; // The leadership is ending, so the program is about to be stopped.
+      }
+      if (System.nanoTime() - begun > ready.limit().toNanos()) {
+        throw new IOException(
+            "the program was not ready within " + ready.limit().toMillis() + " ms");
+      }
+    }
+    long millis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - begun);
+    events.accept(ProgramEvents.ready(election, token, millis));
+  }
+
+  /*
+   * Kills the program when the lease is about to expire, or when its main process has exited by
+   * itself. Returns when no process is left.
+   */
+  private void watch(Process running) {
+    boolean failed = false;
+    long lastAlive = System.nanoTime();
+    Optional<Duration> restart = Optional.empty();
+    try {
+      while (running.isAlive() || !group.isEmpty() || !(failed || stopping)) {
+        boolean hasExited = !running.isAlive() && !stopping;
+        if (!hasExited) {
+          lastAlive = System.nanoTime();
+          requireNonNull(remaining).noteOutputs();
+        } else if (!policy.waitsForChildren()) {
+          limitChildren(running);
+        }
+        if (!mayRun() && (!hasExited || (policy.waitsForChildren() && group.isRunning()))) {
+          kill("the lease could not be renewed, or the leadership has ended");
+        }
+        if (hasExited && !failed && !awaitsChildren(lastAlive)) {
+          failed = true;
+          Duration uptime = Duration.ofNanos(System.nanoTime() - begun);
+          restart = policy.exited(new ProgramExit(leadership, running.exitValue(), uptime, killed));
+        }
+        if (running.waitFor(untilCheck().toNanos(), TimeUnit.NANOSECONDS)) {
+          group.awaitEmpty(untilCheck());
+        }
+      }
+      events.accept(ProgramEvents.ended(election, token, running.exitValue()));
+      restart.ifPresent(
+          in -> events.accept(ProgramEvents.restarts(election, token, in.toMillis())));
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      group.kill();
+    }
+  }
+
+  /*
+   * After the main process has exited by itself, only the processes that handle its output may
+   * finish. Call this repeatedly: it returns whether they still have time.
+   */
+  private synchronized boolean limitChildren(Process exited) {
+    if (outputEnd == null) {
+      outputEnd = System.nanoTime() + drainLimit.toNanos();
+      killAllButOutput(exited);
+    }
+    if (!sparesOutput) {
+      group.kill();
+    } else if (!mayRun() && group.isRunning()) {
+      kill("the lease could not be renewed, or the leadership has ended");
+    } else if (System.nanoTime() - outputEnd >= 0 && !group.isEmpty()) {
+      kill(
+          "its output was not processed within the drain limit of "
+              + drainLimit.toMillis()
+              + " ms (primacy.election.timing.drain-limit)");
+    }
+    return sparesOutput && !killed;
+  }
+
+  private void killAllButOutput(Process exited) {
+    // After a very short run, its output is unknown, and any pipeline may have the error message.
+    boolean crashed =
+        policy.isCrash(exited.exitValue()) && requireNonNull(remaining).knowsOutputs();
+    boolean killedAny = group.isRunning();
+    if (mayRun()) {
+      if (!crashed) {
+        group.awaitEmpty(untilCheck()); // A new child needs a moment to connect its pipe.
+      }
+      RemainingProcesses.Killing killing = requireNonNull(remaining).killAllButOutput(crashed);
+      sparesOutput = killing.sparedAny();
+      killedAny = killing.killedAny();
+    } else {
+      group.kill();
+    }
+    if (killedAny && policy.isLastRun() && !killed) {
+      events.accept(
+          ProgramEvents.killed(
+              election, token, "it exited while its child processes were still running"));
+    }
+  }
+
+  private void awaitOutput(Process exited) {
+    boolean done = false;
+    while (!done && limitChildren(exited)) {
+      done = group.awaitEmpty(untilCheck()) || Thread.currentThread().isInterrupted();
+    }
+  }
+
+  /* A shell does not wait for >(gzip), so a job can still be writing when its script has exited. */
+  private boolean awaitsChildren(long exitedAt) {
+    return policy.waitsForChildren()
+        && System.nanoTime() - exitedAt < drainLimit.toNanos()
+        && !group.isEmpty();
+  }
+
+  private Duration untilCheck() {
+    Duration left = leadership.remaining().minus(config.killBefore());
+    return left.compareTo(POLL) < 0 ? POLL : left.compareTo(TICK) < 0 ? left : TICK;
+  }
+
+  private void kill(String reason) {
+    if (!killed) {
+      killed = true;
+      group.kill(); // Kill first, because reporting could take time.
+      events.accept(ProgramEvents.killed(election, token, reason));
+    }
+    group.kill();
+  }
+
+  /** Returns when all processes have ended, however long this takes. */
+  RunPolicy.Stop stop(boolean orderly) {
+    stopping = true;
+    Process running = process;
+    if (running == null) {
+      return new RunPolicy.Stop(0, false, false);
+    }
+    boolean ranUntilNow = running.isAlive();
+    if (orderly && !killed && (ranUntilNow || (policy.waitsForChildren() && !group.isEmpty()))) {
+      requireNonNull(remaining).noteAll();
+      events.accept(ProgramEvents.stopping(election, token, drainLimit.toMillis()));
+      if (!drain(running)) {
+        kill(
+            "it did not end within the drain limit of "
+                + drainLimit.toMillis()
+                + " ms (primacy.election.timing.drain-limit)");
+      }
+    } else if (orderly && !killed) {
+      awaitOutput(running);
+    }
+    endAll();
+    ready.close();
+    awaitEnd(running::isAlive, running::waitFor); // onExit() would need the common pool.
+    int code = running.exitValue();
+    if (watch != null) {
+      awaitEnd(watch::isAlive, watch::join); // The old watcher must not affect the next program.
+    }
+    return new RunPolicy.Stop(code, began, ranUntilNow);
+  }
+
+  void endAll() {
+    group.end(() -> events.accept(ProgramEvents.stillExists(node.get())));
+  }
+
+  /**
+   * Returns whether all processes have exited within the drain limit. The main process gets to stop
+   * its children in its own order. Whatever it leaves is signalled next.
+   */
+  private boolean drain(Process running) {
+    long end = System.nanoTime() + drainLimit.toNanos();
+    List<ProcessHandle> behindScript =
+        config.stopCommand().isEmpty() && isShell(running)
+            ? running.descendants().toList()
+            : List.of();
+    boolean wasRunning = running.isAlive();
+    RemainingProcesses others = requireNonNull(remaining);
+    Process stopper = askToStop(running);
+    try {
+      // A shell with a trap does nothing until its foreground child has exited.
+      if (!others.awaitExit(running, drainLimit.toNanos() / 2)) {
+        others.terminateBehindScript(behindScript, end);
+      }
+      if (others.awaitExit(running, end - System.nanoTime())
+          && others.awaitExit(stopper, end - System.nanoTime())) {
+        others.terminate(wasRunning && !ProgramExit.isStopSignal(running.exitValue()), end);
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+    return group.awaitEmpty(Duration.ofNanos(end - System.nanoTime()));
+  }
+
+  private static boolean isShell(Process process) {
+    return process.info().command().orElse("").matches(".*/((a|ba|da|k|z)?sh|busybox)");
+  }
+
+  /** Returns the process that does the stopping: the stop command, or the program itself. */
+  private Process askToStop(Process running) {
+    if (!config.stopCommand().isEmpty() && running.isAlive()) {
+      try {
+        Process command = launch(config.stopCommand());
+        group.add(command.toHandle());
+        confirm(command);
+        return command;
+      } catch (IOException e) {
+        LOG.log(Level.WARNING, "The stop-command failed, so SIGTERM is sent instead", e);
+      }
+    }
+    running.toHandle().destroy();
+    return running;
+  }
+
+  private interface Wait {
+    void run() throws InterruptedException;
+  }
+
+  private static void awaitEnd(BooleanSupplier isAlive, Wait wait) {
+    boolean interrupted = false;
+    while (isAlive.getAsBoolean()) {
+      try {
+        wait.run();
+      } catch (InterruptedException e) {
+        interrupted = true;
+      }
+    }
+    if (interrupted) {
+      Thread.currentThread().interrupt();
+    }
+  }
+}

@@ -1,0 +1,105 @@
+package io.primacy.election.node.exec;
+
+import io.primacy.election.Candidacy;
+import io.primacy.election.EndReason;
+import io.primacy.election.Leadership;
+import io.primacy.election.node.config.StopMode;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+
+/** Runs a program in every leadership, and steps down for a while whenever it exits. */
+final class ServicePolicy implements RunPolicy {
+
+  private final RestartBackoff backoff;
+  private volatile Runnable refresh = () -> {}; // Set once.
+  private volatile int exitCode;
+
+  /*
+   * Cleared after the program has exited successfully. That is not a health failure, but this node
+   * must not lead again during the restart delay.
+   */
+  private volatile boolean eligible = true;
+
+  ServicePolicy(RestartBackoff backoff) {
+    this.backoff = backoff;
+  }
+
+  @Override
+  public StopMode defaultStopMode() {
+    return StopMode.IN_ORDER;
+  }
+
+  @Override
+  public boolean waitsForChildren() {
+    return false;
+  }
+
+  @Override
+  public boolean isCrash(int code) {
+    return code != 0;
+  }
+
+  @Override
+  public Candidacy adjust(Candidacy candidacy) {
+    return candidacy.withEligible(candidacy.eligible() && eligible);
+  }
+
+  @Override
+  public void adjustedBy(Runnable refreshCandidacy) {
+    refresh = refreshCandidacy;
+  }
+
+  @Override
+  public boolean admit() {
+    return true;
+  }
+
+  @Override
+  public boolean isLastRun() {
+    return false;
+  }
+
+  @Override
+  public void exitedBeforeReady(Leadership leadership, int code) throws IOException {
+    throw new IOException("the program ended with exit code " + code + " before it was ready");
+  }
+
+  @Override
+  public Optional<Duration> exited(ProgramExit exit) {
+    Optional<Duration> delay = backoff.after(exit);
+    if (exit.isSuccess()) {
+      setEligible(false);
+    }
+    return delay;
+  }
+
+  @Override
+  public void stopped(Stop stop, EndReason reason) {
+    exitCode = reason == EndReason.CLOSED && stop.wasRunning() ? stop.code() : 0;
+  }
+
+  @Override
+  public void released() {
+    if (!eligible) {
+      CompletableFuture.delayedExecutor(
+              backoff.remainingNanos(), TimeUnit.NANOSECONDS, Runnable::run)
+          .execute(() -> setEligible(true));
+    }
+  }
+
+  private void setEligible(boolean now) {
+    eligible = now;
+    refresh.run();
+  }
+
+  /**
+   * The program's, if it was stopped together with this node and did not simply die of the signal.
+   */
+  @Override
+  public int exitCode() {
+    return ProgramExit.isStopSignal(exitCode) ? 0 : exitCode;
+  }
+}
