@@ -20,6 +20,7 @@ import io.primacy.election.ConfigurationException.Problem;
 import io.primacy.election.ElectionsConfig.OldStore;
 import io.primacy.election.internal.GeneralSettings;
 import io.primacy.election.internal.ProviderNames;
+import io.primacy.election.internal.UnlistedSettings;
 import io.primacy.election.spi.ElectionProvider;
 import io.primacy.election.spi.Nearest;
 import io.primacy.election.spi.Setting;
@@ -89,7 +90,9 @@ final class ConfigReader {
     String providerName =
         provider == null ? written : ProviderNames.resolve(written, List.of(provider.name()));
     Map<String, String> ofProvider =
-        providerName.isEmpty() ? Map.of() : take(PREFIX + providerName + ".");
+        providerName.isEmpty() ? new TreeMap<>() : take(PREFIX + providerName + ".");
+    take(PREFIX + UnlistedSettings.PREFIX)
+        .forEach((name, value) -> ofProvider.put(UnlistedSettings.PREFIX + name, value));
     Map<String, String> ofOldStore = take(OldStoreReader.PREFIX);
     Map<String, String> ofElection = take(PREFIX);
     raw.keySet().forEach(key -> problem(key, unknownKeyMessage(key)));

@@ -12,6 +12,9 @@ public interface Administration extends Operations {
 
   LogWriter log();
 
+  /** A service applies the whole configuration, so there are no {@link UnappliedSettings}. */
+  void settingsApplied();
+
   CompletionStage<ElectionDetails> details(String election);
 
   /** This node's own part in an election. */

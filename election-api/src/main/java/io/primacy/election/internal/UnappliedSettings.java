@@ -1,12 +1,9 @@
 package io.primacy.election.internal;
 
-import io.primacy.election.ElectionsConfig;
 import io.primacy.election.spi.Settings;
+import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
-import java.util.Collections;
-import java.util.List;
-import java.util.Map;
-import java.util.WeakHashMap;
+import java.util.concurrent.atomic.AtomicReference;
 
 /**
  * The sections of an application's file that were read, but that no service has applied. Only the
@@ -14,26 +11,28 @@ import java.util.WeakHashMap;
  */
 public final class UnappliedSettings {
 
-  /* All copies of a configuration share the store's settings, which are compared by identity. */
-  private static final Map<Settings, List<String>> SECTIONS =
-      Collections.synchronizedMap(new WeakHashMap<>());
+  private static final Logger LOG = System.getLogger(UnappliedSettings.class.getName());
 
-  private UnappliedSettings() {}
+  private final AtomicReference<String> sections;
 
-  public static void set(ElectionsConfig config, List<String> sections) {
-    SECTIONS.put(config.settings(), sections);
+  public UnappliedSettings(Settings settings) {
+    sections = new AtomicReference<>(settings.find(UnlistedSettings.SERVICE_SECTIONS).orElse(""));
+  }
+
+  /** A service has applied them. */
+  public void clear() {
+    sections.set("");
   }
 
   /** Logs them once. */
-  public static void report(ElectionsConfig config) {
-    List<String> sections = SECTIONS.remove(config.settings());
-    if (sections != null && !sections.isEmpty()) {
-      System.getLogger(UnappliedSettings.class.getName())
-          .log(
-              Level.WARNING,
-              "This node campaigns without its settings in primacy."
-                  + String.join(" and primacy.", sections)
-                  + ". Apply them with ElectionService.builder(elections).configure(config), or remove them.");
+  public void report() {
+    String unapplied = sections.getAndSet("");
+    if (!unapplied.isEmpty()) {
+      LOG.log(
+          Level.WARNING,
+          "This node campaigns without its settings in primacy."
+              + String.join(" and primacy.", unapplied.split(",", -1))
+              + ". Apply them with ElectionService.builder(elections).configure(config), or remove them.");
     }
   }
 }

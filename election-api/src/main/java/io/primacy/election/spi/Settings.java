@@ -1,5 +1,6 @@
 package io.primacy.election.spi;
 
+import io.primacy.election.internal.UnlistedSettings;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -71,6 +72,8 @@ public final class Settings {
           Setting<?> setting = declared.get(key);
           if (setting != null && !setting.isPassThrough()) {
             parse(prefix, setting, value, values, problems);
+          } else if (key.startsWith(UnlistedSettings.PREFIX)) {
+            values.put(key, value.text());
           } else if (isBelowPassThrough(key, declarations)) {
             passedThrough.put(key, value.text());
           } else {

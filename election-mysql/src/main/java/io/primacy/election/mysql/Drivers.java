@@ -1,10 +1,8 @@
 package io.primacy.election.mysql;
 
-import io.primacy.election.internal.ImpliedTls;
 import io.primacy.election.spi.BackendException;
 import io.primacy.election.spi.jdbc.ApplicationDataSource;
 import io.primacy.election.spi.jdbc.JdbcLogin;
-import java.lang.System.Logger.Level;
 import java.sql.Connection;
 import java.sql.Driver;
 import java.sql.DriverManager;
@@ -79,8 +77,12 @@ final class Drivers {
     return URL.matcher(url).matches();
   }
 
-  /** Connects with a driver that accepts the URL, or the same URL with the other scheme. */
-  static Connection open(JdbcLogin login) throws SQLException {
+  /**
+   * Connects with a driver that accepts the URL, or the same URL with the other scheme.
+   *
+   * @param whenUnverified runs unless this class has had the server verified
+   */
+  static Connection open(JdbcLogin login, Runnable whenUnverified) throws SQLException {
     Matcher url = URL.matcher(login.url());
     if (!url.matches()) {
       Driver other = anotherDriver(login.url()).orElse(null);
@@ -96,7 +98,11 @@ final class Drivers {
       if (driver.isPresent()) {
         String host = i == 0 ? Hosts.forMariadb(url.group("hosts")) : url.group("hosts");
         Connection connection =
-            connect(driver.get(), SCHEMES.get(i) + "//" + host + url.group("database"), login);
+            connect(
+                driver.get(),
+                SCHEMES.get(i) + "//" + host + url.group("database"),
+                login,
+                whenUnverified);
         if (connection != null) {
           return connection;
         }
@@ -121,8 +127,8 @@ final class Drivers {
    * MariaDB Connector/J lacks MySQL's sslMode=PREFERRED. Verification is tried first, because that
    * driver refuses some ways of logging in without it.
    */
-  private static @Nullable Connection connect(Driver driver, String url, JdbcLogin login)
-      throws SQLException {
+  private static @Nullable Connection connect(
+      Driver driver, String url, JdbcLogin login, Runnable whenUnverified) throws SQLException {
     Matcher mode = PREFERS_TLS.matcher(url);
     String used = url;
     if (url.startsWith("jdbc:mariadb:") && mode.find()) {
@@ -136,24 +142,12 @@ final class Drivers {
       }
     }
     Connection connection = driver.connect(used, login.options());
-    warnIfImplied(login); // No implied mode verifies the server by itself.
+    whenUnverified.run(); // No implied mode verifies the server by itself.
     return connection;
   }
 
-  private static void warnIfImplied(JdbcLogin login) {
-    if (!MysqlServerChecks.isLoopback(login)
-        && ImpliedTls.takeWarning(url -> all(url).contains(login.url()))) {
-      // Commands print the warnings of no other logger.
-      System.getLogger("primacy.config")
-          .log(
-              Level.WARNING,
-              "The database at "
-                  + address(login)
-                  + " was not verified, so an attacker on the network could impersonate it."
-                  + " Add sslMode=verify-full to the URL (VERIFY_IDENTITY with MySQL Connector/J),"
-                  + " or accept the risk with sslMode="
-                  + (PREFERS_TLS.matcher(login.url()).find() ? "PREFERRED." : "REQUIRED."));
-    }
+  static boolean prefersTls(JdbcLogin login) {
+    return PREFERS_TLS.matcher(login.url()).find();
   }
 
   /** One URL for each host that can be the primary, which excludes hosts marked as replicas. */

@@ -1,5 +1,6 @@
 package io.primacy.election.mysql;
 
+import io.primacy.election.internal.UnlistedSettings;
 import io.primacy.election.jdbc.Connector;
 import io.primacy.election.jdbc.FailoverAdvice;
 import io.primacy.election.jdbc.LoginSettings;
@@ -118,7 +119,11 @@ public final class MysqlProvider implements ElectionProvider, SqlProvider {
     Settings settings = context.settings();
     MysqlDurability durability = settings.get(MysqlDurability.SETTING);
     MysqlServerSql servers =
-        new MysqlServerSql(ConnectionName.of(context), durability, context.callTimeout());
+        new MysqlServerSql(
+            ConnectionName.of(context),
+            durability,
+            context.callTimeout(),
+            new ImpliedTlsWarning(settings.find(UnlistedSettings.IMPLIED_TLS)));
     Supplier<Primary<MysqlConnection>> primary =
         () -> new Primary<>(servers, () -> login(settings), context.callTimeout());
     Connector<MysqlConnection> connector =

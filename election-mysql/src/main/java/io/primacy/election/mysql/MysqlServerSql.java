@@ -20,8 +20,14 @@ final class MysqlServerSql implements ServerSql<MysqlConnection> {
   private final ConnectionName name;
   private final MysqlDurability durability;
   private final Duration callTimeout;
+  private final ImpliedTlsWarning tlsWarning;
 
-  MysqlServerSql(ConnectionName name, MysqlDurability durability, Duration callTimeout) {
+  MysqlServerSql(
+      ConnectionName name,
+      MysqlDurability durability,
+      Duration callTimeout,
+      ImpliedTlsWarning tlsWarning) {
+    this.tlsWarning = tlsWarning;
     this.name = name;
     this.durability = durability;
     this.callTimeout = callTimeout;
@@ -96,7 +102,8 @@ final class MysqlServerSql implements ServerSql<MysqlConnection> {
 
   @Override
   public MysqlConnection connect(JdbcLogin server) throws SQLException {
-    return new MysqlConnection(Drivers.open(server), server, name);
+    return new MysqlConnection(
+        Drivers.open(server, () -> tlsWarning.connectedTo(server)), server, name);
   }
 
   @Override

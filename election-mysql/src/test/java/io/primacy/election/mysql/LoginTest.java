@@ -26,6 +26,7 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.Properties;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.AutoClose;
@@ -130,7 +131,10 @@ final class LoginTest {
 
   private static MysqlServerSql servers() {
     return new MysqlServerSql(
-        new ConnectionName("n1", "1"), MysqlDurability.AUTO, Duration.ofSeconds(60));
+        new ConnectionName("n1", "1"),
+        MysqlDurability.AUTO,
+        Duration.ofSeconds(60),
+        new ImpliedTlsWarning(Optional.empty()));
   }
 
   private static MysqlConnection connect(JdbcLogin login) throws SQLException {

@@ -19,6 +19,7 @@ import java.security.cert.CertPathValidatorException;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Properties;
 import javax.net.ssl.SSLHandshakeException;
 import org.junit.jupiter.api.Test;
@@ -48,7 +49,12 @@ final class ProblemsTest {
       options.setProperty("connectTimeout", "5000");
       JdbcLogin login = new JdbcLogin(start + server + "/app", options);
       Duration limit = Duration.ofSeconds(5);
-      var sql = new MysqlServerSql(new ConnectionName("n1", "1"), MysqlDurability.AUTO, limit);
+      var sql =
+          new MysqlServerSql(
+              new ConnectionName("n1", "1"),
+              MysqlDurability.AUTO,
+              limit,
+              new ImpliedTlsWarning(Optional.empty()));
       var primary = new Primary<>(sql, () -> login, limit);
       String message =
           MysqlErrors.explain(assertThrows(SQLException.class, primary::open)).getMessage();

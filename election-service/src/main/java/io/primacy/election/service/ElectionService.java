@@ -7,11 +7,11 @@ import io.primacy.election.ConfigurationException;
 import io.primacy.election.Contender;
 import io.primacy.election.Elections;
 import io.primacy.election.Names;
+import io.primacy.election.internal.Administration;
 import io.primacy.election.internal.FailureText;
 import io.primacy.election.internal.Internals;
 import io.primacy.election.internal.LogWriter;
 import io.primacy.election.internal.LowMemory;
-import io.primacy.election.internal.UnappliedSettings;
 import io.primacy.election.service.health.CheckConfig;
 import io.primacy.election.service.health.DatabaseAffinity;
 import io.primacy.election.service.health.DatabaseConfig;
@@ -457,7 +457,7 @@ public final class ElectionService implements AutoCloseable {
         throw e;
       }
       if (config.isPresent()) {
-        UnappliedSettings.set(elections.config(), List.of());
+        Internals.find(elections).ifPresent(Administration::settingsApplied);
       }
       return service;
     }

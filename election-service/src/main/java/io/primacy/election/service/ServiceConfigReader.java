@@ -9,7 +9,7 @@ import io.primacy.election.ConfigurationException.Problem;
 import io.primacy.election.ElectionsConfig;
 import io.primacy.election.internal.GeneralSettings;
 import io.primacy.election.internal.ProviderNames;
-import io.primacy.election.internal.UnappliedSettings;
+import io.primacy.election.internal.UnlistedSettings;
 import io.primacy.election.service.health.CheckConfig;
 import io.primacy.election.service.health.DatabaseConfig;
 import io.primacy.election.service.internal.config.CandidacyReader;
@@ -25,6 +25,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -89,9 +90,6 @@ final class ServiceConfigReader implements Section.Problems {
             ? Optional.of(LifecycleSection.read(primacy, elections.map(ElectionsConfig::timing)))
             : Optional.empty();
     throwIfAny();
-    UnappliedSettings.set(
-        elections.orElseThrow(),
-        Stream.of("health", "database", "lifecycle").filter(primacy::has).toList());
     return new Result(
         elections.orElseThrow(),
         candidacies,
@@ -109,6 +107,11 @@ final class ServiceConfigReader implements Section.Problems {
     }
     ElectionsConfig.Builder builder = ElectionsConfig.builder();
     values.forEach((key, value) -> builder.set(key, value.toString()));
+    builder.set(
+        ELECTION + "." + UnlistedSettings.SERVICE_SECTIONS.name(),
+        Stream.of("health", "database", "lifecycle")
+            .filter(primacy::has)
+            .collect(Collectors.joining(",")));
     try {
       ElectionsConfig config = (store == null ? builder : builder.provider(store)).build();
       primacy.section("election", "").values(); // Warns about misread values.

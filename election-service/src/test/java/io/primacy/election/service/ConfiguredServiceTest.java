@@ -89,6 +89,12 @@ final class ConfiguredServiceTest {
   }
 
   @Test
+  void theSectionsDoNotAppearAmongTheStoresSettings() throws IOException {
+    assertThat(parse(NODE + LEDGER + SECTIONS).elections())
+        .hasToString(parse(NODE + LEDGER).elections().toString());
+  }
+
+  @Test
   void aCampaignWithoutTheSectionsGetsOneWarning() throws IOException {
     Elections elections = open(parse(NODE + LEDGER + SECTIONS));
     elections.election("ledger").campaign(Candidacy.plain());

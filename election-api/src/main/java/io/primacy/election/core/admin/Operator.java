@@ -50,6 +50,7 @@ import io.primacy.election.internal.LogWriter;
 import io.primacy.election.internal.ManagedElection;
 import io.primacy.election.internal.RecordKinds;
 import io.primacy.election.internal.ShardPlan;
+import io.primacy.election.internal.UnappliedSettings;
 import io.primacy.election.internal.WorkFailure;
 import io.primacy.election.spi.ElectionBackend.RecordKey;
 import io.primacy.election.spi.ElectionBackend.StoredRecord;
@@ -89,6 +90,7 @@ public final class Operator implements Administration {
   private final Optional<Recovery> recovery;
   private final MoveAwareBackend backend;
   private final Optional<Mover> mover;
+  private final UnappliedSettings unappliedSettings;
 
   public Operator(
       NodeScope node,
@@ -96,7 +98,9 @@ public final class Operator implements Administration {
       CoreContext context,
       LongSupplier nonces,
       Optional<Recovery> recovery,
-      MoveAwareBackend backend) {
+      MoveAwareBackend backend,
+      UnappliedSettings unappliedSettings) {
+    this.unappliedSettings = unappliedSettings;
     this.backend = backend;
     this.mover = backend.mover();
     this.recovery = recovery;
@@ -145,6 +149,11 @@ public final class Operator implements Administration {
   @Override
   public LogWriter log() {
     return context.log();
+  }
+
+  @Override
+  public void settingsApplied() {
+    unappliedSettings.clear();
   }
 
   @Override

@@ -95,6 +95,7 @@ public final class Node implements Elections, NodeScope, RecoveryControl {
   private final RefusedWrites refusedWrites = new RefusedWrites();
   private final Optional<Recovery> recovery;
   private final Operator operator;
+  private final UnappliedSettings unappliedSettings;
   private final ElectionList list;
   private final LocalElections elections;
   private final ShardGroups shardGroups;
@@ -159,7 +160,10 @@ public final class Node implements Elections, NodeScope, RecoveryControl {
                         backend::needsOperatorForRecovery));
     recovery.ifPresent(store::diagnoseWith);
     recovery.ifPresent(Recovery::watch);
-    this.operator = new Operator(this, elections, context, environment::nonce, recovery, backend);
+    this.unappliedSettings = new UnappliedSettings(config.settings());
+    this.operator =
+        new Operator(
+            this, elections, context, environment::nonce, recovery, backend, unappliedSettings);
     this.list = new ElectionList(context);
     this.locks = new NodeLocks(backend::originalNamespace, this, context);
     NodeShutdown.Resources resources =
@@ -496,7 +500,7 @@ public final class Node implements Elections, NodeScope, RecoveryControl {
   /** Lists the election for operators. A shard group is listed once, not shard by shard. */
   @Override
   public void campaigns(String election) {
-    UnappliedSettings.report(config);
+    unappliedSettings.report();
     if (!shardGroups.isShard(election)) {
       list.add(election);
     }

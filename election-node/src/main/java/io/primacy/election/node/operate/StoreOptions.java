@@ -3,7 +3,7 @@ package io.primacy.election.node.operate;
 import io.primacy.election.Names;
 import io.primacy.election.Providers;
 import io.primacy.election.internal.Advice;
-import io.primacy.election.internal.ImpliedTls;
+import io.primacy.election.internal.UnlistedSettings;
 import io.primacy.election.node.backends.InstalledBackends;
 import io.primacy.election.node.config.CommandConfig;
 import io.primacy.election.node.config.NodeConfig;
@@ -178,7 +178,7 @@ public final class StoreOptions {
   private CommandConfig ofUrl(String address, Map<String, String> environment, String prompt) {
     StoreUrl store = parse(address, environment);
     // 'exec' does not need this, because a node logs all warnings of its store.
-    store.withImpliedTls().ifPresent(ImpliedTls::watch);
+    store = store.with(UnlistedSettings.IMPLIED_TLS.name(), store.withImpliedTls());
     Providers providers = InstalledBackends.providers();
     Console terminal = terminal();
     if (terminal != null
