@@ -67,10 +67,9 @@ record OldStoreReader(
   private Optional<ElectionProvider> find(String name) {
     String key = PREFIX + PROVIDER.name();
     try {
-      return Optional.of(providers.get().get(name));
+      return Optional.of(providers.get().get(name, key));
     } catch (ConfigurationException e) {
-      e.problems()
-          .forEach(text -> problems.accept(key, text.replace("primacy.election.provider", key)));
+      e.problems().forEach(text -> problems.accept(key, text));
       return Optional.empty();
     }
   }

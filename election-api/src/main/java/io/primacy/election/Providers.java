@@ -163,6 +163,13 @@ public final class Providers {
    * @throws ConfigurationException if there is none or more than one
    */
   public ElectionProvider get(String name) {
+    return get(name, "primacy.election.provider");
+  }
+
+  /**
+   * @param key the setting that has this name as its value
+   */
+  ElectionProvider get(String name, String key) {
     String meant = ProviderNames.resolve(name, installed());
     List<ElectionProvider> named =
         found.stream().filter(provider -> provider.name().equals(meant)).toList();
@@ -173,16 +180,15 @@ public final class Providers {
       throw new ConfigurationException(List.of(severalNamed(meant, named)));
     }
     String mismatch = incompatible.get(meant);
-    throw new ConfigurationException(List.of(mismatch != null ? mismatch + "." : noneNamed(name)));
+    throw new ConfigurationException(
+        List.of(mismatch != null ? mismatch + "." : noneNamed(name, key)));
   }
 
-  private String noneNamed(String name) {
+  private String noneNamed(String name, String key) {
     List<String> names = found.stream().map(ElectionProvider::name).toList();
     String artifact = ARTIFACTS.get(ProviderNames.usual(name));
     String toDo =
-        artifact != null
-            ? "add " + artifact + " to " + place + "."
-            : "check primacy.election.provider.";
+        artifact != null ? "add " + artifact + " to " + place + "." : "check " + key + ".";
     String closest =
         artifact != null
             ? ""

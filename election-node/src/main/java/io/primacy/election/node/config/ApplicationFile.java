@@ -71,9 +71,9 @@ final class ApplicationFile {
     NodeConfigReader reader =
         new NodeConfigReader(file, SourceFiles.of(file), () -> providers, format, isFlat);
     CommandConfig config = reader.readForCommands();
-    for (String warning : reader.warnings()) {
-      boolean isAmbiguous = isNamedProperties() && warning.contains("without quotes is the number");
-      NodeConfig.warn(isAmbiguous ? warning + IF_PROPERTIES : warning);
+    for (ConfigProblems.Warning warning : reader.warningDetails()) {
+      boolean isAmbiguous = isNamedProperties() && warning.isNumericName();
+      NodeConfig.warn(warning.text() + (isAmbiguous ? IF_PROPERTIES : ""));
     }
     return config;
   }

@@ -88,6 +88,10 @@ final class NodeConfigReader {
 
   /** Warnings about values that are valid but probably mistakes. */
   List<String> warnings() {
+    return warningDetails().stream().map(ConfigProblems.Warning::text).toList();
+  }
+
+  List<ConfigProblems.Warning> warningDetails() {
     return problems.warnings();
   }
 

@@ -50,6 +50,11 @@ public final class Section {
     /** Reports a value that is valid but probably a mistake. */
     void warn(String key, @Nullable Object origin, String sentence);
 
+    /** Reports a name that HOCON has changed by reading it as a number. */
+    default void warnNumericName(String key, @Nullable Object origin, String sentence) {
+      warn(key, origin, sentence);
+    }
+
     /** The number of errors so far. */
     int count();
 
@@ -431,7 +436,7 @@ public final class Section {
       return written;
     }
     retyped.put(name, written);
-    problems.warn(full(name), value.origin, retyping(full(name), written, number));
+    problems.warnNumericName(full(name), value.origin, retyping(full(name), written, number));
     return number;
   }
 
