@@ -13,7 +13,6 @@ public final class Advice {
   /** Leaves texts as they are. */
   public static final Advice UNCHANGED = new Advice("");
 
-  /* A match contains no double quote, so in JSON it stays within one string. */
   private static final Pattern COMMAND =
       Pattern.compile("'(primacy (?!run|exec|witness|backends|help)[a-z][^'\"\\n]*+)'");
 

@@ -3,6 +3,7 @@ package io.primacy.election.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.primacy.election.internal.Advice;
+import io.primacy.election.node.console.Json;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -59,6 +60,16 @@ class AdviceTest {
     String others = "n1's log, 'primacy run', 'primacy status --help', 'primacy doctor -n bank', ";
     assertThat(Advice.in("shop").complete(others + "'primacy resume a-n --node $1'"))
         .isEqualTo(others + "'primacy resume a-n --node $1 -n shop'");
+  }
+
+  @Test
+  void everyStringInJsonIsCompleted() {
+    var result = Json.object().put("count", 1).putNull("leader");
+    result.putArray("findings").addObject().put("remedy", "Run 'primacy doctor'.");
+
+    assertThat(Json.line(Json.mapStrings(result, Advice.in("shop")::complete)))
+        .isEqualTo(
+            "{\"count\":1,\"leader\":null,\"findings\":[{\"remedy\":\"Run 'primacy doctor -n shop'.\"}]}");
   }
 
   /** Commands and events are completed when they are printed, but a logger knows no namespace. */

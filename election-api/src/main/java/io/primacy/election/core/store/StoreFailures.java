@@ -69,7 +69,11 @@ public final class StoreFailures {
   }
 
   void unreadable(RecordKey key, String why) {
-    note(new Failure(key, "read", advice.complete(why), false, time.nanoTime()));
+    note(failure(key, "read", why, false));
+  }
+
+  private Failure failure(RecordKey key, String access, String why, boolean refused) {
+    return new Failure(key, access, advice.complete(why), refused, time.nanoTime());
   }
 
   private void note(Failure failure) {
@@ -81,8 +85,7 @@ public final class StoreFailures {
 
   void unreadable(RecordKey key, Throwable cause) {
     boolean refused = isRefusal(cause);
-    Failure failure =
-        new Failure(key, "read", advice.complete(why(cause)), refused, time.nanoTime());
+    Failure failure = failure(key, "read", why(cause), refused);
     note(failure);
     refusedRead = refused ? failure : refusedRead;
   }
@@ -108,9 +111,7 @@ public final class StoreFailures {
       return;
     }
     boolean refused = isRefusal(unknown.cause());
-    Failure failure =
-        new Failure(
-            key, "written", advice.complete(why(unknown.cause())), refused, time.nanoTime());
+    Failure failure = failure(key, "written", why(unknown.cause()), refused);
     refusedWrite = refused ? failure : refusedWrite;
     failedRenewal = isRenewal ? failure : failedRenewal;
     if (refused || isRenewal) {
@@ -125,7 +126,7 @@ public final class StoreFailures {
   void renewalIsOverdue(RecordKey key, long waitedNanos) {
     if (failedRenewal == null) {
       String why = "the store did not answer within " + waitedNanos / 1_000_000 + " ms";
-      failedRenewal = new Failure(key, "written", why, false, time.nanoTime());
+      failedRenewal = failure(key, "written", why, false);
     }
   }
 

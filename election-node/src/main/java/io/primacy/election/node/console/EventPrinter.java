@@ -59,7 +59,7 @@ public final class EventPrinter implements EventSink {
 
   private String line(NodeEvent event) {
     Instant now = clock.instant().truncatedTo(ChronoUnit.MILLIS);
-    return advice.complete(json ? object(now, event) : text(now, event));
+    return json ? object(now, event) : advice.complete(text(now, event));
   }
 
   private String text(Instant now, NodeEvent event) {
@@ -79,6 +79,6 @@ public final class EventPrinter implements EventSink {
     ObjectNode object = Json.object();
     object.put("at", now.toString()).put("node", node.get()).put("event", event.kind());
     object.setAll(Json.object(event.fields()));
-    return Json.line(object);
+    return Json.line(Json.mapStrings(object, advice::complete));
   }
 }

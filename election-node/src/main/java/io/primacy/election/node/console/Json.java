@@ -13,6 +13,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.UncheckedIOException;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -89,6 +90,24 @@ public final class Json {
     } catch (JsonProcessingException e) {
       return Optional.empty();
     }
+  }
+
+  /** A copy in which every string value has passed through the function. */
+  public static JsonNode mapStrings(JsonNode node, UnaryOperator<String> change) {
+    if (node.isObject()) {
+      ObjectNode copy = object();
+      node.properties()
+          .forEach(field -> copy.set(field.getKey(), mapStrings(field.getValue(), change)));
+      return copy;
+    }
+    if (node.isArray()) {
+      ArrayNode copy = array();
+      node.forEach(element -> copy.add(mapStrings(element, change)));
+      return copy;
+    }
+    return node.isTextual()
+        ? JsonNodeFactory.instance.textNode(change.apply(node.textValue()))
+        : node;
   }
 
   /** An object on one line, without the end of line. */

@@ -187,7 +187,10 @@ public final class CommandOptions {
    */
   void print(Supplier<String> text, Supplier<ObjectNode> object) {
     PrintWriter out = out();
-    out.println(completeAdvice(output.json() ? Json.line(object.get()) : text.get()));
+    out.println(
+        output.json()
+            ? Json.line(Json.mapStrings(object.get(), this::completeAdvice))
+            : completeAdvice(text.get()));
     out.flush();
   }
 
