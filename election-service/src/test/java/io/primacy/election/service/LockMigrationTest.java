@@ -56,39 +56,39 @@ class LockMigrationTest {
   @Test
   void thereAreNeverTwoLeadersForwardAndBack() {
     for (int seed = 1; seed <= RUNS; seed++) {
-      Cluster cluster = new Cluster(seed);
-      cluster.start(Release.OLD_LOCK);
+      Rollout rollout = new Rollout(seed);
+      rollout.start(Release.OLD_LOCK);
       for (Release next :
           List.of(Release.BOTH, Release.PRIMACY, Release.BOTH, Release.OLD_LOCK, Release.BOTH)) {
-        cluster.update(next);
+        rollout.update(next);
       }
-      assertFalse(cluster.twoLeaders, "seed " + seed);
+      assertFalse(rollout.twoLeaders, "seed " + seed);
     }
   }
 
   @Test
   void aLostOldLockEndsTheWorkAtOnce() {
     for (int seed = 1; seed <= RUNS; seed++) {
-      Cluster cluster = new Cluster(seed);
-      cluster.start(Release.OLD_LOCK);
-      cluster.nodes[0].restart(Release.BOTH);
-      cluster.requireLeader();
+      Rollout rollout = new Rollout(seed);
+      rollout.start(Release.OLD_LOCK);
+      rollout.nodes[0].restart(Release.BOTH);
+      rollout.requireLeader();
       for (int i = 0; i < 10; i++) {
-        cluster.lock.holder = null; // Like an expired session of the old lock.
-        cluster.run(Duration.ofMillis(cluster.random.nextInt(3_000)));
+        rollout.lock.holder = null; // Like an expired session of the old lock.
+        rollout.run(Duration.ofMillis(rollout.random.nextInt(3_000)));
       }
-      cluster.requireLeader();
-      assertFalse(cluster.twoWriters, "seed " + seed);
+      rollout.requireLeader();
+      assertFalse(rollout.twoWriters, "seed " + seed);
     }
   }
 
   @Test
   void withoutTheReleaseBetweenThereAreTwoLeaders() {
-    Cluster cluster = new Cluster(1);
-    cluster.start(Release.OLD_LOCK);
-    cluster.nodes[0].restart(Release.PRIMACY);
-    cluster.run(SOON);
-    assertTrue(cluster.twoLeaders);
+    Rollout rollout = new Rollout(1);
+    rollout.start(Release.OLD_LOCK);
+    rollout.nodes[0].restart(Release.PRIMACY);
+    rollout.run(SOON);
+    assertTrue(rollout.twoLeaders);
   }
 
   @Test
@@ -316,7 +316,7 @@ class LockMigrationTest {
     private @Nullable Node holder;
   }
 
-  private static final class Cluster {
+  private static final class Rollout {
 
     private final VirtualTime time;
     private final SimulatedStore store;
@@ -326,7 +326,7 @@ class LockMigrationTest {
     private boolean twoWriters;
     private boolean twoLeaders;
 
-    Cluster(int seed) {
+    Rollout(int seed) {
       time = VirtualTime.seeded(seed);
       store = SimulatedStore.in(time);
       random = new SplittableRandom(seed);
@@ -387,7 +387,7 @@ class LockMigrationTest {
     private static final Duration STOPPING = Duration.ofMillis(40);
 
     private final String name;
-    private final Cluster cluster;
+    private final Rollout rollout;
     private Release release = Release.OLD_LOCK;
     private boolean up;
     private boolean works;
@@ -396,25 +396,25 @@ class LockMigrationTest {
     private @Nullable Elections elections;
     private @Nullable LockMigration migration;
 
-    Node(String name, Cluster cluster) {
+    Node(String name, Rollout rollout) {
       this.name = name;
-      this.cluster = cluster;
+      this.rollout = rollout;
     }
 
     void start(Release next) {
       release = next;
       up = true;
       if (next != Release.PRIMACY) {
-        locking = cluster.time.newLoop("old lock");
+        locking = rollout.time.newLoop("old lock");
         locking.execute(this::tryLock);
       }
       if (next != Release.OLD_LOCK) {
-        elections = cluster.store.elections(name, Timing.ofLease(Duration.ofSeconds(2)));
+        elections = rollout.store.elections(name, Timing.ofLease(Duration.ofSeconds(2)));
       }
       if (next == Release.BOTH) {
         migration =
             LockMigration.start(
-                elections, "ledger", Candidacy.plain(), this, this::holdsOldLock, cluster.time);
+                elections, "ledger", Candidacy.plain(), this, this::holdsOldLock, rollout.time);
       } else if (next == Release.PRIMACY) {
         var unused = elections.election("ledger").campaign(Candidacy.plain(), this);
       }
@@ -425,7 +425,7 @@ class LockMigrationTest {
       if (migration != null) {
         await(migration.closeAsync());
       }
-      boolean releasesFirst = cluster.random.nextBoolean();
+      boolean releasesFirst = rollout.random.nextBoolean();
       if (releasesFirst && release == Release.BOTH) {
         releaseOldLock();
       }
@@ -436,7 +436,7 @@ class LockMigrationTest {
       elections = null;
       migration = null;
       up = false;
-      cluster.run(Duration.ofMillis(cluster.random.nextInt(1_000)));
+      rollout.run(Duration.ofMillis(rollout.random.nextInt(1_000)));
       start(next);
     }
 
@@ -446,16 +446,16 @@ class LockMigrationTest {
         locking = null;
       }
       if (holdsOldLock()) {
-        cluster.lock.holder = null;
+        rollout.lock.holder = null;
       }
     }
 
     private void await(CompletionStage<Void> end) {
       boolean[] ended = new boolean[1];
       var unused = end.thenRun(() -> ended[0] = true);
-      cluster.time.runUntil(
+      rollout.time.runUntil(
           () -> {
-            cluster.load();
+            rollout.load();
             return ended[0];
           },
           SOON);
@@ -463,14 +463,14 @@ class LockMigrationTest {
     }
 
     private void tryLock() {
-      if (cluster.lock.holder == null) {
-        cluster.lock.holder = this;
+      if (rollout.lock.holder == null) {
+        rollout.lock.holder = this;
       }
-      locking.schedule(Duration.ofMillis(20 + cluster.random.nextInt(20)), this::tryLock);
+      locking.schedule(Duration.ofMillis(20 + rollout.random.nextInt(20)), this::tryLock);
     }
 
     private boolean holdsOldLock() {
-      return cluster.lock.holder == this;
+      return rollout.lock.holder == this;
     }
 
     boolean mayWrite() {
@@ -489,7 +489,7 @@ class LockMigrationTest {
 
     @Override
     public void revoked(Leadership leadership, EndReason reason) {
-      cluster.time.advance(STOPPING);
+      rollout.time.advance(STOPPING);
       works = false;
     }
 

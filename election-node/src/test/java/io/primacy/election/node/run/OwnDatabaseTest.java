@@ -46,10 +46,10 @@ class OwnDatabaseTest {
   private final VirtualTime time = VirtualTime.seeded(3);
   private final SimulatedStore store = SimulatedStore.in(time);
   private final Elections elections = store.elections("n1");
-  private final Cluster cluster = new Cluster();
+  private final Databases databases = new Databases();
 
   /** Stands for the application's database, which has one writer at a time. */
-  private static final class Cluster {
+  private static final class Databases {
 
     private final Map<String, Boolean> writers = new HashMap<>(Map.of("db1", true, "db2", false));
 
@@ -70,7 +70,9 @@ class OwnDatabaseTest {
   }
 
   private DatabaseConfig.Role role(String host, Duration limit) {
-    return cluster.writes(host, limit) ? DatabaseConfig.Role.PRIMARY : DatabaseConfig.Role.STANDBY;
+    return databases.writes(host, limit)
+        ? DatabaseConfig.Role.PRIMARY
+        : DatabaseConfig.Role.STANDBY;
   }
 
   @AfterEach
@@ -90,14 +92,14 @@ class OwnDatabaseTest {
     time.advance(SOON);
     assertEquals(Map.of("boost", "database+100"), attributes());
 
-    cluster.writers.put("db1", false);
+    databases.writers.put("db1", false);
     time.advance(SOON);
 
     assertFalse(leads());
     assertEquals(
         "database: no server is writable: here standby, there standby", attributes().get("health"));
     assertEquals("database", node.status().checks().get(0).name(), "it is shown");
-    cluster.writers.put("db2", true);
+    databases.writers.put("db2", true);
     assertTrue(time.runUntil(this::leads, SOON));
     assertEquals(Map.of(), attributes());
   }
