@@ -84,6 +84,8 @@ final class CallQueue {
 
   private <T, C> CompletableFuture<T> submit(Map<CompletableFuture<T>, C> waiting, C call) {
     CompletableFuture<T> result = new CompletableFuture<>();
+    // Before the consumer can see the call, or it would repeat it until this thread continues.
+    result.whenComplete((value, error) -> remove(waiting, result));
     synchronized (this) {
       if (waiting.size() >= MAX_WAITING) {
         return CompletableFuture.failedFuture(
@@ -91,7 +93,6 @@ final class CallQueue {
       }
       waiting.put(result, call);
     }
-    result.whenComplete((value, error) -> remove(waiting, result));
     wakeUp();
     return result;
   }
@@ -134,6 +135,7 @@ final class CallQueue {
 
   /** Chooses and begins writes in one step, so that no other consumer can execute them too. */
   synchronized Optional<WriteBatch> beginWrites(Consumer caller, SlowWrites slow) {
+    writes.keySet().removeIf(CompletableFuture::isDone); // Their callbacks may not have run yet.
     Map<String, QueuedWrite> batch = new TreeMap<>();
     slow.nextBatch(writes.values(), MAX_BATCH).forEach(write -> batch.put(write.path(), write));
     if (batch.isEmpty()) {
