@@ -31,7 +31,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.postgresql.ds.PGSimpleDataSource;
 
-/** Compiles and runs the program of docs/start/plain-java.md. */
+/** Runs the program of docs/start/plain-java.md, with its settings for PostgreSQL. */
 @Timeout(300)
 class EmbeddingExampleTest {
 
@@ -122,7 +122,12 @@ class EmbeddingExampleTest {
 
   private static String example() throws IOException {
     String page = Files.readString(Path.of("..", "docs", "start", "plain-java.md"));
-    return page.split("```java\n", -1)[1].split("```", -1)[0];
+    String[] blocks = page.split("```java\n", -1);
+    String program = blocks[1].split("```", -1)[0];
+    String onPostgres = blocks[2].split("```", -1)[0];
+    return program.substring(0, program.indexOf("ElectionsConfig config ="))
+        + onPostgres
+        + program.substring(program.indexOf("try (Elections"));
   }
 
   private void compile(String source) throws IOException {
