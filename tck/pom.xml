@@ -121,6 +121,18 @@
   </build>
 
   <profiles>
+    <!-- The mutants and the large simulations compute for many minutes, so they need the optimizing compiler. -->
+    <profile>
+      <id>soak</id>
+      <activation>
+        <property>
+          <name>soak</name>
+        </property>
+      </activation>
+      <properties>
+        <tests.jvm>-XX:+UseParallelGC</tests.jvm>
+      </properties>
+    </profile>
     <!-- A build that skips the tests does not need the test support module. -->
     <profile>
       <id>test-support</id>

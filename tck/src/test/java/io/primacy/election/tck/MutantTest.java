@@ -93,7 +93,7 @@ class MutantTest {
     return IntStream.range(0, all.size()).filter(i -> i % 10 == 0).mapToObj(all::get).toList();
   }
 
-  /* All mutants need a minute and a half, for which every store would wait. */
+  /* All mutants need several minutes, for which every store would wait. */
   @ParameterizedTest
   @MethodSource("someMutants")
   @Tag("service")
