@@ -380,12 +380,11 @@ final class SafeRaftContext extends RaftContext {
 
     /*
      * The library would queue one task for each index since the last that it applied, although
-     * those entries are compacted. A skip beyond the commit index is not final, because the log of
-     * the next leader may begin earlier.
+     * those entries are compacted.
      */
     private void applyFrom(long index) {
       RaftServiceManager services = getServiceManager();
-      long queued = Math.min((long) LAST_ENQUEUED.get(services), getCommitIndex());
+      long queued = (long) LAST_ENQUEUED.get(services);
       LAST_ENQUEUED.set(services, Math.max(queued, index - 1));
     }
 

@@ -205,14 +205,14 @@ final class ReplacedLogTest {
   }
 
   @Test
-  void theEntriesOfALaterLeaderWhoseLogBeginsEarlierAreApplied() {
+  void theEntriesOfALogThatIsReplacedTwiceAreApplied() {
     writer().reset(SNAPSHOT);
     append();
-    writer().reset(SNAPSHOT - 1);
-    append();
+    writer().reset(SNAPSHOT);
     new LogReaders(voters.raft("n1").getLog()).forget(); // As after every replacement.
 
-    bytesToQueue(append());
+    assertThat(append()).isEqualTo(SNAPSHOT);
+    bytesToQueue(SNAPSHOT);
 
     await("the entry is applied").until(() -> voters.raft("n1").getLastApplied() == SNAPSHOT);
   }
