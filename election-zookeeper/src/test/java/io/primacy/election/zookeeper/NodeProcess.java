@@ -11,6 +11,8 @@ import java.io.IOException;
 import java.io.InputStreamReader;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.EnumMap;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
@@ -122,6 +124,15 @@ final class NodeProcess {
 
   private static final class Printing implements Contender {
 
+    /* Built in advance, because the callback can run while there is no memory. */
+    private final Map<EndReason, String> revoked = new EnumMap<>(EndReason.class);
+
+    Printing() {
+      for (EndReason reason : EndReason.values()) {
+        revoked.put(reason, "revoked " + reason);
+      }
+    }
+
     @Override
     public void granted(Leadership leadership) {
       say("granted");
@@ -129,7 +140,7 @@ final class NodeProcess {
 
     @Override
     public void revoked(Leadership leadership, EndReason reason) {
-      say("revoked " + reason);
+      say(revoked.get(reason));
     }
   }
 }
