@@ -21,14 +21,20 @@ final class AddressTracker {
   private static final Logger LOG = System.getLogger(AddressTracker.class.getName());
 
   private final Stack stack;
-  private final boolean hasTls;
+  private final String process;
+  private final VoterProbe probe;
   private final Consumer<InetAddress> listenForClients;
   private final AtomicBoolean checking = new AtomicBoolean();
   private volatile Optional<OwnAddress> current = Optional.empty();
 
-  AddressTracker(Stack stack, boolean hasTls, Consumer<InetAddress> listenForClients) {
+  /**
+   * @param process what this voter reports as {@link VoterState#process}
+   */
+  AddressTracker(
+      Stack stack, String process, VoterProbe probe, Consumer<InetAddress> listenForClients) {
     this.stack = stack;
-    this.hasTls = hasTls;
+    this.process = process;
+    this.probe = probe;
     this.listenForClients = listenForClients;
   }
 
@@ -57,16 +63,41 @@ final class AddressTracker {
   }
 
   /**
+   * Makes sure that no other voter answers at the advertised address. JGroups keeps one connection
+   * for each advertised address, so this voter would cut that one off and could take its place.
+   * Silence proves nothing, because a machine behind NAT often cannot reach its own address. Can
+   * block.
+   *
+   * @throws UnknownHostException if the voter has to wait for its address
+   */
+  void requireUnclaimed(OwnAddress address) throws UnknownHostException, InterruptedException {
+    if (listensWhereAdvertised(address)) {
+      return;
+    }
+    String host = address.advertised().getHostAddress();
+    Optional<VoterState> answer =
+        probe.identify(
+            new ClientEndpoint(host, ClientEndpoint.ofClients(stack.self()).port()),
+            stack.silence().dividedBy(2),
+            stack.settings().get(RaftSettings.HANDSHAKE_TIMEOUT));
+    if (answer.isPresent() && !answer.get().process().equals(process)) {
+      throw new UnknownHostException(
+          "its address "
+              + host
+              + " leads to another process. If another machine has replaced this one, stop this"
+              + " voter for good. Otherwise wait for DNS, or correct"
+              + " primacy.election.raft.members");
+    }
+  }
+
+  /**
    * Checks in the background whether the voter should leave its address. A voter with a leader
    * moves only from another machine's address to its own, so a wrong DNS answer cannot stop a
    * working cluster.
    */
   void whenMoved(boolean hasLeader, Runnable leave) {
     Optional<OwnAddress> used = current;
-    if (used.isEmpty()
-        || !OwnAddress.isMachineName(stack.self().host())
-        || (hasLeader && isLocal(used.get()))
-        || checking.getAndSet(true)) {
+    if (used.isEmpty() || !mayLeave(used.get(), hasLeader) || checking.getAndSet(true)) {
       return;
     }
     try {
@@ -76,12 +107,21 @@ final class AddressTracker {
     }
   }
 
+  private boolean mayLeave(OwnAddress used, boolean hasLeader) {
+    boolean hasName = OwnAddress.isMachineName(stack.self().host());
+    return hasLeader ? hasName && !isLocal(used) : hasName || !listensWhereAdvertised(used);
+  }
+
   private void check(OwnAddress used, boolean hasLeader, Runnable leave) {
     try {
       OwnAddress found = stack.ownAddress(Optional.of(used));
       if (!found.equals(used) && (!hasLeader || isLocal(found))) {
         leave.run();
+      } else if (!hasLeader) {
+        requireUnclaimed(used);
       }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
     } catch (UnknownHostException anotherMachine) {
       if (!hasLeader) {
         leave.run();
@@ -91,12 +131,17 @@ final class AddressTracker {
     }
   }
 
+  private static boolean listensWhereAdvertised(OwnAddress address) {
+    return address.listening().equals(address.advertised())
+        || (address.listening().isAnyLocalAddress() && isLocal(address));
+  }
+
   private static boolean isLocal(OwnAddress address) {
     return Network.SYSTEM.isLocal(address.advertised());
   }
 
   private void requireTls(InetAddress listening) {
-    if (!hasTls
+    if (probe.tls().isEmpty()
         && !listening.isLoopbackAddress()
         && !stack.settings().get(VoterSettings.INSECURE)) {
       throw new BackendException(

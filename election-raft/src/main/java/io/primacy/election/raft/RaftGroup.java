@@ -337,6 +337,7 @@ final class RaftGroup {
 
   private Joined join(Inbox inbox) throws Exception {
     OwnAddress address = ownAddress.update();
+    ownAddress.requireUnclaimed(address);
     if (!machine.isComplete()) {
       log.replayInto(machine);
       machine.markComplete();

@@ -51,6 +51,7 @@ final class Voter implements RecordStore, ClientService, LogApplier.Listener {
 
   private final String name;
   private final String node;
+  private final String process;
   private final Duration silence;
   private final long storageLimit;
   private final TimeSource time;
@@ -91,6 +92,7 @@ final class Voter implements RecordStore, ClientService, LogApplier.Listener {
     this.silence = RaftSettings.failureTimeout(settings, context.lease());
     this.name = self.id();
     this.node = context.node();
+    this.process = Long.toHexString(context.environment().nonce());
     this.storageLimit = settings.get(RaftSettings.STORAGE_LIMIT);
     this.time = context.environment().time();
     this.directory = directory;
@@ -116,7 +118,10 @@ final class Voter implements RecordStore, ClientService, LogApplier.Listener {
             settings.get(VoterSettings.CLUSTER),
             this,
             guard);
-    this.address = new AddressTracker(stack, tls.isPresent(), clients::listenAt);
+    VoterProbe probe =
+        new VoterProbe(
+            settings.get(VoterSettings.CLUSTER), () -> isOpen() ? clusterId() : "", tls, loop);
+    this.address = new AddressTracker(stack, process, probe, clients::listenAt);
     this.group =
         new RaftGroup(
             stack,
@@ -132,9 +137,6 @@ final class Voter implements RecordStore, ClientService, LogApplier.Listener {
     this.barriers = new Barriers(context.environment().nonce(), group::submit, sending);
     this.writes = new PendingWrites(group::submit, sending, barriers);
     log.whenFailed(group::fail);
-    VoterProbe probe =
-        new VoterProbe(
-            settings.get(VoterSettings.CLUSTER), () -> isOpen() ? clusterId() : "", tls, loop);
     Duration limit = context.callTimeout().dividedBy(2);
     this.survey =
         new VoterSurvey(
@@ -326,7 +328,7 @@ final class Voter implements RecordStore, ClientService, LogApplier.Listener {
 
   @Override
   public VoterState stateForClients(boolean open) {
-    return new VoterState(open, open ? "" : state(), clusterId(), node, name);
+    return new VoterState(open, open ? "" : state(), clusterId(), node, name, process);
   }
 
   private String clusterId() {

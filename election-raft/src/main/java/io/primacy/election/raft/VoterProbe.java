@@ -13,6 +13,9 @@ import java.net.Socket;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -49,7 +52,6 @@ record VoterProbe(
         () -> {
           try (Socket connection = at.connect(millis)) {
             connection.setSoTimeout(2 * millis); // In case the loop is closed.
-            connection.setTcpNoDelay(true);
             result.thenRun(() -> Util.close(connection));
             result.complete(converse(voter, connection, floor, soFar::set));
           } catch (IOException e) {
@@ -65,20 +67,59 @@ record VoterProbe(
     return result;
   }
 
+  /**
+   * Asks who listens at an address. Blocks until the limit, or until the thread is interrupted.
+   *
+   * @param toConnect the part of the limit that may pass without a connection
+   * @return empty if no voter of this cluster answers
+   */
+  Optional<VoterState> identify(ClientEndpoint at, Duration toConnect, Duration limit)
+      throws InterruptedException {
+    CompletableFuture<Optional<VoterState>> result = new CompletableFuture<>();
+    Runnable probe =
+        () -> {
+          try (Socket connection = at.connect((int) toConnect.toMillis())) {
+            result.thenRun(() -> Util.close(connection));
+            Frame answer = Frame.receive(send(connection, Frame.hello(cluster)));
+            result.complete(
+                answer.kind() == Frame.Kind.STATE
+                    ? Optional.of(VoterState.decode(answer))
+                    : Optional.empty());
+          } catch (IOException nobody) {
+            result.complete(Optional.empty());
+          }
+        };
+    RaftThreads.daemon("raft-identify", probe).start();
+    try {
+      return result.get(limit.toMillis(), TimeUnit.MILLISECONDS);
+    } catch (ExecutionException | TimeoutException noAnswer) {
+      return Optional.empty();
+    } finally {
+      result.complete(Optional.empty()); // Closes the connection.
+    }
+  }
+
+  /* Begins a conversation, and returns the stream of the answers. */
+  private DataInputStream send(Socket connection, byte[]... frames) throws IOException {
+    connection.setTcpNoDelay(true);
+    Socket socket = tls.isPresent() ? tls.get().over(connection) : connection;
+    RaftTls.connect(socket);
+    RaftTls.requireVoter(socket);
+    DataOutputStream out = new DataOutputStream(new BufferedOutputStream(socket.getOutputStream()));
+    for (byte[] frame : frames) {
+      Frame.send(out, frame);
+    }
+    out.flush();
+    return new DataInputStream(socket.getInputStream());
+  }
+
   private static boolean differ(String found, String expected) {
     return !found.isEmpty() && !expected.isEmpty() && !found.equals(expected);
   }
 
   private VoterStatus converse(
       String voter, Socket connection, long floor, Consumer<VoterStatus> soFar) throws IOException {
-    Socket socket = tls.isPresent() ? tls.get().over(connection) : connection;
-    RaftTls.connect(socket);
-    RaftTls.requireVoter(socket);
-    DataOutputStream out = new DataOutputStream(new BufferedOutputStream(socket.getOutputStream()));
-    Frame.send(out, Frame.hello(cluster));
-    Frame.send(out, Frame.read(1, ANY_RECORD, floor));
-    out.flush();
-    DataInputStream in = new DataInputStream(socket.getInputStream());
+    DataInputStream in = send(connection, Frame.hello(cluster), Frame.read(1, ANY_RECORD, floor));
     Optional<String> node = Optional.empty();
     Frame frame = Frame.receive(in);
     for (; frame.kind() == Frame.Kind.STATE; frame = Frame.receive(in)) {

@@ -5,7 +5,7 @@ import java.io.DataInputStream;
 import java.io.IOException;
 
 /**
- * What a voter tells its clients about itself. Earlier releases send and read only the first two
+ * What a voter tells its clients about itself. Earlier releases send and read only the first
  * fields.
  *
  * @param open whether it answers reads
@@ -13,13 +13,20 @@ import java.io.IOException;
  * @param clusterId empty if it is not known
  * @param node the name of the node that it runs in; empty if it is not known
  * @param voter its name in {@code members}; empty if it is not known
+ * @param process a random id that tells two processes of one voter apart; empty if it is not known
  */
-record VoterState(boolean open, String detail, String clusterId, String node, String voter) {
+record VoterState(
+    boolean open, String detail, String clusterId, String node, String voter, String process) {
 
   static VoterState decode(Frame frame) throws IOException {
     DataInputStream in = frame.content();
     return new VoterState(
-        in.readBoolean(), textIfAny(in), textIfAny(in), textIfAny(in), textIfAny(in));
+        in.readBoolean(),
+        textIfAny(in),
+        textIfAny(in),
+        textIfAny(in),
+        textIfAny(in),
+        textIfAny(in));
   }
 
   byte[] encode() {
@@ -31,6 +38,7 @@ record VoterState(boolean open, String detail, String clusterId, String node, St
           out.writeUTF(clusterId);
           out.writeUTF(node);
           out.writeUTF(voter);
+          out.writeUTF(process);
         });
   }
 

@@ -4,6 +4,7 @@ import static io.primacy.testing.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.primacy.testing.NeedsLinux;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.time.Duration;
 import java.util.Map;
@@ -18,6 +19,8 @@ final class ReplacedVoterTest {
 
   /** Long enough for several attempts to join or merge. */
   private static final Duration WATCHED = Duration.ofSeconds(15);
+
+  private static final String DISPLACED = "leads to another process";
 
   @Test
   void itIsRefusedAtItsOwnAddress() throws Exception {
@@ -35,15 +38,54 @@ final class ReplacedVoterTest {
     requireHarmless("127.0.0.1", false);
   }
 
+  @Test
+  void itNeverConnectsWhileItsAddressLeadsToItsSuccessor() throws Exception {
+    try (TestVoters voters = TestVoters.of("n1", "n2", "w").with("failure-timeout", "2s")) {
+      Map<String, String> old = retireTheWitness(voters, "127.0.0.1");
+      voters.start("w");
+      voters.awaitLeader();
+      try (RaftBackend replaced = (RaftBackend) TestVoters.open("w", old)) {
+        Voter voter = (Voter) replaced.store();
+        await()
+            .failFast("it has connected", () -> voter.group().channel() != null)
+            .untilAsserted(() -> assertThat(voter.state()).contains(DISPLACED, "for good"));
+      }
+    }
+  }
+
+  @Test
+  void itDisconnectsWhenItsSuccessorAppearsAtItsAddress() throws Exception {
+    try (TestVoters voters = TestVoters.of("n1", "n2", "w").with("failure-timeout", "2s");
+        RaftBackend replaced =
+            (RaftBackend) TestVoters.open("w", retireTheWitness(voters, "127.0.0.1"))) {
+      Voter voter = (Voter) replaced.store();
+      await().until(voter::isOpen);
+      TestVoters.isolate(voter.group().channel());
+
+      voters.start("w");
+
+      await().untilAsserted(() -> assertThat(voter.state()).contains(DISPLACED));
+      assertThat(voter.group().channel()).isNull();
+      voters.awaitLeader();
+    }
+  }
+
+  /* Founds the cluster and stops the witness. Returns the settings of its old machine. */
+  private static Map<String, String> retireTheWitness(TestVoters voters, String advertised)
+      throws IOException {
+    voters.startAll();
+    voters.awaitLeader();
+    voters.stop("w");
+    Map<String, String> old = voters.settings("w");
+    old.put("log-dir", Files.move(voters.directory("w"), voters.directory("old")).toString());
+    old.put("members", voters.members().replace("w=127.0.0.1", "w=" + advertised));
+    old.put("bind", "127.0.0.3");
+    return old;
+  }
+
   private static void requireHarmless(String advertised, boolean late) throws Exception {
     try (TestVoters voters = TestVoters.of("n1", "n2", "w").with("failure-timeout", "2s")) {
-      voters.startAll();
-      voters.awaitLeader();
-      voters.stop("w");
-      Map<String, String> old = voters.settings("w");
-      old.put("log-dir", Files.move(voters.directory("w"), voters.directory("old")).toString());
-      old.put("members", voters.members().replace("w=127.0.0.1", "w=" + advertised));
-      old.put("bind", "127.0.0.3");
+      Map<String, String> old = retireTheWitness(voters, advertised);
       if (!late) {
         voters.start("w");
         voters.awaitLeader();
