@@ -1,5 +1,6 @@
 package io.primacy.election.raft;
 
+import io.primacy.election.raft.AddressClaim.Answer;
 import io.primacy.election.spi.BackendException;
 import io.primacy.election.spi.embedded.OwnAddress;
 import io.primacy.election.spi.embedded.OwnAddress.Network;
@@ -10,6 +11,7 @@ import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 
 /**
@@ -25,6 +27,8 @@ final class AddressTracker {
   private final VoterProbe probe;
   private final Consumer<InetAddress> listenForClients;
   private final AtomicBoolean checking = new AtomicBoolean();
+  private final AtomicReference<Optional<AddressClaim>> claim =
+      new AtomicReference<>(Optional.empty());
   private volatile Optional<OwnAddress> current = Optional.empty();
 
   /**
@@ -64,8 +68,7 @@ final class AddressTracker {
 
   /**
    * Makes sure that no other voter answers at the advertised address. JGroups keeps one connection
-   * for each advertised address, so this voter would cut that one off and could take its place.
-   * Silence proves nothing, because a machine behind NAT often cannot reach its own address. Can
+   * for each advertised address, so this voter would cut that one off and could take its place. Can
    * block.
    *
    * @throws UnknownHostException if the voter has to wait for its address
@@ -75,19 +78,29 @@ final class AddressTracker {
       return;
     }
     String host = address.advertised().getHostAddress();
-    Optional<VoterState> answer =
-        probe.identify(
-            new ClientEndpoint(host, ClientEndpoint.ofClients(stack.self()).port()),
-            stack.silence().dividedBy(2),
-            stack.settings().get(RaftSettings.HANDSHAKE_TIMEOUT));
-    if (answer.isPresent() && !answer.get().process().equals(process)) {
+    Answer answer = whoAnswersAt(host);
+    long now = System.nanoTime();
+    if (claim.updateAndGet(before -> AddressClaim.after(before, host, answer, now)).isPresent()) {
       throw new UnknownHostException(
           "its address "
               + host
-              + " leads to another process. If another machine has replaced this one, stop this"
+              + " leads to another process, or did in the last "
+              + AddressClaim.KEPT_FOR.toMinutes()
+              + " minutes. If another machine has replaced this one, stop this"
               + " voter for good. Otherwise wait for DNS, or correct"
               + " primacy.election.raft.members");
     }
+  }
+
+  private Answer whoAnswersAt(String host) throws InterruptedException {
+    return probe
+        .identify(
+            new ClientEndpoint(host, ClientEndpoint.ofClients(stack.self()).port()),
+            stack.silence().dividedBy(2),
+            stack.settings().get(RaftSettings.HANDSHAKE_TIMEOUT))
+        .map(
+            state -> state.process().equals(process) ? Answer.THIS_PROCESS : Answer.ANOTHER_PROCESS)
+        .orElse(Answer.NOBODY);
   }
 
   /**
@@ -131,9 +144,9 @@ final class AddressTracker {
     }
   }
 
+  /* A wildcard does not count, because with ip_nonlocal_bind, every address seems to be local. */
   private static boolean listensWhereAdvertised(OwnAddress address) {
-    return address.listening().equals(address.advertised())
-        || (address.listening().isAnyLocalAddress() && isLocal(address));
+    return address.listening().equals(address.advertised());
   }
 
   private static boolean isLocal(OwnAddress address) {

@@ -40,7 +40,7 @@
  *   <li>Entry points and setup: {@code RaftProvider}, {@code RaftSettings}, {@code RaftBackend},
  *       {@code RecordStore}, {@code RaftThreads}
  *   <li>A running voter: {@code Voter}, {@code RaftGroup}, {@code PendingWrites}, {@code
- *       AddressTracker}
+ *       AddressTracker}, {@code AddressClaim}
  *   <li>The state of the others: {@code VoterSurvey}, {@code VoterProbe}
  * </ul>
  */

@@ -39,7 +39,7 @@ final class ReplacedVoterTest {
   }
 
   @Test
-  void itNeverConnectsWhileItsAddressLeadsToItsSuccessor() throws Exception {
+  void itNeverConnectsWhileItsSuccessorRunsOrRestartsAtItsAddress() throws Exception {
     try (TestVoters voters = TestVoters.of("n1", "n2", "w").with("failure-timeout", "2s")) {
       Map<String, String> old = retireTheWitness(voters, "127.0.0.1");
       voters.start("w");
@@ -49,6 +49,14 @@ final class ReplacedVoterTest {
         await()
             .failFast("it has connected", () -> voter.group().channel() != null)
             .untilAsserted(() -> assertThat(voter.state()).contains(DISPLACED, "for good"));
+
+        voters.stop("w");
+        await()
+            .failFast("it has used the restart", () -> voter.group().channel() != null)
+            .during(Duration.ofSeconds(3))
+            .until(() -> voter.state().contains(DISPLACED));
+        voters.start("w");
+        voters.awaitLeader();
       }
     }
   }
