@@ -143,6 +143,7 @@ final class GroupTest {
     assumeTrue(MysqlServer.hasGalera(), ".ci/database-servers unpacks Galera");
     try (MysqlServer server = MysqlServer.startGalera();
         ElectionBackend backend = Nodes.open("n1", Nodes.url(server, server))) {
+      await("the cluster").until(() -> read(backend, "ledger").equals("nothing"));
       long first = committed(write(backend, "ledger", 0, "1"));
       assertThat(committed(write(backend, "ledger", first, "2"))).isGreaterThan(first);
       assertInstanceOf(WriteOutcome.Conflict.class, write(backend, "ledger", first, "3"));
