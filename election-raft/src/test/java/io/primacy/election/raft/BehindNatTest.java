@@ -2,6 +2,7 @@ package io.primacy.election.raft;
 
 import static io.primacy.testing.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 
 import io.primacy.testing.NeedsLinux;
 import io.primacy.testing.OwnThread;
@@ -38,9 +39,14 @@ final class BehindNatTest {
   @Test
   void itServesIfItsAddressNeverAnswers() throws IOException {
     try (TestVoters voters = TestVoters.of("n1");
-        ServerSocket unused = routerOf(voters);
-        RaftBackend voter = open(voters, "200ms")) {
+        ServerSocket router = routerOf(voters);
+        RaftBackend voter = open(voters, "200ms");
+        Socket ignored = router.accept()) {
       requireServing(voter);
+      ignored.setSoTimeout(router.getSoTimeout());
+      assertThatCode(() -> ignored.getInputStream().readAllBytes())
+          .as("the voter has closed the connection")
+          .doesNotThrowAnyException();
     }
   }
 
