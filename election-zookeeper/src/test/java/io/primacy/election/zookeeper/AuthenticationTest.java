@@ -78,6 +78,8 @@ final class AuthenticationTest {
                 SECTION)) {
       await("a first write").until(() -> isStored(backend, "one"));
       ZooKeeper first = backend.connection().session().orElseThrow().zooKeeper();
+      // A client does not back off while its last write may have renewed a lease.
+      Thread.sleep(Nodes.LEASE.toMillis());
 
       KeyServer.stop();
       proxy.reset();

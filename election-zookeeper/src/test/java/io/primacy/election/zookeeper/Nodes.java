@@ -34,6 +34,8 @@ final class Nodes {
   /** For calls that must fail because nothing answers. */
   static final Duration SHORT_TIMEOUT = Duration.ofSeconds(3);
 
+  static final Duration LEASE = Duration.ofSeconds(4);
+
   /** A busy machine must not end a session. The test servers grant no longer ones. */
   private static final String SESSION_TIMEOUT = "10s";
 
@@ -63,8 +65,7 @@ final class Nodes {
     if (!problems.isEmpty()) {
       throw new IllegalArgumentException(String.join("\n", problems));
     }
-    return new BackendContext(
-        namespace, "n1", checked, callTimeout, Duration.ofSeconds(4), Environment.system());
+    return new BackendContext(namespace, "n1", checked, callTimeout, LEASE, Environment.system());
   }
 
   static ZookeeperErrors errors() {
