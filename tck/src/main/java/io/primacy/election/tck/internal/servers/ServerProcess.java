@@ -5,6 +5,8 @@ import io.primacy.election.tck.wire.FreePorts;
 import io.primacy.election.tck.wire.PowerLoss;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
@@ -26,6 +28,7 @@ public final class ServerProcess implements ManagedServer {
   /** The purpose of the port that clients connect to. */
   public static final String CLIENTS = "clients";
 
+  private static final Logger LOG = System.getLogger(ServerProcess.class.getName());
   private static final int PROBE_MILLIS = 500;
 
   private final Callable<List<String>> serverCommand;
@@ -114,16 +117,31 @@ public final class ServerProcess implements ManagedServer {
   }
 
   /*
-   * Kills the server as a crash would, with its children: some servers have several processes.
+   * Kills the server as a crash would, with its children: some servers have several processes. A
+   * child that survived could prevent the restart, as one of PostgreSQL does.
    */
   @Override
   public void kill() {
     Process killed = process;
-    if (killed != null) {
-      List<ProcessHandle> all = withChildren(killed);
-      all.forEach(ProcessHandle::destroyForcibly);
-      all.forEach(one -> one.onExit().join());
+    if (killed == null || !killed.isAlive()) {
+      return;
     }
+    List<ProcessHandle> all = stopWithChildren(killed);
+    all.forEach(ProcessHandle::destroyForcibly);
+    all.forEach(one -> one.onExit().join());
+    killed.onExit().join(); // The Process learns of the exit later than its handle.
+  }
+
+  /* Lists the processes again once they are stopped, because until then they can fork. */
+  private List<ProcessHandle> stopWithChildren(Process server) {
+    List<String> command = new ArrayList<>(List.of("sh", "-c", "kill -STOP \"$@\"", "stop"));
+    withChildren(server).forEach(one -> command.add(Long.toString(one.pid())));
+    try {
+      run(command.toArray(String[]::new));
+    } catch (IOException e) { // If one has just exited, the others still get the signal.
+      LOG.log(Level.DEBUG, "Cannot stop every process of " + log.server(), e);
+    }
+    return withChildren(server);
   }
 
   @Override
@@ -138,7 +156,7 @@ public final class ServerProcess implements ManagedServer {
 
   @Override
   public Outage powerOff() throws Exception {
-    List<ProcessHandle> processes = withChildren(running());
+    List<ProcessHandle> processes = stopWithChildren(running());
     PowerLoss loss = PowerLoss.of(running().pid(), ports()).closeConnections();
     processes.forEach(ProcessHandle::destroyForcibly);
     return loss;
