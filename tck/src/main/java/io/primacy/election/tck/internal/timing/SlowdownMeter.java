@@ -7,6 +7,8 @@ import java.lang.management.ThreadMXBean;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
 
 /**
  * Measures how slowly threads run on this machine: periodically does a short piece of work, and
@@ -39,7 +41,9 @@ public final class SlowdownMeter implements LoadMeter {
   private static final ThreadMXBean THREADS = ManagementFactory.getThreadMXBean();
 
   private final EventLoop loop = Environment.system().newLoop("tck-load");
+  private final LongSupplier wallMillis;
   private final List<Sample> samples = new ArrayList<>(); // Guarded by this.
+  private long lastWallOffset; // Guarded by this.
 
   /**
    * A pause, and the work after it. All times are in nanoseconds.
@@ -60,10 +64,17 @@ public final class SlowdownMeter implements LoadMeter {
     }
   }
 
-  private SlowdownMeter() {}
+  private SlowdownMeter(LongSupplier wallMillis) {
+    this.wallMillis = wallMillis;
+    this.lastWallOffset = wallOffset();
+  }
 
   public static SlowdownMeter start() {
-    SlowdownMeter meter = new SlowdownMeter();
+    return start(System::currentTimeMillis);
+  }
+
+  static SlowdownMeter start(LongSupplier wallMillis) {
+    SlowdownMeter meter = new SlowdownMeter(wallMillis);
     if (THREADS.isCurrentThreadCpuTimeSupported()) {
       meter.pause();
     }
@@ -84,7 +95,25 @@ public final class SlowdownMeter implements LoadMeter {
     }
     long end = System.nanoTime();
     add(new Sample(end, Math.max(0, start - planned), end - start, worked));
+    noteSuspension();
     pause();
+  }
+
+  /*
+   * The monotonic clock can stop while a laptop or a virtual machine is suspended. The wall clock
+   * then jumps ahead, which ends the nodes' leases just as a stall of that length would.
+   */
+  private synchronized void noteSuspension() {
+    long offset = wallOffset();
+    long suspended = offset - lastWallOffset;
+    lastWallOffset = offset;
+    if (suspended > PAUSE) {
+      add(new Sample(System.nanoTime(), suspended, 0, 0));
+    }
+  }
+
+  private long wallOffset() {
+    return TimeUnit.MILLISECONDS.toNanos(wallMillis.getAsLong()) - System.nanoTime();
   }
 
   private synchronized void add(Sample sample) {
@@ -98,6 +127,9 @@ public final class SlowdownMeter implements LoadMeter {
   public MachineLoad highest(Duration last, Duration part) {
     List<Sample> all;
     synchronized (this) {
+      if (!samples.isEmpty()) {
+        noteSuspension(); // A rule can fail before the next measurement.
+      }
       all = List.copyOf(samples);
     }
     return MachineLoad.now(highest(all, System.nanoTime(), last.toNanos(), part.toNanos()));

@@ -9,6 +9,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -71,6 +72,19 @@ class SlowdownMeterTest {
     now += 10 * SECOND;
 
     assertThat(highest(5, 5)).isGreaterThan(50);
+  }
+
+  @Test
+  void aMachineThatWasSuspendedForALeaseIsSlowAtOnce() {
+    Duration lease = Duration.ofMinutes(10);
+    AtomicLong jump = new AtomicLong();
+    try (SlowdownMeter meter = SlowdownMeter.start(() -> System.currentTimeMillis() + jump.get())) {
+      await("a measurement").until(() -> meter.of(lease).slowdown() > 0);
+
+      jump.set(lease.toMillis());
+
+      assertThat(meter.of(lease).slowdown()).isEqualTo(100);
+    }
   }
 
   @Test
