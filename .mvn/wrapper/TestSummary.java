@@ -16,6 +16,8 @@ import org.w3c.dom.NodeList;
  */
 class TestSummary {
 
+  private static final int MAX_DETAIL = 400;
+
   private record Result(String test, double seconds, String skipped, String failure) {}
 
   private record ClassTime(double seconds, int tests, String name) {}
@@ -90,7 +92,7 @@ class TestSummary {
         failure == null ? message(test, "error") : failure);
   }
 
-  /* The first line; null if the test did not end like this. */
+  /* One line; null if the test did not end like this. */
   private static String message(Element test, String kind) {
     NodeList found = test.getElementsByTagName(kind);
     if (found.getLength() == 0) {
@@ -98,9 +100,20 @@ class TestSummary {
     }
     String message = ((Element) found.item(0)).getAttribute("message");
     String text = (message.isBlank() ? found.item(0).getTextContent() : message).strip();
-    return text.lines()
-        .findFirst()
-        .orElse(kind)
-        .replace("org.opentest4j.TestAbortedException: ", "");
+    return text.isEmpty()
+        ? kind
+        : summarize(text).replace("org.opentest4j.TestAbortedException: ", "");
+  }
+
+  /* The first line. If that only introduces values or a log, also the end of what it introduces. */
+  private static String summarize(String text) {
+    String first = text.lines().findFirst().orElseThrow().strip();
+    if (!first.endsWith(":")) {
+      return first;
+    }
+    String rest =
+        text.substring(first.length()).strip().split("\\R\\R", 2)[0].replaceAll("\\s+", " ");
+    int excess = rest.length() - MAX_DETAIL;
+    return first + (excess > 0 ? " ..." + rest.substring(excess) : " " + rest);
   }
 }
