@@ -2,6 +2,7 @@ package io.primacy.election.raft;
 
 import io.primacy.election.raft.AddressClaim.Answer;
 import io.primacy.election.spi.BackendException;
+import io.primacy.election.spi.TimeSource;
 import io.primacy.election.spi.embedded.OwnAddress;
 import io.primacy.election.spi.embedded.OwnAddress.Network;
 import io.primacy.election.spi.embedded.VoterSettings;
@@ -25,6 +26,7 @@ final class AddressTracker {
   private final Stack stack;
   private final String process;
   private final VoterProbe probe;
+  private final TimeSource time;
   private final Consumer<InetAddress> listenForClients;
   private final AtomicBoolean checking = new AtomicBoolean();
   private final AtomicReference<Optional<AddressClaim>> claim =
@@ -35,10 +37,15 @@ final class AddressTracker {
    * @param process what this voter reports as {@link VoterState#process}
    */
   AddressTracker(
-      Stack stack, String process, VoterProbe probe, Consumer<InetAddress> listenForClients) {
+      Stack stack,
+      String process,
+      VoterProbe probe,
+      TimeSource time,
+      Consumer<InetAddress> listenForClients) {
     this.stack = stack;
     this.process = process;
     this.probe = probe;
+    this.time = time;
     this.listenForClients = listenForClients;
   }
 
@@ -79,7 +86,7 @@ final class AddressTracker {
     }
     String host = address.advertised().getHostAddress();
     Answer answer = whoAnswersAt(host);
-    long now = System.nanoTime();
+    long now = time.nanoTime();
     if (claim.updateAndGet(before -> AddressClaim.after(before, host, answer, now)).isPresent()) {
       throw new UnknownHostException(
           "its address "

@@ -121,7 +121,7 @@ final class Voter implements RecordStore, ClientService, LogApplier.Listener {
     VoterProbe probe =
         new VoterProbe(
             settings.get(VoterSettings.CLUSTER), () -> isOpen() ? clusterId() : "", tls, loop);
-    this.address = new AddressTracker(stack, process, probe, clients::listenAt);
+    this.address = new AddressTracker(stack, process, probe, time, clients::listenAt);
     this.group =
         new RaftGroup(
             stack,
