@@ -19,7 +19,7 @@ import org.sqlite.SQLiteConfig;
 final class RecordFile implements RecordConnection {
 
   /*
-   * * A record's version is its row id. AUTOINCREMENT never reuses an id in the same file, even
+   * A record's version is its row id. AUTOINCREMENT never reuses an id in the same file, even
    * after the row was deleted, and a replaced row gets a new id. So versions increase with every
    * write, across restarts and deletions by an operator.
    */

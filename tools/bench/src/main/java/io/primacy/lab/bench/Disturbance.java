@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Random;
 
 /**
- * * Something that a healthy leader should survive.
+ * Something that a healthy leader should survive.
  *
  * @param at when it begins, counted from the start of the observation
  * @param length how long it lasts; zero if this depends on the servers

@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.OptionalLong;
 
 /**
- * * The first handover between two processes that were just started. In production, a handover is
+ * The first handover between two processes that were just started. In production, a handover is
  * rare, so its code is not JIT-compiled yet, and some of its classes are not loaded yet.
  */
 final class FirstHandover {

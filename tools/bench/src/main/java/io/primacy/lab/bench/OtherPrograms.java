@@ -22,7 +22,7 @@ final class OtherPrograms {
   private static final long INIT = 1;
 
   /**
-   * * A process.
+   * A process.
    *
    * @param ticks the CPU time of the process and of its exited children
    */

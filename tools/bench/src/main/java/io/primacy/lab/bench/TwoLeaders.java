@@ -132,7 +132,7 @@ final class TwoLeaders extends Measurement {
   }
 
   /**
-   * * Two processes with the same library, of which the leader has a temporary fault.
+   * Two processes with the same library, of which the leader has a temporary fault.
    *
    * @param election a name that has not been used before
    * @param before the delay before the fault

@@ -8,7 +8,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * * The result of a run.
+ * The result of a run.
  *
  * @param store its title
  * @param leases the leader's lease at the start of each window

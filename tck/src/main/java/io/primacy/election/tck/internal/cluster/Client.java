@@ -145,8 +145,8 @@ public final class Client {
   }
 
   /**
-   * * Writes a record as soon as the store works again. Retries the write until its outcome is
-   * known; a conflict with the same value shows that an earlier attempt took effect.
+   * Writes a record as soon as the store works again. Retries the write until its outcome is known;
+   * a conflict with the same value shows that an earlier attempt took effect.
    */
   public long commitWhenPossible(RecordKey key, long expected, String value) {
     Limit limit = rule.inTime();
@@ -217,7 +217,7 @@ public final class Client {
   }
 
   /**
-   * * Writes a record, which must return a conflict, and returns the existing record. Retries the
+   * Writes a record, which must return a conflict, and returns the existing record. Retries the
    * write while its outcome is unknown: a busy store may close a connection.
    */
   public Optional<StoredRecord> conflict(RecordKey key, long expected, String value) {

@@ -126,7 +126,7 @@ public abstract class RuleContext {
   }
 
   /**
-   * * The timeout for an expected event. Nodes wait for leases to expire, so any time that the kit
+   * The timeout for an expected event. Nodes wait for leases to expire, so any time that the kit
    * has added to the lease is added here too. Rules that only use clients get no such allowance.
    */
   public Limit inTime() {

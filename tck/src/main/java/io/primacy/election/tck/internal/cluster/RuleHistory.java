@@ -21,8 +21,8 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
- * * All events of one rule in all its elections. It also samples {@code isHeld()} of every
- * leadership at short intervals.
+ * All events of one rule in all its elections. It also samples {@code isHeld()} of every leadership
+ * at short intervals.
  */
 public final class RuleHistory {
 

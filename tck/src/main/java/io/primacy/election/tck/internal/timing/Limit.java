@@ -3,7 +3,7 @@ package io.primacy.election.tck.internal.timing;
 import java.time.Duration;
 
 /**
- * * A time limit of a rule. An event within the usual limit passes, and one that misses the granted
+ * A time limit of a rule. An event within the usual limit passes, and one that misses the granted
  * limit fails the rule. In between, the rule is inconclusive, because a slow store cannot be told
  * from a slow machine.
  *

@@ -5,8 +5,8 @@ import java.time.Duration;
 import java.util.Locale;
 
 /**
- * * How busy this machine is. If many threads wait for a processor, a correct store answers late,
- * and a node loses its lease.
+ * How busy this machine is. If many threads wait for a processor, a correct store answers late, and
+ * a node loses its lease.
  *
  * @param slowdown how many times slower threads run than on a free processor; 0 if not known
  * @param average the system load average of the last minute; negative if not known

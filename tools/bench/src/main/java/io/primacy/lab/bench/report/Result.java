@@ -50,7 +50,7 @@ public record Result(
   }
 
   /**
-   * * The circumstances of a run.
+   * The circumstances of a run.
    *
    * @param quick whether it was a short run, whose figures are only a first impression
    * @param loadBefore the load average of the machine before the measurement
