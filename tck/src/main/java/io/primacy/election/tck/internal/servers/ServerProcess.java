@@ -13,12 +13,17 @@ import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -30,6 +35,7 @@ public final class ServerProcess implements ManagedServer {
 
   private static final Logger LOG = System.getLogger(ServerProcess.class.getName());
   private static final int PROBE_MILLIS = 500;
+  private static final Duration PORT_LIMIT = Duration.ofSeconds(30);
 
   private final Callable<List<String>> serverCommand;
   private final Path directory;
@@ -123,25 +129,30 @@ public final class ServerProcess implements ManagedServer {
   @Override
   public void kill() {
     Process killed = process;
-    if (killed == null || !killed.isAlive()) {
-      return;
+    if (killed != null) {
+      killWithChildren(killed).join();
     }
-    List<ProcessHandle> all = stopWithChildren(killed);
-    all.forEach(ProcessHandle::destroyForcibly);
-    all.forEach(one -> one.onExit().join());
-    killed.onExit().join(); // The Process learns of the exit later than its handle.
   }
 
-  /* Lists the processes again once they are stopped, because until then they can fork. */
-  private List<ProcessHandle> stopWithChildren(Process server) {
+  /* Stops the processes and lists them again, because they can fork until they are stopped. */
+  private CompletableFuture<Void> killWithChildren(Process server) {
+    if (!server.isAlive()) { // Its pid may belong to another process by now.
+      return CompletableFuture.completedFuture(null);
+    }
+    Set<ProcessHandle> all = new LinkedHashSet<>(withChildren(server));
     List<String> command = new ArrayList<>(List.of("sh", "-c", "kill -STOP \"$@\"", "stop"));
-    withChildren(server).forEach(one -> command.add(Long.toString(one.pid())));
+    all.forEach(one -> command.add(Long.toString(one.pid())));
     try {
       run(command.toArray(String[]::new));
     } catch (IOException e) { // If one has just exited, the others still get the signal.
       LOG.log(Level.DEBUG, "Cannot stop every process of " + log.server(), e);
     }
-    return withChildren(server);
+    all.addAll(withChildren(server));
+    all.forEach(ProcessHandle::destroyForcibly);
+    // The Process learns of the exit later than its handle.
+    return CompletableFuture.allOf(
+        Stream.concat(Stream.of(server.onExit()), all.stream().map(ProcessHandle::onExit))
+            .toArray(CompletableFuture<?>[]::new));
   }
 
   @Override
@@ -156,10 +167,28 @@ public final class ServerProcess implements ManagedServer {
 
   @Override
   public Outage powerOff() throws Exception {
-    List<ProcessHandle> processes = stopWithChildren(running());
-    PowerLoss loss = PowerLoss.of(running().pid(), ports()).closeConnections();
-    processes.forEach(ProcessHandle::destroyForcibly);
-    return loss;
+    CompletableFuture<Void> ended = killWithChildren(running());
+    // An orphan's exit can be reported seconds later, and its ports must not refuse meanwhile.
+    awaitFreePorts();
+    PowerLoss loss = PowerLoss.afterEnd(ports());
+    return () -> {
+      ended.join();
+      loss.end();
+    };
+  }
+
+  private void awaitFreePorts() throws IOException, InterruptedException {
+    long end = System.nanoTime() + PORT_LIMIT.toNanos();
+    for (int port : ports()) {
+      while (!FreePorts.isFree(port)) {
+        if (System.nanoTime() - end > 0) {
+          throw new IOException(
+              "Port %d is still in use %d s after %s was killed. Its command must run the server in the foreground."
+                  .formatted(port, PORT_LIMIT.toSeconds(), log.server()));
+        }
+        TimeUnit.MILLISECONDS.sleep(1);
+      }
+    }
   }
 
   private void signal(String signal) throws IOException {
