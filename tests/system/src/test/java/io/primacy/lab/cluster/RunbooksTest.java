@@ -163,6 +163,25 @@ class RunbooksTest {
     }
   }
 
+  @Test
+  @Tag("service")
+  void aNewPasswordKeepsAnEarlierDrain() throws Exception {
+    servers.add(PostgresServer.start());
+    program("systemctl", "#!/bin/bash\necho \"$*\" >>\"$ROOT/log/systemctl\"\n");
+    try (Elections n1 = embedded("n1");
+        Elections n2 = embedded("n2")) {
+      n1.election("ledger").campaign(Candidacy.plain()).toCompletableFuture().join();
+      n1.election("ledger").awaitLeadership(Duration.ofMinutes(2));
+      n2.election("ledger").campaign(Candidacy.plain()).toCompletableFuture().join();
+      execute("primacy drain n2 --reason 'faulty disk' --yes --config n2.conf");
+
+      execute(commands("Change the password of the database").get(1));
+
+      assertThat(root.resolve("log/systemctl")).hasContent("restart primacy@n2");
+      assertThat(execute("primacy status --config n2.conf", 0)).contains("faulty disk");
+    }
+  }
+
   private Elections embedded(String node) throws IOException {
     configure(
         node,
