@@ -39,6 +39,7 @@ public final class SimulatedPair implements AutoCloseable {
     START_FAILS,
     SLOW_START_FAILS,
     WORK_DIES,
+    WORK_DIES_LATE,
     PROCESS_DIES
   }
 
@@ -164,20 +165,23 @@ public final class SimulatedPair implements AutoCloseable {
           time.advance(Duration.ofSeconds(30));
           throw new IllegalStateException(ERROR);
         }
-        case WORK_DIES -> {
-          works = true;
-          timers.schedule(
-              Duration.ofSeconds(20),
-              () ->
-                  Internals.election(elections, "ledger")
-                      .orElseThrow()
-                      .fail(leadership.token(), ERROR));
-        }
+        case WORK_DIES -> workFor(Duration.ofSeconds(20), leadership);
+        case WORK_DIES_LATE -> workFor(Duration.ofSeconds(90), leadership);
         case PROCESS_DIES -> {
           kill();
           timers.schedule(Duration.ofSeconds(12), () -> start(elections.node()));
         }
       }
+    }
+
+    private void workFor(Duration duration, Leadership leadership) {
+      works = true;
+      timers.schedule(
+          duration,
+          () ->
+              Internals.election(elections, "ledger")
+                  .orElseThrow()
+                  .fail(leadership.token(), ERROR));
     }
 
     @Override
