@@ -7,4 +7,7 @@ public interface TimeLimited {
 
   /** Called directly before each start and stop. */
   void nextCallMayTake(Duration limit);
+
+  /** Where this module's users set the limits, instead of the section {@code primacy.lifecycle}. */
+  String sourceOfLimits();
 }

@@ -117,7 +117,7 @@ final class ComponentRunner implements LeaderWork {
       call.interrupt();
       if (!activation.isCancelled()) {
         String warning =
-            interrupted("start", component, activation, setting("lifecycle.start-limit", limit));
+            interrupted("start", component, activation, lifecycleLimit("start", limit));
         log.write(() -> LOG.log(Level.WARNING, warning));
       }
       if (!returns(call, stopLimit(activation), activation)) {
@@ -206,12 +206,28 @@ final class ComponentRunner implements LeaderWork {
     if (leaseEnds) {
       return setting("election.timing.lease", timing.lease());
     } else if (limit.equals(each) && !each.equals(timing.drainLimit())) {
-      return setting("lifecycle.stop-limit", each);
+      return lifecycleLimit("stop", each);
     } else if (mustHalt() && wasLost(activation)) {
       return setting("election.timing.margin", timing.margin());
     }
     return setting("election.timing.drain-limit", timing.drainLimit())
-        + ", which also limits primacy.lifecycle.stop-limit";
+        + (sourceOfLimits().isPresent() ? "" : ", which also limits primacy.lifecycle.stop-limit");
+  }
+
+  private String lifecycleLimit(String call, Duration value) {
+    return sourceOfLimits()
+        .map(
+            source ->
+                "the " + call + " limit (" + value.toMillis() + " ms). Raise it with " + source)
+        .orElseGet(() -> setting("lifecycle." + call + "-limit", value));
+  }
+
+  /* The starter's component speaks for the application's own components too. */
+  private Optional<String> sourceOfLimits() {
+    return components.stream()
+        .filter(TimeLimited.class::isInstance)
+        .map(component -> ((TimeLimited) component).sourceOfLimits())
+        .findFirst();
   }
 
   private static String setting(String key, Duration value) {

@@ -63,10 +63,14 @@ final class ReactiveWork {
       LeaderMethods methods, Method method, Flux<Object> work, Flux<Object> standby) {
     return Flux.from(
         subscriber -> {
-          if (!methods.runSubscription(
-              method,
-              leadership -> whileHeld(methods, method, work, leadership).subscribe(subscriber))) {
-            standby.subscribe(subscriber);
+          try {
+            if (!methods.runSubscription(
+                method,
+                leadership -> whileHeld(methods, method, work, leadership).subscribe(subscriber))) {
+              standby.subscribe(subscriber);
+            }
+          } catch (NotLeadingException refusedTransaction) { // A publisher must not throw.
+            Flux.error(refusedTransaction).subscribe(subscriber);
           }
         });
   }
