@@ -168,6 +168,7 @@ class ProgramRunnerTest {
         "dump | cat | upload",
         "dump | tee log | upload",
         "dump | tee >(upload) >log",
+        "dump | tee first | tee log | upload",
         "(dump) > >(upload); true",
         "mkfifo fifo; upload fifo & (dump) >fifo; true",
         "trap 'exit 1' TERM; dump | upload & wait"
@@ -210,7 +211,13 @@ class ProgramRunnerTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"job | tee log", "exec > >(cat >log); (job); true"})
+  @ValueSource(
+      strings = {
+        "job | tee log",
+        "(job >&2) > >(tee out) 2> >(tee log >&2); true",
+        "job | tee first | tee log",
+        "exec > >(cat >log); (job); true"
+      })
   void theTrapOfAnAbortedJobCanStillPrint(String script) throws Exception {
     stopOnceStarted(once(bash(script), new CountDownLatch(1)));
 
@@ -222,11 +229,26 @@ class ProgramRunnerTest {
       strings = {
         "trap 'exit 0' TERM; nap; wait",
         "dump | (nap; cat >log)",
+        "mkfifo fifo; cat <fifo >log & exec >fifo; trap 'exit 0' TERM; nap; wait",
         "trap 'kill $(<pid); wait; exit' TERM; (echo $BASHPID >pid; nap; wait) | cat & wait"
       })
   void anOrphanedSleepDoesNotDelayTheStop(String script) throws Exception {
     stopOnceStarted(runner(bash(script)));
 
+    assertThat(kinds()).doesNotContain("program-killed");
+  }
+
+  @Test
+  void aSleepThatKeepsTheInputOpenLastsUntilTheServerHasSaved() throws Exception {
+    String server =
+        """
+        mkfifo fifo; (sleep infinity >fifo & echo $! >pid); exec <fifo
+        trap 'read -t 1; [ $? -gt 128 ] && touch saved; exit' TERM
+        started_if grep -q sleep /proc/$(<pid)/comm; idle
+        """;
+    stopOnceStarted(runner(bash(server)));
+
+    assertThat(directory.resolve("saved")).exists();
     assertThat(kinds()).doesNotContain("program-killed");
   }
 
