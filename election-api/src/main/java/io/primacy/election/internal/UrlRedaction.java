@@ -1,5 +1,6 @@
 package io.primacy.election.internal;
 
+import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -15,7 +16,13 @@ final class UrlRedaction {
   private static final Pattern URL = Pattern.compile(SLASHES + "(\\S*)");
 
   /* With a second @ further on, it is not clear where the login ends. */
-  private static final Pattern LOGIN = Pattern.compile(SLASHES + "[^\\s/?#;,\"]*@(?![^\\s@]*+@)");
+  private static final Pattern LOGIN = Pattern.compile("[^/?#;,\"]*@(?![^@]*+@)");
+
+  /* In "first.last:12/34@broker", what looks like a host and a port is the start of a login. */
+  private static final Pattern POSSIBLE_LOGIN = Pattern.compile("[^/:]*+:[^@]*+@");
+
+  /* Its URLs have no login, but often an @ in a property. */
+  private static final String SQL_SERVER = "jdbc:sqlserver";
 
   private static final String SERVER = "(?:\\[[\\w:.%]++]|[\\p{L}\\p{N}_.-]++)(?::\\d{1,5}+)?+";
   private static final Pattern SERVERS =
@@ -28,7 +35,21 @@ final class UrlRedaction {
   private UrlRedaction() {}
 
   static String withoutLogins(String text) {
-    return LOGIN.matcher(text).replaceAll("$1");
+    return URL.matcher(text)
+        .replaceAll(url -> Matcher.quoteReplacement(url.group(1) + withoutLogin(url, text)));
+  }
+
+  private static String withoutLogin(MatchResult url, String text) {
+    String address = url.group(2);
+    Matcher login = LOGIN.matcher(address);
+    if (login.lookingAt()) {
+      return address.substring(login.end());
+    }
+    boolean isInDoubt =
+        POSSIBLE_LOGIN.matcher(address).lookingAt()
+            && !text.startsWith(SQL_SERVER, url.start() - SQL_SERVER.length());
+    // Only marks it for reduce, because a quoted credential can begin here and end after a space.
+    return isInDoubt ? "***" + address : address;
   }
 
   /** Call {@link #withoutLogins} first, or a login hides its host too. */
@@ -41,7 +62,7 @@ final class UrlRedaction {
 
   private static String serversOf(String address) {
     Matcher servers = SERVERS.matcher(address);
-    // In "clerk:12/34@broker", what looks like a host and a port is the start of a login.
+    // In "t0ken/x@host", what looks like a host is the start of a token.
     if (servers.lookingAt() && (!address.contains("@") || servers.group().contains("."))) {
       return servers.group() + punctuationOf(address.substring(servers.end()));
     }

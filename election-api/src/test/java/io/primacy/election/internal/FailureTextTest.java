@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
+import java.util.Random;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -44,7 +45,10 @@ class FailureTextTest {
           """
           503 for URL: http://127.0.0.1:81/a.csv?key=S&sig=S | 503 for URL: http://127.0.0.1:81
           POST "https://hooks.example/T0/B0/S": timeout      | POST "https://hooks.example": timeout
-          https://hooks.example:8443/S@S/S                   | https://hooks.example:8443
+          https://hooks.example:8443/S@S/S                   | https://***
+          https://hooks.example/S@S/S                        | https://hooks.example
+          amqp://first.last:663?S@broker                     | amqp://***
+          amqp://first.last:S@broker:5672/S                  | amqp://broker:5672
           https://S@git.example/a.git                        | https://git.example
           https://x-access-token:S@git/a.git                 | https://git
           redis://:S@S@my_cache:6379/0                       | redis://my_cache:6379
@@ -64,6 +68,32 @@ class FailureTextTest {
     assertThat(FailureText.of(message)).isEqualTo(published);
     assertThat(FailureText.redact(message)).isEqualTo(published);
     assertThat(FailureText.of(published)).isEqualTo(published);
+  }
+
+  @Test
+  void noPartOfAPasswordIsPublished() {
+    Random random = new Random(1);
+    String[] parts =
+        "7 77 Q Q.Q é / // :// ? # ; , @ : . * = & %7 \\ \" ' ( ) [ ] { } < > token= pwd: ?Q="
+            .split(" ", -1);
+    for (int i = 0; i < 20_000; i++) {
+      String start = oneOf(random, "amqp://", "jdbc:mysql://", "https:/", "https:\\/\\/");
+      StringBuilder url = new StringBuilder(start);
+      url.append(
+          oneOf(random, "clerk", "first.last", "first.last@bank.example", "a,b.c", "token", ""));
+      url.append(':');
+      for (int length = 1 + random.nextInt(5); length > 0; length--) {
+        url.append(oneOf(random, parts));
+      }
+      String server = oneOf(random, "db", "db.example:5432", "[::1]:80");
+      url.append('@').append(server).append(oneOf(random, "", "/a", "/a?to=b@c.example"));
+
+      assertThat(FailureText.of(url.toString())).as("%s", url).isIn(start + server, start + "***");
+    }
+  }
+
+  private static String oneOf(Random random, String... choices) {
+    return choices[random.nextInt(choices.length)];
   }
 
   @Test
