@@ -2,13 +2,12 @@ package io.primacy.election.kubernetes.internal;
 
 import io.primacy.election.spi.DaemonThreads;
 import io.primacy.election.spi.Registration;
+import java.util.ArrayDeque;
 import java.util.Queue;
-import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
-import java.util.concurrent.LinkedTransferQueue;
 import java.util.concurrent.ThreadFactory;
-import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Runs tasks that must not block an event loop. If the system refuses to create a thread, the task
@@ -25,61 +24,113 @@ public final class KubernetesThreads implements Executor {
   public static final KubernetesThreads HTTP =
       new KubernetesThreads(task -> daemon("kubernetes-client-http", task));
 
-  /** Accepts a task only for an idle thread, so that the pool grows instead of queueing. */
-  private static final class HandOff extends LinkedTransferQueue<Runnable> {
-    private static final long serialVersionUID = 1;
+  private static final long IDLE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-    @Override
-    public boolean offer(Runnable task) {
-      return tryTransfer(task);
-    }
-  }
+  private final ThreadFactory factory;
 
-  private final Queue<Runnable> waiting = new ConcurrentLinkedQueue<>();
-  private final HandOff turns = new HandOff();
-  private final ThreadPoolExecutor pool;
+  /*
+   * All guarded by this. A ThreadPoolExecutor either grows or queues. Making it do both takes a
+   * LinkedTransferQueue, which is faulty on JDK 17 (JDK-8301341) and 21.0.2 (JDK-8323659).
+   */
+  private final Queue<Runnable> waiting = new ArrayDeque<>();
+  private int threads; // Bounded in practice by the limit on open requests.
+  private int idle;
+  private int reserved;
 
   KubernetesThreads(ThreadFactory factory) {
-    this.pool =
-        new ThreadPoolExecutor(
-            0,
-            Integer.MAX_VALUE, // Bounded in practice by the limit on open requests.
-            1, // Idle threads exit quickly.
-            TimeUnit.SECONDS,
-            turns,
-            factory);
+    this.factory = factory;
   }
 
   @Override
   public void execute(Runnable task) {
-    waiting.add(task);
-    try {
-      pool.execute(this::runWaiting);
-    } catch (OutOfMemoryError noThread) {
-      turns.put(this::runWaiting); // A thread may have just left runWaiting.
+    if (enqueue(task)) {
+      startThread();
     }
+  }
+
+  /** Returns whether another thread is needed. */
+  private synchronized boolean enqueue(Runnable task) {
+    waiting.add(task);
+    notify();
+    return waiting.size() > idle || threads < reserved;
   }
 
   /** Keeps idle threads for the time when none can be created. Close the result only once. */
   public Registration reserve(int count) {
-    addReserve(count);
+    for (int missing = addReserve(count); missing > 0; missing--) {
+      startThread();
+    }
     return () -> addReserve(-count);
   }
 
-  private synchronized void addReserve(int count) {
+  /** Returns how many threads are missing. */
+  private synchronized int addReserve(int count) {
+    reserved += count;
+    notifyAll();
+    return reserved - threads;
+  }
+
+  private void startThread() {
+    addThreads(1);
     try {
-      pool.setCorePoolSize(pool.getCorePoolSize() + count);
-      pool.prestartAllCoreThreads();
+      factory.newThread(this::work).start();
     } catch (OutOfMemoryError noThread) {
-      // The next tasks try again.
+      addThreads(-1); // The next task tries again.
     }
   }
 
-  private void runWaiting() {
-    for (Runnable task = waiting.poll(); task != null; task = waiting.poll()) {
-      task.run();
+  private synchronized void addThreads(int count) {
+    threads += count;
+  }
+
+  private void work() {
+    while (runNext()) {
       Thread.interrupted(); // The cancellation of one request must not abort the next.
     }
+  }
+
+  /* The thread survives a failed task, because there may be no replacement. */
+  private boolean runNext() {
+    Runnable task = next();
+    if (task == null) {
+      return false;
+    }
+    try {
+      task.run();
+    } catch (RuntimeException | Error e) {
+      report(e);
+    }
+    return true;
+  }
+
+  private static void report(Throwable failure) {
+    Thread thread = Thread.currentThread();
+    try {
+      thread.getUncaughtExceptionHandler().uncaughtException(thread, failure);
+    } catch (RuntimeException | Error ignored) {
+      // There is nobody left to tell, which is why the JVM ignores a handler's failure too.
+    }
+  }
+
+  /** Returns null if this thread is no longer needed. */
+  private synchronized @Nullable Runnable next() {
+    long end = System.nanoTime() + IDLE_NANOS;
+    while (waiting.isEmpty()) {
+      long left = threads > reserved ? end - System.nanoTime() : Long.MAX_VALUE;
+      if (left <= 0) {
+        threads--;
+        return null;
+      }
+      idle++;
+      try {
+        TimeUnit.NANOSECONDS.timedWait(this, left);
+      } catch (InterruptedException ignored) {
+        // It was meant for a request that has ended.
+      } finally {
+        idle--;
+      }
+    }
+    return waiting.remove();
   }
 
   private static Thread daemon(String name, Runnable task) {
