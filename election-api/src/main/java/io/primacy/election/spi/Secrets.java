@@ -33,6 +33,10 @@ public final class Secrets {
 
   /** Redacts a message, in which a URL ends at the next space. */
   public static String redact(String message) {
+    // Calls that fail together each have a message of their own, and few of those can match.
+    if (message.indexOf('=') < 0 && message.indexOf('@') < 0) {
+      return message;
+    }
     // Settings come first, because their values can contain an @.
     return LOGIN_IN_TEXT
         .matcher(SETTING_IN_TEXT.matcher(message).replaceAll(HIDDEN))

@@ -118,6 +118,18 @@ final class PendingWritesTest {
   }
 
   @Test
+  void allThatASnapshotMayHideFailWithOneException() {
+    CompletableFuture<WriteResult> first = write();
+    CompletableFuture<WriteResult> second =
+        writes.write(Command.write(new RequestId(8, 1), "y", 0, new byte[] {1}), true);
+
+    writes.replaced(new ReplicatedRecords(Formats.NEWEST));
+
+    assertThat(assertThrows(CompletionException.class, first::join).getCause())
+        .isSameAs(assertThrows(CompletionException.class, second::join).getCause());
+  }
+
+  @Test
   void oneThatWasNotSentIsNotHiddenByASnapshot() {
     reachable = false;
     CompletableFuture<WriteResult> answer = write();
