@@ -32,8 +32,10 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.logging.Level;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -138,6 +140,49 @@ class BlockingBackendTest {
     silence.release(1_000);
     permits.release(1_000);
     backend.close();
+  }
+
+  @Test
+  @Tag("slow")
+  void eachCallReachesAHealthyStoreOnce() {
+    Map<String, Integer> received = new ConcurrentHashMap<>();
+    BlockingBackend.RecordConnection counting =
+        new BlockingBackend.RecordConnection() {
+          @Override
+          public Map<String, StoredRecord> read(Collection<String> paths) {
+            paths.forEach(path -> received.merge(path, 1, Integer::sum));
+            return Map.of();
+          }
+
+          @Override
+          public Map<String, Long> write(Collection<BlockingBackend.Write> writes) {
+            writes.forEach(write -> received.merge(write.path(), 1, Integer::sum));
+            return writes.stream()
+                .collect(Collectors.toMap(BlockingBackend.Write::path, any -> 1L));
+          }
+
+          @Override
+          public void close() {}
+        };
+    int rounds = 20_000;
+
+    try (BlockingBackend busy = open("n2", Duration.ofMinutes(1), () -> counting)) {
+      for (int i = 0; i < rounds; i++) {
+        var write = busy.write(new RecordKey("elections", "w" + i), 0, new byte[1]);
+        busy.read(new RecordKey("elections", "r" + i)).toCompletableFuture().join();
+        write.toCompletableFuture().join();
+      }
+    }
+
+    assertThat(received.size()).isEqualTo(2 * rounds);
+    assertThat(received.keySet().stream().filter(path -> received.get(path) > 1)).isEmpty();
+  }
+
+  @Test
+  void anExceptionThatFailsManyCallsIsRedactedOnce() {
+    BackendException failure = new BackendException("cannot open db?password=hunter2");
+
+    assertThat(failure.getMessage()).endsWith("=***").isSameAs(failure.getMessage());
   }
 
   @Test

@@ -5,6 +5,9 @@ import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
 import io.primacy.election.spi.ElectionBackend.WriteOutcome;
 import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -31,6 +34,27 @@ class CallQueueTest {
     write.complete(new WriteOutcome.Committed(1));
 
     assertThat(next.join()).isEmpty();
+  }
+
+  @Test
+  void noOtherCallIsOfferedAgainBetweenItsResultAndItsRemoval() {
+    var read = queue.read("bank/elections/ledger");
+    var check = queue.check("n1");
+    var listing = queue.list(1);
+    var scan = queue.scan("", 1);
+    var offered =
+        List.of(
+            read.thenApply(result -> queue.nextReads().size()),
+            check.thenApply(result -> queue.checks().size()),
+            listing.thenApply(result -> queue.listings().size()),
+            scan.thenApply(result -> queue.scans().size()));
+
+    read.complete(Optional.empty());
+    check.complete(List.of());
+    listing.complete(Optional.empty());
+    scan.complete(Map.of());
+
+    assertThat(offered).map(CompletableFuture::join).containsOnly(0);
   }
 
   @Test
