@@ -217,7 +217,8 @@ public interface Elections extends AutoCloseable {
 
   /**
    * Leaves all elections, hands over leadership, and closes the session and the store's client.
-   * Idempotent.
+   * Idempotent. Like {@link #close}, it does not wait for the work of a lease that was already
+   * lost.
    *
    * @return completes when everything is closed; never fails. Each step has a limit: two drain
    *     limits for shards, if there are any; the drain limit and one call timeout for the
@@ -227,8 +228,11 @@ public interface Elections extends AutoCloseable {
 
   /**
    * Closes the elections and waits until that has finished. Inside a callback it returns
-   * immediately, because closing waits for all callbacks. An interrupt ends the wait only if it
+   * immediately, because closing may wait for that callback. An interrupt ends the wait only if it
    * arrives during the call; the thread stays interrupted either way.
+   *
+   * <p>If a lease was already lost, this does not wait for its work to finish stopping, so that the
+   * process can exit quickly. {@link Contender#revoked} may then still be running.
    */
   @Override
   void close();
