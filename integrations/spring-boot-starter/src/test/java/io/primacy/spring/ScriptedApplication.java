@@ -62,6 +62,11 @@ final class ScriptedApplication implements AutoCloseable {
       run(step);
     }
 
+    @LeaderOnly
+    int nextNumber() {
+      return 1;
+    }
+
     @LeaderOnly("reports")
     void reports(Executable step) {
       run(step);

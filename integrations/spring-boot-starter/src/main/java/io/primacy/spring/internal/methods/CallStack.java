@@ -4,7 +4,7 @@ import java.lang.StackWalker.StackFrame;
 import java.util.Set;
 import java.util.function.Predicate;
 
-/** Finds out who has called this thread's code. Spring marks neither of these kinds of thread. */
+/** Finds out who has called this thread's code. Spring marks none of these kinds of caller. */
 final class CallStack {
 
   private static final String SCHEDULED_METHOD =
@@ -36,6 +36,13 @@ final class CallStack {
         frame ->
             frame.getClassName().startsWith("org.springframework.jms.listener.")
                 || frame.getClassName().startsWith("org.springframework.kafka.listener."));
+  }
+
+  static boolean hasAfterCommitCallback() {
+    return has(
+        frame ->
+            frame.getClassName().startsWith("org.springframework.transaction.")
+                && frame.getMethodName().equals("invokeAfterCommit"));
   }
 
   private static boolean has(Predicate<StackFrame> wanted) {
