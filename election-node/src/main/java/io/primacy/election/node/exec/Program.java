@@ -290,7 +290,7 @@ final class Program {
     }
     boolean ranUntilNow = running.isAlive();
     if (orderly && !killed && (ranUntilNow || (policy.waitsForChildren() && !group.isEmpty()))) {
-      requireNonNull(remaining).noteAll();
+      requireNonNull(remaining).noteAll(drainLimit);
       events.accept(ProgramEvents.stopping(election, token, drainLimit.toMillis()));
       if (!drain(running)) {
         kill(

@@ -229,6 +229,7 @@ class ProgramRunnerTest {
       strings = {
         "trap 'exit 0' TERM; nap; wait",
         "dump | (nap; cat >log)",
+        "mkfifo f; cat <f >log & trap 'kill $!; wait; exit' TERM; (nap; wait) >f & wait",
         "mkfifo fifo; cat <fifo >log & exec >fifo; trap 'exit 0' TERM; nap; wait",
         "trap 'kill $(<pid); wait; exit' TERM; (echo $BASHPID >pid; nap; wait) | cat & wait"
       })
@@ -250,6 +251,21 @@ class ProgramRunnerTest {
 
     assertThat(directory.resolve("saved")).exists();
     assertThat(kinds()).doesNotContain("program-killed");
+  }
+
+  @Test
+  @Tag("soak")
+  void aServerThatWaitsForTheEndOfItsInputGetsItBeforeTheLimit() throws Exception {
+    String server =
+        bash(
+            """
+            mkfifo fifo; (sleep infinity >fifo & echo $! >pid); exec <fifo; trap '' TERM
+            started_if grep -q sleep /proc/$(<pid)/comm; read; : >saved
+            """);
+    settings = "election.timing.drain-limit = 15s";
+    stopOnceStarted(runner(server));
+
+    assertThat(directory.resolve("saved")).exists();
   }
 
   /** Also sets a drain limit so long that a test times out if it waits for a later round. */
