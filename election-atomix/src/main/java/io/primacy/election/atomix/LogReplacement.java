@@ -8,6 +8,7 @@ import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Matcher;
@@ -57,7 +58,8 @@ final class LogReplacement {
       if (!Segments.hasEntryAt(segment, Segments.FIRST_ENTRY)) {
         empty.add(file);
       } else if (Segments.firstIndex(segment) >= first) {
-        try (FileChannel channel = FileChannel.open(file)) {
+        // Windows syncs only files that are open for writing.
+        try (FileChannel channel = FileChannel.open(file, StandardOpenOption.WRITE)) {
           channel.force(true); // If only the process died, the entry may not be on disk yet.
         }
         complete(log);

@@ -1,11 +1,14 @@
 package io.primacy.election.spi.embedded;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.primacy.testing.LogCapture;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
+import java.util.logging.Level;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -23,6 +26,26 @@ final class DataDirectoryTest {
 
     assertEquals("rwx------", permissions(path.resolve("log")));
     assertEquals("rwxr-xrwx", permissions(path));
+  }
+
+  @Test
+  void onlyAVoterOnWindowsWarnsThatItIsForDevelopment() throws Exception {
+    String system = System.getProperty("os.name");
+    try (LogCapture log = LogCapture.of(Level.ALL, DataDirectory.class)) {
+      openWithLog();
+      assertThat(log.messages()).isEmpty();
+
+      System.setProperty("os.name", "Windows 11");
+      openWithLog();
+      DataDirectory.replace(path, "term", new byte[] {1});
+
+      assertThat(log.messagesAllAt(Level.WARNING))
+          .singleElement()
+          .asString()
+          .contains("for development only", path.toString());
+    } finally {
+      System.setProperty("os.name", system);
+    }
   }
 
   @Test
