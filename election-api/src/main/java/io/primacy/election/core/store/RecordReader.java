@@ -104,7 +104,7 @@ public abstract class RecordReader {
     takeHints();
   }
 
-  /** Reads the record, and calls back when the result is newer than this call. */
+  /** Calls back after a read that began after this call. Like any read, it may be stale. */
   public void readAgain(Runnable then) {
     List<Runnable> more = new ArrayList<>(callers);
     more.add(then);

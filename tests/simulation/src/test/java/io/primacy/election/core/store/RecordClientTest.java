@@ -32,6 +32,7 @@ class RecordClientTest {
   private final ManualStore store = new ManualStore();
   private final List<Optional<String>> seen = new ArrayList<>();
   private int decoded;
+  private int changesAfterReads;
   private final RecordClient<String> record =
       new RecordClient<>(
           KEY,
@@ -139,6 +140,37 @@ class RecordClientTest {
   }
 
   @Test
+  void aReadThatShowsAChangeIsRepeated() {
+    followAndWrite("mine");
+    record.unfollow();
+    store.put(KEY, "first");
+    changesAfterReads = 1;
+    List<Optional<String>> answers = new ArrayList<>();
+    record.readUntilUnchanged(() -> answers.add(last()));
+    loop.run();
+    assertEquals(List.of(Optional.of("later")), answers);
+  }
+
+  @Test
+  void aReadThatShowsNoChangeIsNotRepeated() {
+    followAndWrite("mine");
+    List<Integer> reads = new ArrayList<>();
+    record.readUntilUnchanged(() -> reads.add(store.reads.get(KEY)));
+    loop.run();
+    assertEquals(List.of(2), reads);
+  }
+
+  @Test
+  void aRecordThatKeepsChangingIsNotReadForever() {
+    store.put(KEY, "first");
+    changesAfterReads = 100;
+    List<Integer> reads = new ArrayList<>();
+    record.readUntilUnchanged(() -> reads.add(store.reads.get(KEY)));
+    loop.run();
+    assertEquals(List.of(11), reads);
+  }
+
+  @Test
   void anUnreadableVersionIsReadAgain() {
     followAndWrite("mine");
     store.put(KEY, UNREADABLE);
@@ -216,6 +248,10 @@ class RecordClientTest {
     @Override
     public void recordSeen(long version, Optional<String> content) {
       seen.add(content);
+      if (changesAfterReads > 0) {
+        changesAfterReads--;
+        store.put(KEY, "later");
+      }
     }
 
     @Override
