@@ -32,6 +32,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Answers can arrive out of order, so one that is older than the last answer for the same record
  * is discarded. Answers are ordered by their log index, so this also works for deleted records.
+ *
+ * <p>An event contains the committed record, so it can answer the read that its hint causes. A
+ * query takes two or three round trips, and needs the voters' leader, which may be shutting down.
  */
 final class RecordMap implements VoterClient.Listener {
 
@@ -46,6 +49,7 @@ final class RecordMap implements VoterClient.Listener {
   // All fields below are confined to the loop.
   private final Map<String, Long> newest = new HashMap<>(); // The index of the last answer.
   private final Map<String, Long> polled = new HashMap<>(); // The versions found by polling.
+  private final UnreadEvents unread;
   private Iterator<String> next = List.<String>of().iterator(); // To be polled.
 
   /**
@@ -55,6 +59,7 @@ final class RecordMap implements VoterClient.Listener {
     this.client = client;
     this.loop = loop;
     this.poll = poll;
+    this.unread = new UnreadEvents(client.time());
   }
 
   void start() {
@@ -63,10 +68,27 @@ final class RecordMap implements VoterClient.Listener {
   }
 
   CompletableFuture<Optional<StoredRecord>> read(String path) {
-    return client.query(
+    return client.queryUnlessKnown(
+        () -> takeFromEvent(path).map(Optional::of),
         MapOperations.readOperation(path),
         (index, answer) -> isNewest(path, index),
         RecordMap::readResult);
+  }
+
+  /*
+   * While no event is missing, the last one for a record shows it as of the latest log entry that
+   * this client knows of. So it is at least as new as every earlier answer and hint, even those for
+   * other records. Only the voters can tell that a record has not changed, so an event never repeats
+   * a version that a read or write has returned.
+   */
+  private Optional<StoredRecord> takeFromEvent(String path) {
+    Optional<StoredRecord> found =
+        unread
+            .take(path)
+            .filter(record -> client.hasAllEvents())
+            .filter(record -> record.version() > newest.getOrDefault(path, 0L));
+    found.ifPresent(record -> newest.put(path, record.version()));
+    return found;
   }
 
   /** The paths of all records. */
@@ -115,15 +137,23 @@ final class RecordMap implements VoterClient.Listener {
     Object[] arguments = SERIALIZER.decode(event);
     AtomicMapEvent<?, ?> change = (AtomicMapEvent<?, ?>) arguments[0];
     Versioned<?> now = change.newValue();
-    watchers.hint((String) change.key(), now == null ? Hint.UNKNOWN : now.version());
+    String path = (String) change.key();
+    if (now != null && watchers.has(path) && client.isLatestEvent(now.version())) {
+      unread.put(path, new StoredRecord(now.version(), (byte[]) now.value()));
+    } else {
+      unread.remove(path);
+    }
+    watchers.hint(path, now == null ? Hint.UNKNOWN : now.version());
   }
 
   @Override
   public void anythingChanged() {
+    unread.clear();
     watchers.hintAll();
   }
 
   private void poll() {
+    unread.removeExpired();
     if (!next.hasNext()) {
       List<String> watched = watchers.paths();
       polled.keySet().retainAll(watched);

@@ -138,9 +138,35 @@ final class VoterClient {
   /** Retries a query until an answer is accepted or the caller cancels it. */
   <T> CompletableFuture<T> query(
       PrimitiveOperation operation, Check check, Function<byte @Nullable [], T> result) {
+    return queryUnlessKnown(Optional::empty, operation, check, result);
+  }
+
+  /** Like {@link #query}, but asks no voter if {@code known} has the answer. */
+  <T> CompletableFuture<T> queryUnlessKnown(
+      Supplier<Optional<T>> known,
+      PrimitiveOperation operation,
+      Check check,
+      Function<byte @Nullable [], T> result) {
     Query<T> query = new Query<>(operation, check, result, new CompletableFuture<>());
-    loop.execute(() -> send(query));
+    loop.execute(() -> known.get().ifPresentOrElse(query.answer()::complete, () -> send(query)));
     return query.answer();
+  }
+
+  /**
+   * Whether the listener has had every event since {@link Listener#anythingChanged}, up to the
+   * latest log entry that any answer has named. Call it on the loop.
+   */
+  boolean hasAllEvents() {
+    return session != null && session.isListening && session.event >= applied;
+  }
+
+  /** False for an event that a later one has overtaken. Call it on the loop. */
+  boolean isLatestEvent(long index) {
+    return session != null && session.event == index;
+  }
+
+  TimeSource time() {
+    return time;
   }
 
   /**
@@ -334,7 +360,7 @@ final class VoterClient {
       return;
     }
     protocol.registerPublishListener(opened.id, event -> receive(opened, event), loop);
-    command(MapOperations.listen(), answer -> opened).thenRun(this::tellAnythingChanged);
+    command(MapOperations.listen(), answer -> opened).thenAccept(this::startedListening);
     keepAlive();
     Deque<Waiting> now = new ArrayDeque<>(waiting);
     waiting.clear();
@@ -355,7 +381,8 @@ final class VoterClient {
     }
   }
 
-  private void tellAnythingChanged() {
+  private void startedListening(Session in) {
+    in.isListening = true;
     if (listener != null) {
       listener.anythingChanged();
     }
@@ -444,6 +471,7 @@ final class VoterClient {
 
     private final SessionId id;
     private final TreeSet<Long> unanswered = new TreeSet<>();
+    private boolean isListening; // Whether the voters have confirmed that they send events.
     private long commands;
     private long event; // The index of the last event.
     private long appliedBefore; // At the last keep-alive.
