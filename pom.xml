@@ -60,6 +60,8 @@
   </modules>
 
   <properties>
+    <!-- The name of this release, for the manifests, the help and the log. docs/reference/versions.md lists them all. -->
+    <primacy.release>preview 7</primacy.release>
     <!-- The public address of the source code, for example https://HOST/OWNER/primacy. Releases are not published before
          it is set. -->
     <public.url />
@@ -661,6 +663,7 @@
               </manifest>
               <manifestEntries>
                 <Automatic-Module-Name>${automatic.module.name}</Automatic-Module-Name>
+                <Primacy-Release>${primacy.release}</Primacy-Release>
               </manifestEntries>
             </archive>
             <skipIfEmpty>true</skipIfEmpty>
@@ -780,6 +783,11 @@
             </goals>
             <configuration>
               <skipSource>${not.published}</skipSource>
+              <archive>
+                <manifestEntries>
+                  <Primacy-Release>${primacy.release}</Primacy-Release>
+                </manifestEntries>
+              </archive>
             </configuration>
           </execution>
         </executions>
@@ -1121,6 +1129,11 @@
                   <excludePackageNames>*.internal,*.internal.*,*.internal.*.*</excludePackageNames>
                   <bottom />
                   <quiet>true</quiet>
+                  <archive>
+                    <manifestEntries>
+                      <Primacy-Release>${primacy.release}</Primacy-Release>
+                    </manifestEntries>
+                  </archive>
                 </configuration>
               </execution>
             </executions>

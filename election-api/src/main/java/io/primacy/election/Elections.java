@@ -1,5 +1,6 @@
 package io.primacy.election;
 
+import io.primacy.election.internal.Release;
 import io.primacy.election.spi.ElectionProvider;
 import io.primacy.election.spi.Environment;
 import io.primacy.election.spi.Registration;
@@ -57,7 +58,9 @@ public interface Elections extends AutoCloseable {
 
   /** Opens the elections with custom clocks and threads, for example in virtual time for tests. */
   static Elections open(ElectionsConfig config, Environment environment) {
-    return io.primacy.election.core.node.Node.open(config, environment);
+    Elections elections = io.primacy.election.core.node.Node.open(config, environment);
+    Release.logOnFirstOpen();
+    return elections;
   }
 
   /** The providers on the class path, sorted by name. Providers that fail to load are omitted. */

@@ -1,5 +1,6 @@
 package io.primacy.election.node;
 
+import io.primacy.election.internal.Release;
 import io.primacy.election.node.backends.InstalledBackends;
 import io.primacy.election.node.console.LogConfigurator;
 import io.primacy.election.node.console.NodeThreads;
@@ -100,6 +101,7 @@ public final class Main {
    * a fifth of its time.
    */
   private static int status(Path config) {
+    Release.setLogsOnOpen(false);
     PrintWriter out = new PrintWriter(System.out, false, Charset.defaultCharset());
     try {
       return StatusCommand.of(config, out).call();
@@ -129,6 +131,7 @@ public final class Main {
 
   /** Reads and executes a command line. */
   public static CommandLine commandLine(String... args) {
+    Release.setLogsOnOpen(false);
     CommandLine primacy;
     // Register only the requested command, because reading the annotations of all of them slows
     // down startup.
@@ -137,6 +140,7 @@ public final class Main {
       primacy.addSubcommand(args[0], type(args[0]));
     } else {
       primacy = new CommandLine(new Main());
+      primacy.getCommandSpec().usageMessage().footer("", "Release: Primacy " + Release.name());
       primacy
           .getHelpSectionMap()
           .put(UsageMessageSpec.SECTION_KEY_COMMAND_LIST, CommandGroups::render);

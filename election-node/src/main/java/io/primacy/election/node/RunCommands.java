@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import io.primacy.election.Candidacy;
 import io.primacy.election.ElectionsConfig;
 import io.primacy.election.internal.Advice;
+import io.primacy.election.internal.Release;
 import io.primacy.election.node.config.CandidacyConfig;
 import io.primacy.election.node.config.NodeConfig;
 import io.primacy.election.node.config.NodeConfig.WitnessConfig;
@@ -98,6 +99,7 @@ final class RunCommands {
       if (supervised) {
         return Supervisor.run(node, events, unsupervised(), Optional.empty());
       }
+      Release.setLogsOnOpen(true);
       throw NodeProcess.run(node, events, new NoWork()); // Returns only if the node failed.
     }
 
@@ -232,6 +234,8 @@ final class RunCommands {
 
     private int lead(NodeConfig node, Optional<OnceOptions> once, EventSink events)
         throws InterruptedException {
+      // Cron mails a job's output, and with --json a script parses standard error.
+      Release.setLogsOnOpen(once.isEmpty() && !output.json());
       ProcessGroup group = ProcessGroup.of(requireNonNull(System.getProperty(GROUP)));
       CompletableFuture<Void> finished = new CompletableFuture<>();
       ProgramRunner runner =

@@ -180,6 +180,12 @@ class MainTest {
   }
 
   @Test
+  void helpNamesTheReleaseButTheVersionDoesNot() {
+    assertThat(run("--help").out()).containsPattern("\nRelease: Primacy preview \\d+\n");
+    assertEquals("primacy 0.1.0\n", run("--version").out());
+  }
+
+  @Test
   void helpTellsTheExitCodes() {
     Answer answer = run("--help");
     assertEquals(0, answer.code());

@@ -11,6 +11,7 @@ import ch.qos.logback.classic.spi.LogbackServiceProvider;
 import ch.qos.logback.core.ConsoleAppender;
 import ch.qos.logback.core.encoder.EncoderBase;
 import ch.qos.logback.core.spi.ContextAwareBase;
+import io.primacy.election.internal.Release;
 import io.primacy.election.spi.Excerpt;
 import io.primacy.election.spi.Secrets;
 import java.io.OutputStream;
@@ -55,6 +56,8 @@ public final class LogConfigurator extends ContextAwareBase implements Configura
     setLevel(context, "primacy.audit", "primacy.log.audit", "INFO");
     // One line for each significant change of an adaptive lease.
     setLevel(context, "primacy.lease", "primacy.log.lease", "INFO");
+    // One line when a node starts.
+    setLevel(context, Release.LOGGER, "primacy.log.release", "INFO");
     // Configuration warnings. Even commands print these, although they otherwise print only errors.
     setLevel(context, "primacy.config", "primacy.log.config", "WARN");
     // Libraries are noisy while a store is unreachable, and the node reports that itself.

@@ -3,6 +3,7 @@ package io.primacy.election.node.run;
 import io.primacy.election.ElectionsConfig;
 import io.primacy.election.VoterGroup;
 import io.primacy.election.VoterStatus.State;
+import io.primacy.election.internal.Release;
 import io.primacy.election.internal.VoterMonitor;
 import io.primacy.election.internal.VoterTexts;
 import io.primacy.election.node.console.EventSink;
@@ -92,6 +93,7 @@ public final class WitnessProcess {
       backend.close();
       throw e;
     }
+    Release.log();
     witness.logStoreWarnings();
     NodeThreads.onShutdown(witness::stop);
     // SIGHUP makes a node reload its configuration. Without a handler, it would terminate the
