@@ -6,6 +6,7 @@ import com.example.hotcold.ExampleCopy.Terminal;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.jar.JarFile;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -44,6 +45,7 @@ final class HotColdTest {
       Terminal small = example.run(startSmall).awaitOutput("small has started");
       Terminal big = example.run(startBig).awaitNextEntry();
       small.awaitOutput("to=STANDBY");
+      assertThat(big.output()).containsOnlyOnce("INFO Starting Primacy preview");
 
       // A crash.
       big.kill();
@@ -67,6 +69,30 @@ final class HotColdTest {
         assertThat(terminal.output()).doesNotContain("The ledger refused", "Cannot book");
       }
     }
+  }
+
+  @Test
+  @Tag("service")
+  void theJarsOfPrimacyNameTheirRelease() throws IOException {
+    try (Stream<Path> files = Files.list(ExampleCopy.SOURCE.resolve("target/lib"))) {
+      assertThat(files.filter(file -> file.getFileName().toString().startsWith("primacy-")))
+          .isNotEmpty()
+          .allSatisfy(
+              file -> {
+                try (JarFile jar = new JarFile(file.toFile())) {
+                  assertThat(jar.getManifest().getMainAttributes().getValue("Primacy-Release"))
+                      .matches("preview \\d+");
+                }
+              });
+    }
+  }
+
+  /* Windows separates the entries of a class path differently. */
+  @Test
+  void noCommandHasSeveralEntriesOnItsClassPath() {
+    assertThat(ExampleCopy.SOURCE.resolve("README.md"))
+        .content()
+        .doesNotContainPattern("-cp \\S*[:;]");
   }
 
   @Test
