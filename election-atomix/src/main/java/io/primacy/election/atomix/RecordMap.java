@@ -67,6 +67,7 @@ final class RecordMap implements VoterClient.Listener {
     loop.schedule(poll, this::poll);
   }
 
+  @SuppressWarnings("OptionalMapToOptional") // An unknown answer is not a missing record.
   CompletableFuture<Optional<StoredRecord>> read(String path) {
     return client.queryUnlessKnown(
         () -> takeFromEvent(path).map(Optional::of),
