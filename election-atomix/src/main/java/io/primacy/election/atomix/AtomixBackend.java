@@ -7,6 +7,7 @@ import io.atomix.protocols.raft.partition.impl.RaftClientCommunicator;
 import io.primacy.election.StoreStatus;
 import io.primacy.election.VoterStatus;
 import io.primacy.election.atomix.Network.StaticMembership;
+import io.primacy.election.internal.HintedRead;
 import io.primacy.election.spi.BackendContext;
 import io.primacy.election.spi.BackendException;
 import io.primacy.election.spi.Calls;
@@ -139,7 +140,7 @@ final class AtomixBackend implements EmbeddedBackend {
     String path = path(key);
     return calls.follow(
         "read " + path,
-        records.read(path),
+        HintedRead.isOf(key) ? records.readAfterHint(path) : records.read(path),
         Function.identity(),
         why -> {
           throw why;

@@ -23,6 +23,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -67,10 +68,19 @@ final class RecordMap implements VoterClient.Listener {
     loop.schedule(poll, this::poll);
   }
 
-  @SuppressWarnings("OptionalMapToOptional") // An unknown answer is not a missing record.
   CompletableFuture<Optional<StoredRecord>> read(String path) {
+    return read(path, Optional::empty);
+  }
+
+  CompletableFuture<Optional<StoredRecord>> readAfterHint(String path) {
+    return read(path, () -> takeFromEvent(path));
+  }
+
+  @SuppressWarnings("OptionalMapToOptional") // An unknown answer is not a missing record.
+  private CompletableFuture<Optional<StoredRecord>> read(
+      String path, Supplier<Optional<StoredRecord>> known) {
     return client.queryUnlessKnown(
-        () -> takeFromEvent(path).map(Optional::of),
+        () -> known.get().map(Optional::of),
         MapOperations.readOperation(path),
         (index, answer) -> isNewest(path, index),
         RecordMap::readResult);

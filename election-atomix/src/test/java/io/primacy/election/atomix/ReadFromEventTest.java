@@ -71,6 +71,15 @@ final class ReadFromEventTest {
   }
 
   @Test
+  void aReadThatNoHintHasCausedAsksAVoter() {
+    var read = records.read("x");
+    runLoop();
+
+    assertThat(read).isNotDone();
+    assertThat(queries).hasSize(1);
+  }
+
+  @Test
   void theLatestEventAnswers() {
     change("x", 10, 11);
     assertReadsWithoutQuery(11);
@@ -167,14 +176,14 @@ final class ReadFromEventTest {
 
   private void assertReadsWithoutQuery(long version) {
     int before = queries.size();
-    var read = records.read("x");
+    var read = records.readAfterHint("x");
     runLoop();
     assertThat(read).isCompletedWithValue(Optional.of(new StoredRecord(version, value(version))));
     assertThat(queries).hasSize(before);
   }
 
   private void assertReadAsksAVoter() {
-    var read = records.read("x");
+    var read = records.readAfterHint("x");
     runLoop();
     assertThat(read).isNotDone();
     answerQuery(99);

@@ -24,7 +24,6 @@ import org.jspecify.annotations.Nullable;
 public final class RecordClient<T> extends RecordReader {
 
   private static final Logger LOG = System.getLogger(RecordClient.class.getName());
-  private static final int MAX_REPEATED_READS = 10;
 
   private static final WriteOutcome NO_ANSWER_YET =
       new WriteOutcome.Unknown(new BackendException("The store has not answered yet"));
@@ -93,26 +92,6 @@ public final class RecordClient<T> extends RecordReader {
   public void follow() {
     watch = context.store().watch(key, this::hint);
     read();
-  }
-
-  /**
-   * Like {@link #readAgain}, but repeats a read that shows a change, up to a limit. A store may
-   * answer with the change that it has just hinted at, although a later one is already committed.
-   */
-  public void readUntilUnchanged(Runnable then) {
-    readUntilUnchanged(MAX_REPEATED_READS, then);
-  }
-
-  private void readUntilUnchanged(int repeats, Runnable then) {
-    long before = latest;
-    readAgain(
-        () -> {
-          if (latest == before || repeats == 0) {
-            then.run();
-          } else {
-            readUntilUnchanged(repeats - 1, then);
-          }
-        });
   }
 
   public boolean isFollowed() {

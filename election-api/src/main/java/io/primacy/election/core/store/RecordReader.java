@@ -104,7 +104,7 @@ public abstract class RecordReader {
     takeHints();
   }
 
-  /** Calls back after a read that began after this call. Like any read, it may be stale. */
+  /** Reads the record, and calls back when the result is newer than this call. */
   public void readAgain(Runnable then) {
     List<Runnable> more = new ArrayList<>(callers);
     more.add(then);
@@ -113,6 +113,10 @@ public abstract class RecordReader {
   }
 
   public void read() {
+    read(false);
+  }
+
+  private void read(boolean followsHint) {
     if (closed) {
       return;
     }
@@ -127,6 +131,7 @@ public abstract class RecordReader {
         .read(
             key,
             urgent,
+            followsHint,
             result -> {
               reading = false;
               if (closed) {
@@ -156,7 +161,7 @@ public abstract class RecordReader {
     long version = pendingHint;
     pendingHint = NO_HINT;
     if (!isKnown(version) && (!callers.isEmpty() || readsAfterHint())) {
-      read();
+      read(callers.isEmpty() && version != Hint.UNKNOWN);
     }
   }
 

@@ -2,6 +2,7 @@ package io.primacy.election.core.store;
 
 import io.primacy.election.ElectionException;
 import io.primacy.election.internal.Advice;
+import io.primacy.election.internal.HintedRead;
 import io.primacy.election.spi.BackendException;
 import io.primacy.election.spi.ElectionBackend;
 import io.primacy.election.spi.ElectionBackend.Hint;
@@ -133,9 +134,20 @@ public final class StoreClient {
 
   /** Reads; the answer is null when the read failed, see {@link #failures}. */
   public void read(RecordKey key, boolean urgent, Consumer<@Nullable Optional<StoredRecord>> then) {
+    read(key, urgent, false, then);
+  }
+
+  /**
+   * @param followsHint see {@link HintedRead}
+   */
+  void read(
+      RecordKey key,
+      boolean urgent,
+      boolean followsHint,
+      Consumer<@Nullable Optional<StoredRecord>> then) {
     calls.submit(
         urgent,
-        () -> backend.read(key),
+        () -> followsHint ? HintedRead.during(key, () -> backend.read(key)) : backend.read(key),
         (record, error) -> {
           readLinkage.answered(error);
           if (record == null || error != null) {

@@ -32,7 +32,6 @@ class RecordClientTest {
   private final ManualStore store = new ManualStore();
   private final List<Optional<String>> seen = new ArrayList<>();
   private int decoded;
-  private int changesAfterReads;
   private final RecordClient<String> record =
       new RecordClient<>(
           KEY,
@@ -73,6 +72,20 @@ class RecordClientTest {
     store.hint(KEY, store.lastVersion() - 1);
     loop.run();
     assertEquals(2, store.reads.get(KEY), "the hint named another version than is known");
+  }
+
+  @Test
+  void onlyAReadThatNobodyWaitsForMayBeAnsweredByItsHint() {
+    followAndWrite("mine");
+    record.readAgain(() -> {});
+    record.readAgain(() -> {}); // Queued like a hint, behind the first.
+    store.put(KEY, "theirs");
+    loop.run();
+    assertEquals(0, store.hintedReads);
+
+    store.put(KEY, "later");
+    loop.run();
+    assertEquals(1, store.hintedReads);
   }
 
   /* As when a watch has been set, which names no version. */
@@ -137,37 +150,6 @@ class RecordClientTest {
     loop.run();
     assertEquals(Optional.of("anew"), last());
     assertEquals(2, decoded);
-  }
-
-  @Test
-  void aReadThatShowsAChangeIsRepeated() {
-    followAndWrite("mine");
-    record.unfollow();
-    store.put(KEY, "first");
-    changesAfterReads = 1;
-    List<Optional<String>> answers = new ArrayList<>();
-    record.readUntilUnchanged(() -> answers.add(last()));
-    loop.run();
-    assertEquals(List.of(Optional.of("later")), answers);
-  }
-
-  @Test
-  void aReadThatShowsNoChangeIsNotRepeated() {
-    followAndWrite("mine");
-    List<Integer> reads = new ArrayList<>();
-    record.readUntilUnchanged(() -> reads.add(store.reads.get(KEY)));
-    loop.run();
-    assertEquals(List.of(2), reads);
-  }
-
-  @Test
-  void aRecordThatKeepsChangingIsNotReadForever() {
-    store.put(KEY, "first");
-    changesAfterReads = 100;
-    List<Integer> reads = new ArrayList<>();
-    record.readUntilUnchanged(() -> reads.add(store.reads.get(KEY)));
-    loop.run();
-    assertEquals(List.of(11), reads);
   }
 
   @Test
@@ -248,10 +230,6 @@ class RecordClientTest {
     @Override
     public void recordSeen(long version, Optional<String> content) {
       seen.add(content);
-      if (changesAfterReads > 0) {
-        changesAfterReads--;
-        store.put(KEY, "later");
-      }
     }
 
     @Override

@@ -5,6 +5,7 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import static java.util.concurrent.CompletableFuture.failedFuture;
 
 import io.primacy.election.core.record.StoreState;
+import io.primacy.election.internal.HintedRead;
 import io.primacy.election.spi.BackendException;
 import io.primacy.election.spi.ElectionBackend;
 import io.primacy.election.spi.Registration;
@@ -37,6 +38,9 @@ public final class ManualStore implements ElectionBackend {
 
   /** The number of reads of each record. */
   public final Map<RecordKey, Integer> reads = new ConcurrentHashMap<>();
+
+  /** The number of reads that were marked as a {@link HintedRead}. */
+  public int hintedReads;
 
   /** The number of attempts to write each record. */
   public final Map<RecordKey, Integer> writes = new ConcurrentHashMap<>();
@@ -155,6 +159,7 @@ public final class ManualStore implements ElectionBackend {
   @Override
   public CompletionStage<Optional<StoredRecord>> read(RecordKey key) {
     calls.incrementAndGet();
+    hintedReads += HintedRead.isOf(key) ? 1 : 0;
     reads.merge(key, 1, Integer::sum);
     if (onRead != null) {
       return onRead.get();
