@@ -7,7 +7,11 @@ package io.primacy.election;
 public interface ShardWorker {
 
   /**
-   * This node owns the shard. Start its work, then return.
+   * This node owns the shard. Start its work, then return. If that work dies later, call {@link
+   * OwnedShard#fail}.
+   *
+   * <p>A node can lose a shard and get it again while earlier work still runs. So keep state such
+   * as a fence entry with {@code owned}, never under the name of the shard.
    *
    * @param owned check {@link OwnedShard#isHeld} before each action, and send its {@linkplain
    *     OwnedShard#token token} to each resource that can check it

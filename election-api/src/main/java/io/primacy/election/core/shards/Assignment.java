@@ -133,6 +133,22 @@ final class Assignment {
     return prepared;
   }
 
+  /**
+   * Spreads the shards without a standby over the members whose health checks fail. Such a standby
+   * is better than none if the owner crashes, or its work does not start.
+   */
+  static Map<String, Place> withLastResort(Map<String, Place> places, Set<String> avoided) {
+    Map<String, Place> result = new TreeMap<>(places);
+    result.replaceAll(
+        (shard, place) ->
+            place.standby().isPresent()
+                ? place
+                : new Place(
+                    place.owner(),
+                    avoided.stream().min((one, other) -> compareHashes(shard, one, shard, other))));
+    return result;
+  }
+
   // ---- Owners
 
   Map<String, String> owners(Map<String, String> before, boolean rebalance) {

@@ -8,6 +8,7 @@ import io.primacy.election.core.shards.GroupContext.PlanListener;
 import io.primacy.election.core.shards.GroupContext.PlanRecord;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -20,6 +21,9 @@ import org.jspecify.annotations.Nullable;
 final class CurrentPlan {
 
   private static final Logger LOG = System.getLogger(GroupContext.LOGGER_NAME);
+
+  /** The most shards that a message lists. */
+  private static final int MAX_NAMED = 10;
 
   private final ShardGroup group;
   private final GroupContext context;
@@ -93,13 +97,41 @@ final class CurrentPlan {
   private void decode(byte[] content) {
     try {
       Plan found = Plan.decode(content);
-      if (plan.isPresent() && !found.isFor(group)) {
+      // A node that was refused has the wrong number itself, and must not blame the record.
+      if (plan.filter(last -> last.isFor(group)).isPresent() && !found.isFor(group)) {
         reject("it distributes " + found.count() + " shards");
       } else {
+        warnOfDropped(found);
         plan = Optional.of(found);
       }
     } catch (Plan.UnreadablePlanException e) {
       reject(String.valueOf(e.getMessage()));
+    }
+  }
+
+  /** The planner's list still decides, because an older list looks just like a removal. */
+  private void warnOfDropped(Plan next) {
+    if (group.numbered()) {
+      return;
+    }
+    List<String> dropped =
+        places().keySet().stream()
+            .filter(
+                shard -> group.weights().containsKey(shard) && !next.places().containsKey(shard))
+            .sorted()
+            .toList();
+    if (!dropped.isEmpty()) {
+      LOG.log(
+          Level.WARNING,
+          ("The plan of %s drops shards that %s lists, so they stop: %s%s. The planner's list lacks"
+                  + " them. Unless you are removing them, give all nodes the same list.")
+              .formatted(
+                  group.name(),
+                  context.node(),
+                  String.join(", ", dropped.stream().limit(MAX_NAMED).toList()),
+                  dropped.size() > MAX_NAMED
+                      ? " and " + (dropped.size() - MAX_NAMED) + " more"
+                      : ""));
     }
   }
 

@@ -1,6 +1,7 @@
 package io.primacy.election.core.shards;
 
 import io.primacy.election.LeaderElection;
+import io.primacy.election.Leadership;
 import io.primacy.election.Timing;
 import io.primacy.election.spi.Registration;
 import io.primacy.election.spi.TimeSource;
@@ -34,6 +35,9 @@ interface GroupContext {
    * only if the application uses the election itself.
    */
   void releaseShard(String election);
+
+  /** See {@link io.primacy.election.OwnedShard#fail}. Any thread may call this. */
+  void failShard(Leadership owned, Throwable cause);
 
   /** This node has left a group, and can join it again. */
   void hasLeft(String group);

@@ -7,6 +7,7 @@ import io.primacy.election.ElectionView;
 import io.primacy.election.ElectionView.Candidate;
 import io.primacy.election.LeaderElection;
 import io.primacy.election.ShardGroup;
+import io.primacy.election.internal.ShardMembers;
 import io.primacy.election.spi.Registration;
 import java.util.HashMap;
 import java.util.List;
@@ -74,7 +75,7 @@ final class Membership {
         Map.of(
             Planner.CAPACITY, String.valueOf(group.capacity()),
             Planner.ZONE, group.zone(),
-            Planner.SHARDS, String.valueOf(group.weights().size()));
+            ShardMembers.SHARDS, String.valueOf(group.weights().size()));
     CompletionStage<Void> recorded =
         campaign(election, Candidacy.plain().withAttributes(attributes), planner);
     refused = recorded.toCompletableFuture().isCompletedExceptionally();

@@ -1,6 +1,7 @@
 package io.primacy.election.core.shards;
 
 import io.primacy.election.LeaderElection;
+import io.primacy.election.Leadership;
 import io.primacy.election.Timing;
 import io.primacy.election.core.loop.Serial;
 import io.primacy.election.core.loop.Timer;
@@ -33,6 +34,8 @@ public final class ShardGroupContext implements GroupContext {
     LeaderElection follow(String election);
 
     void release(String election);
+
+    void fail(Leadership owned, Throwable cause);
 
     void hasLeft(String group);
 
@@ -78,6 +81,11 @@ public final class ShardGroupContext implements GroupContext {
   @Override
   public void releaseShard(String election) {
     node.release(election);
+  }
+
+  @Override
+  public void failShard(Leadership owned, Throwable cause) {
+    node.fail(owned, cause);
   }
 
   @Override

@@ -10,7 +10,7 @@ import java.util.Set;
  *
  * @param name the name that operators see
  * @param elections the elections in which this node must not lead while the check fails; empty for
- *     all
+ *     all, which also moves its shards to healthy nodes
  * @param schedule when it runs
  * @param check the check itself
  */

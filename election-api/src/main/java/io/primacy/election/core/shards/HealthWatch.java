@@ -1,0 +1,72 @@
+package io.primacy.election.core.shards;
+
+import io.primacy.election.ElectionView;
+import io.primacy.election.ElectionView.Candidate;
+import io.primacy.election.ShardGroup;
+import io.primacy.election.internal.ShardMembers;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * Follows the {@link MemberHealth} of a group, and logs when it costs this node its shards. Every
+ * member does this, so that the next planner agrees with the last. Confined to the group's serial
+ * executor.
+ */
+final class HealthWatch {
+
+  private static final Logger LOG = System.getLogger(GroupContext.LOGGER_NAME);
+
+  private final String group;
+  private final GroupContext context;
+  private final Alarm alarm;
+  private MemberHealth health;
+  private boolean warned;
+
+  /**
+   * @param alarm rings when {@link #update} is due again
+   */
+  HealthWatch(ShardGroup group, GroupContext context, Alarm alarm) {
+    this.group = group.name();
+    this.context = context;
+    this.alarm = alarm;
+    this.health = MemberHealth.initial(group.rebalanceAfter());
+  }
+
+  /** The members that should get no shards. */
+  Set<String> avoided() {
+    return health.avoided();
+  }
+
+  void update(ElectionView view, Set<String> members, Optional<Plan> plan, long now) {
+    Map<String, String> failures = new HashMap<>();
+    for (Candidate each : view.candidates()) {
+      ShardMembers.failedChecks(each).ifPresent(checks -> failures.put(each.node(), checks));
+    }
+    health = health.next(members, failures.keySet(), now);
+    health.nextChange(now).ifPresent(alarm::atLatest);
+
+    String self = context.node();
+    String checks = failures.get(self);
+    if (!avoided().contains(self)) {
+      warned = false;
+    } else if (!warned && checks != null && plan.filter(this::leavesThisNodeOut).isPresent()) {
+      warned = true;
+      LOG.log(
+          Level.WARNING,
+          ("The shards of %s move away from %s, because a health check fails (%s). If only a"
+                  + " leader needs that check, name the leader's election in"
+                  + " primacy.health.checks.NAME.elections, in primacy.database.elections, or"
+                  + " where your code adds the check.")
+              .formatted(group, self, checks));
+    }
+  }
+
+  /** A planner of an earlier release ignores health. */
+  private boolean leavesThisNodeOut(Plan plan) {
+    return plan.places().values().stream().noneMatch(place -> place.owner().equals(context.node()));
+  }
+}

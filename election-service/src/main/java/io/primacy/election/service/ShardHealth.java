@@ -1,0 +1,36 @@
+package io.primacy.election.service;
+
+import io.primacy.election.Elections;
+import io.primacy.election.internal.Administration;
+import io.primacy.election.internal.Internals;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/**
+ * Publishes the failed checks that cover all elections in this node's shard groups, whose planners
+ * then prefer other members. The node stays eligible there. Thread-safe; no method blocks.
+ */
+final class ShardHealth {
+
+  private final Optional<Administration> node;
+  private final Map<String, String> failures = new TreeMap<>(); // Guarded by this.
+
+  ShardHealth(Elections elections) {
+    this.node = Internals.find(elections);
+  }
+
+  synchronized void reject(String check, String reason) {
+    failures.put(check, reason);
+    publish();
+  }
+
+  synchronized void accept(String check) {
+    failures.remove(check);
+    publish();
+  }
+
+  private void publish() {
+    node.ifPresent(own -> own.adjustShardGroups(CandidacyController.publishing(failures)));
+  }
+}
