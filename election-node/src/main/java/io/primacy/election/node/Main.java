@@ -10,6 +10,7 @@ import io.primacy.election.node.operate.AcceptCommand;
 import io.primacy.election.node.operate.CommandOptions;
 import io.primacy.election.node.operate.DirectiveCommands;
 import io.primacy.election.node.operate.DoctorCommand;
+import io.primacy.election.node.operate.DrainCommand;
 import io.primacy.election.node.operate.DrillCommand;
 import io.primacy.election.node.operate.ExplainCommand;
 import io.primacy.election.node.operate.HandoverCommands;
@@ -174,7 +175,7 @@ public final class Main {
       case "resume" -> DirectiveCommands.Resume.class;
       case "prefer" -> DirectiveCommands.Prefer.class;
       case "priority" -> DirectiveCommands.Priority.class;
-      case "drain" -> DirectiveCommands.Drain.class;
+      case "drain" -> DrainCommand.class;
       case "undrain" -> DirectiveCommands.Undrain.class;
       case "retire" -> RetireCommand.class;
       case "stop-check" -> StopCheckCommand.class;

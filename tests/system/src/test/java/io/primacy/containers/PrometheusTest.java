@@ -48,10 +48,9 @@ class PrometheusTest {
   }
 
   @ParameterizedTest
-  @MethodSource("io.primacy.election.node.operate.Situation#all")
+  @MethodSource("io.primacy.election.node.operate.Situation#ofLeaders")
   void theAlertsFireAsInTheTableOfSituations(Situation situation) throws Exception {
-    List<Map<String, String>> scrapes = new ArrayList<>();
-    situation.play(15, (pair, second) -> scrapes.add(pair.scrape()));
+    List<Map<String, String>> scrapes = situation.scrapes(15);
 
     ObjectNode test = Json.object().put("interval", "15s");
     for (String series :
@@ -68,6 +67,13 @@ class PrometheusTest {
           test, row.from(), row.to(), row.alerts().stream().map(name -> "Primacy" + name).toList());
     }
     assertEquals(0, testRules(RULES, test), () -> situation + "\n" + output());
+  }
+
+  @ParameterizedTest
+  @MethodSource("io.primacy.election.node.operate.Situation#ofShards")
+  @Tag("soak")
+  void theAlertsFireForShardsAsInTheTable(Situation situation) throws Exception {
+    theAlertsFireAsInTheTableOfSituations(situation);
   }
 
   @Test

@@ -47,8 +47,10 @@ public final class DoctorCommand implements Callable<Integer> {
     if (findings.stream().anyMatch(each -> each.verdict() == Verdict.BAD)) {
       return "Something is wrong, see above.";
     }
-    return findings.stream().anyMatch(Finding::failedWork)
-        ? "Work has failed recently, see the notes above."
-        : "Nothing is wrong.";
+    return findings.stream()
+        .flatMap(each -> each.caveat().stream())
+        .findFirst()
+        .map(caveat -> caveat + ", see the notes above.")
+        .orElse("Nothing is wrong.");
   }
 }

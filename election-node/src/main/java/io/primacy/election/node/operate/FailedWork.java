@@ -44,6 +44,11 @@ record FailedWork(ElectionSnapshot election) {
         .map(failure -> what(candidate.node(), failure) + effect(candidate, failure));
   }
 
+  /** The failure without its effect on failback, which shards do not have. */
+  Optional<String> cause(Candidate candidate) {
+    return election.failure(candidate).map(failure -> what(candidate.node(), failure));
+  }
+
   /** Whether work has failed, and the leader, if there is one, is only trying again. */
   boolean isOutage() {
     return election.view().candidates().stream()

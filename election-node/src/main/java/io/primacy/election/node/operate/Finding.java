@@ -2,17 +2,18 @@ package io.primacy.election.node.operate;
 
 import io.primacy.election.node.console.Table;
 import java.util.Locale;
+import java.util.Optional;
 import picocli.CommandLine.Help.Ansi;
 
 /**
  * The result of one check. If it is bad, {@code found} also says what to do.
  *
- * @param failedWork whether it is a note that must not end in an all-clear
+ * @param caveat replaces the all-clear after a note
  */
-record Finding(Verdict verdict, String what, String found, boolean failedWork) {
+record Finding(Verdict verdict, String what, String found, Optional<String> caveat) {
 
   Finding(Verdict verdict, String what, String found) {
-    this(verdict, what, found, false);
+    this(verdict, what, found, Optional.empty());
   }
 
   static Finding good(String what, String found) {
@@ -21,6 +22,14 @@ record Finding(Verdict verdict, String what, String found, boolean failedWork) {
 
   static Finding note(String what, String found) {
     return new Finding(Verdict.NOTE, what, found);
+  }
+
+  static Finding failedWork(String what, String found) {
+    return new Finding(Verdict.NOTE, what, found, Optional.of("Work has failed recently"));
+  }
+
+  static Finding failedCheck(String what, String found) {
+    return new Finding(Verdict.NOTE, what, found, Optional.of("A health check fails"));
   }
 
   static Finding bad(String what, String found) {

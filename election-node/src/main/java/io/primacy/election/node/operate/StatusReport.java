@@ -92,7 +92,7 @@ record StatusReport(ElectionsConfig config, ClusterSnapshot snapshot, Optional<M
     }
     snapshot.elections().forEach(each -> append(text, new SuccessionPreview(each), ansi));
     snapshot.groups().forEach(group -> append(text, group, ansi));
-    ElectionDiagnosis.troubledShards(snapshot.troubledShards())
+    ShardDiagnosis.troubledShards(snapshot.troubledShards())
         .forEach(
             found ->
                 text.append(

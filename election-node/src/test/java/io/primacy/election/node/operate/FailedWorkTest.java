@@ -137,7 +137,7 @@ class FailedWorkTest {
             });
     pass(120);
 
-    assertThat(text(ElectionDiagnosis.troubledShards(snapshot().troubledShards())))
+    assertThat(text(ShardDiagnosis.troubledShards(snapshot().troubledShards())))
         .contains("BAD", ERROR);
   }
 

@@ -32,7 +32,7 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /** The preferred node big and its standby small, with their metrics, in virtual time. */
-public final class SimulatedPair implements AutoCloseable {
+final class SimulatedPair implements AutoCloseable {
 
   enum Fault {
     NONE,
@@ -88,7 +88,7 @@ public final class SimulatedPair implements AutoCloseable {
   }
 
   /** The values of the running nodes, by series. */
-  public Map<String, String> scrape() {
+  Map<String, String> scrape() {
     return running.values().stream()
         .flatMap(node -> node.registry.scrape().lines())
         .filter(line -> line.startsWith("primacy_"))

@@ -21,7 +21,7 @@ public record Situation(String broken, String fault, List<Row> rows) {
   /** What operators see between two times, in seconds. */
   public record Row(int from, int to, String commands, List<String> alerts) {}
 
-  public static List<Situation> all() throws IOException {
+  private static List<Situation> all() throws IOException {
     Map<String, Situation> all = new LinkedHashMap<>();
     try (InputStream table = Situation.class.getResourceAsStream("situations.txt")) {
       new String(table.readAllBytes(), StandardCharsets.UTF_8)
@@ -37,6 +37,18 @@ public record Situation(String broken, String fault, List<Row> rows) {
                       .add(row(cells)));
     }
     return List.copyOf(all.values());
+  }
+
+  static List<Situation> ofLeaders() throws IOException {
+    return all().stream().filter(each -> !each.isOfShards()).toList();
+  }
+
+  static List<Situation> ofShards() throws IOException {
+    return all().stream().filter(Situation::isOfShards).toList();
+  }
+
+  private boolean isOfShards() {
+    return broken.equals("shards");
   }
 
   private static Row row(String[] cells) {
@@ -55,7 +67,7 @@ public record Situation(String broken, String fault, List<Row> rows) {
   }
 
   /** Runs the trouble and its repair, and calls the observer every few seconds. */
-  public void play(int interval, ObjIntConsumer<SimulatedPair> observer) {
+  void play(int interval, ObjIntConsumer<SimulatedPair> observer) {
     try (SimulatedPair pair = begin()) {
       for (int second = 0; second <= rows.get(rows.size() - 1).to(); second += interval) {
         pair.advanceTo(second);
@@ -65,6 +77,62 @@ public record Situation(String broken, String fault, List<Row> rows) {
         }
       }
     }
+  }
+
+  /** The same for three shard workers. */
+  void playShards(int interval, ObjIntConsumer<SimulatedWorkers> observer) {
+    try (SimulatedWorkers workers = new SimulatedWorkers()) {
+      workers.settle(SimulatedWorkers.THREE);
+      long begun = workers.millis();
+      injectInto(workers);
+      for (int second = 0; second <= rows.get(rows.size() - 1).to(); second += interval) {
+        workers.advanceTo(begun + second * 1_000L);
+        observer.accept(workers, second);
+        if (second >= REPAIRED_AT) {
+          workers.repair();
+        } else if (fault.equals("rolling restart")) {
+          restartInTurn(workers, second);
+        }
+      }
+    }
+  }
+
+  private void injectInto(SimulatedWorkers workers) {
+    switch (fault) {
+      case "n1 is sick" -> workers.failsCheck.add("n1");
+      case "n1, n2 are sick" -> workers.failsCheck.addAll(List.of("n1", "n2"));
+      case "all are sick" -> workers.failsCheck.addAll(SimulatedWorkers.THREE);
+      case "bad release: n1" -> workers.breakWork((node, shard) -> node.equals("n1"));
+      case "bad release: n1, n2" -> workers.breakWork((node, shard) -> !node.equals("n3"));
+      case "poison shard" -> workers.breakWork((node, shard) -> shard.equals("7"));
+      case "shared outage" -> {
+        workers.failsCheck.addAll(SimulatedWorkers.THREE);
+        workers.breakWork((node, shard) -> true);
+      }
+      case "scale-out" -> workers.start("n4");
+      case "rolling restart" -> {}
+      default -> throw new IllegalArgumentException(fault);
+    }
+  }
+
+  private static void restartInTurn(SimulatedWorkers workers, int second) {
+    String node = SimulatedWorkers.THREE.get(second / 120);
+    if (second % 120 == 0) {
+      workers.stop(node);
+    } else if (second % 120 == 30) {
+      workers.start(node);
+    }
+  }
+
+  /** The metrics of the running nodes every few seconds, by series. */
+  public List<Map<String, String>> scrapes(int interval) {
+    List<Map<String, String>> scrapes = new ArrayList<>();
+    if (isOfShards()) {
+      playShards(interval, (workers, second) -> scrapes.add(workers.scrape()));
+    } else {
+      play(interval, (pair, second) -> scrapes.add(pair.scrape()));
+    }
+    return scrapes;
   }
 
   @Override

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.primacy.election.ElectionView;
 import io.primacy.election.service.internal.ElectionSnapshot;
+import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -19,10 +20,10 @@ import picocli.CommandLine.Help.Ansi;
 /** Compares the commands with situations.txt, and with what the nodes really do. */
 class SituationsTest {
 
-  private static final String ALL = "io.primacy.election.node.operate.Situation#all";
+  private static final String TABLE = "io.primacy.election.node.operate.Situation#";
 
   @ParameterizedTest
-  @MethodSource(ALL)
+  @MethodSource(TABLE + "ofLeaders")
   @Tag("slow")
   void theCommandsAnswerAsInTheTable(Situation situation) {
     TreeMap<Integer, Answers> seen = new TreeMap<>();
@@ -40,6 +41,43 @@ class SituationsTest {
                 .toList())
         .as(situation.toString())
         .isEqualTo(situation.rows().stream().map(Situation.Row::commands).toList());
+  }
+
+  @ParameterizedTest
+  @MethodSource(TABLE + "ofShards")
+  @Tag("slow")
+  void theCommandsAnswerForShardsAsInTheTable(Situation situation) {
+    TreeMap<Integer, List<String>> seen = new TreeMap<>();
+    situation.playShards(
+        15,
+        (workers, second) -> {
+          String verdict =
+              switch (DoctorCommand.summary(workers.doctor())) {
+                case "Nothing is wrong." -> "well";
+                case "Something is wrong, see above." -> "bad";
+                default -> "note";
+              };
+          seen.put(
+              second,
+              List.of(
+                  verdict,
+                  workers.refusals("n1").isEmpty() ? "yes" : "no",
+                  workers.refusals("n3").isEmpty() ? "yes" : "no"));
+        });
+
+    assertThat(
+            situation.rows().stream()
+                .map(row -> columns(seen.subMap(row.from(), row.to()).values()))
+                .toList())
+        .as(situation.toString())
+        .isEqualTo(situation.rows().stream().map(Situation.Row::commands).toList());
+  }
+
+  private static String columns(Collection<List<String>> answers) {
+    return Stream.of(0, 1, 2)
+        .map(column -> answers.stream().map(each -> each.get(column)).distinct().sorted())
+        .map(cell -> cell.collect(Collectors.joining(" ")))
+        .collect(Collectors.joining(" | "));
   }
 
   @ParameterizedTest

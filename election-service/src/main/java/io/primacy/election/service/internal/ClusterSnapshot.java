@@ -6,11 +6,14 @@ import io.primacy.election.Interruptions;
 import io.primacy.election.NodeView;
 import io.primacy.election.ShardGroupView;
 import io.primacy.election.VoterGroup;
+import io.primacy.election.internal.WorkState;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.TreeMap;
 
 /**
@@ -46,6 +49,43 @@ public record ClusterSnapshot(
 
   public List<ElectionView> views() {
     return elections.stream().map(ElectionSnapshot::view).toList();
+  }
+
+  /** Each group with its members and its troubled shards. */
+  public List<ShardGroupSnapshot> shardGroups() {
+    return groups.stream()
+        .map(
+            group ->
+                new ShardGroupSnapshot(
+                    group,
+                    elections.stream()
+                        .filter(each -> each.name().equals(group.group()))
+                        .findFirst(),
+                    troubledShards.stream()
+                        .filter(shard -> groupOf(shard).equals(group.group()))
+                        .toList()))
+        .toList();
+  }
+
+  /* Names can contain dots, so one group's name can begin with another's. */
+  private String groupOf(ElectionSnapshot shard) {
+    return groups.stream()
+        .map(ShardGroupView::group)
+        .filter(group -> shard.name().startsWith(group + "."))
+        .max(Comparator.comparingInt(String::length))
+        .orElse("");
+  }
+
+  /** How many elections have active work. Planning a shard group does not count. */
+  public long workingElections() {
+    return elections.stream()
+        .filter(each -> each.work().equals(Optional.of(WorkState.ACTIVE)))
+        .filter(each -> groups.stream().noneMatch(group -> group.group().equals(each.name())))
+        .count();
+  }
+
+  public long workingShards() {
+    return shardGroups().stream().mapToLong(ShardGroupSnapshot::working).sum();
   }
 
   /** Whether all records can be read, and everything that needs a leader or an owner has one. */

@@ -44,6 +44,11 @@ public final class StatusFields {
                 "unreadable", snapshot.damaged().stream().map(record -> unreadable(record, config)))
             .put("shard_groups", snapshot.groups().stream().map(StatusFields::shards))
             .put("interruptions", interruptions(snapshot.interruptions(), config));
+    if (!snapshot.groups().isEmpty()) {
+      document
+          .put("working_elections", snapshot.workingElections())
+          .put("working_shards", snapshot.workingShards());
+    }
     if (!snapshot.troubledShards().isEmpty()) {
       document.put(
           "troubled_shards",

@@ -12,6 +12,8 @@ import io.primacy.election.Elections;
 import io.primacy.election.EndReason;
 import io.primacy.election.LeaderElection;
 import io.primacy.election.Leadership;
+import io.primacy.election.OwnedShard;
+import io.primacy.election.ShardWorker;
 import io.primacy.election.node.config.NodeConfig;
 import io.primacy.election.tck.wire.FreePorts;
 import io.primacy.postgres.PostgresServer;
@@ -26,6 +28,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
@@ -180,6 +184,54 @@ class RunbooksTest {
       assertThat(root.resolve("log/systemctl")).hasContent("restart primacy@n2");
       assertThat(execute("primacy status --config n2.conf", 0)).contains("faulty disk");
     }
+  }
+
+  @Test
+  @Tag("soak")
+  void workingShardsAreProtectedAndFailingOnesCanBeRepaired() throws Exception {
+    servers.add(PostgresServer.start());
+    program("systemctl", "#!/bin/bash\n");
+    Set<String> poisoned = ConcurrentHashMap.newKeySet();
+    poisoned.addAll(Set.of("0", "1"));
+    ShardWorker worker =
+        new ShardWorker() {
+          @Override
+          public void granted(OwnedShard owned) {
+            if (poisoned.contains(owned.shard())) {
+              throw new IllegalStateException("no such table");
+            }
+          }
+
+          @Override
+          public void revoked(OwnedShard owned, EndReason reason) {}
+        };
+    try (Elections n1 = embedded("n1");
+        Elections n2 = embedded("n2")) {
+      execute("sed -i '/^elections/s/.*/}/' n1.conf"); // The commands cover the whole namespace.
+      n1.shards("customers", 2, shard -> worker);
+      n2.shards("customers", 2, shard -> worker);
+      awaitStatus("troubled_shards");
+      assertThat(execute("prepare_stop n1 n1.conf", 0)).doesNotContain("drained");
+
+      n1.election("ledger").campaign(Candidacy.plain()).toCompletableFuture().join();
+      n1.election("ledger").awaitLeadership(Duration.ofMinutes(2));
+      n2.election("ledger").campaign(Candidacy.plain()).toCompletableFuture().join();
+      assertThat(execute("prepare_stop n1 n1.conf", 0))
+          .contains("ledger: The work of n2 is active", "Not all shards work");
+
+      poisoned.remove("0");
+      awaitStatus("\"working_shards\":1");
+      assertThat(execute("prepare_stop n1 n1.conf", 1))
+          .contains("customers.1 fails", "n1 is no longer drained");
+      execute(commands("Shards fail").get(0));
+    }
+  }
+
+  private void awaitStatus(String text) {
+    execute(
+        "until [[ $(primacy status --json --config n1.conf) == *'"
+            + text
+            + "'* ]]; do sleep 1; done");
   }
 
   private Elections embedded(String node) throws IOException {

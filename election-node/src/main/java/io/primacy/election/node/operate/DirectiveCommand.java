@@ -1,0 +1,130 @@
+package io.primacy.election.node.operate;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.primacy.election.Actor;
+import io.primacy.election.DamagedRecordException;
+import io.primacy.election.Directives.Directive;
+import io.primacy.election.ElectionView;
+import io.primacy.election.node.console.CommandException;
+import io.primacy.election.node.console.ExitCode;
+import io.primacy.election.node.console.Json;
+import io.primacy.election.node.console.StatusDocument;
+import io.primacy.election.node.operate.CommandOptions.Confirmation;
+import io.primacy.election.spi.ElectionBackend.RecordKey;
+import java.time.Clock;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Mixin;
+
+/** What the commands that set and clear directives have in common. */
+abstract class DirectiveCommand implements Callable<Integer> {
+
+  @Mixin final CommandOptions options = new CommandOptions();
+  @Mixin final Confirmation confirmation = new Confirmation();
+
+  private final Map<RecordKey, String> unreadable = new LinkedHashMap<>();
+  private Optional<String> warning = Optional.empty();
+
+  @Override
+  public final Integer call() {
+    checkArguments();
+    try (OperatorSession operator = open()) {
+      execute(operator);
+    }
+    if (!unreadable.isEmpty()) {
+      throw new CommandException(ExitCode.NO, String.join(" ", unreadable.values()));
+    }
+    return ExitCode.OK;
+  }
+
+  /**
+   * Reads elections, skipping unreadable records. The command still changes the others, and reports
+   * the unreadable ones at the end.
+   */
+  final List<ElectionView> readable(OperatorSession operator, List<String> elections) {
+    return operator.views(elections, this::reportLater);
+  }
+
+  private void reportLater(DamagedRecordException damaged) {
+    unreadable.put(damaged.key(), String.valueOf(damaged.getMessage()));
+  }
+
+  OperatorSession open() {
+    return options.open();
+  }
+
+  /**
+   * Warns about unknown names. That is not an error, because a directive can be set before a node's
+   * first start. More often, though, the name is a typo and the directive protects nothing.
+   *
+   * @return whether all names are known
+   */
+  final boolean warnIfNeverSeen(
+      OperatorSession operator, Optional<String> node, List<ElectionView> views) {
+    warning = operator.neverSeen(node, views);
+    warning.ifPresent(
+        why -> options.warn(why + " Check the name, unless it has simply not been started yet."));
+    return warning.isEmpty();
+  }
+
+  private void print(String text, ObjectNode object) {
+    warning.ifPresent(why -> object.put("warning", why));
+    options.print(text, object);
+  }
+
+  /** Ends whatever else goes with a directive, and describes that in phrases and in the JSON. */
+  List<String> alsoEnd(OperatorSession operator, String election, ObjectNode json) {
+    return List.of();
+  }
+
+  /** Checks what can be checked without the configuration. */
+  void checkArguments() {}
+
+  abstract void execute(OperatorSession operator);
+
+  final Actor actor() {
+    return confirmation.actor(options);
+  }
+
+  final void set(OperatorSession operator, List<String> elections, Directive directive) {
+    for (String election : elections) {
+      try {
+        operator.awaitChange("change " + election, operator.operations().set(election, directive));
+      } catch (DamagedRecordException e) {
+        reportLater(e);
+        continue;
+      }
+      String text = Texts.directive(directive, Clock.systemUTC());
+      print(
+          election + ": " + text + ".",
+          Json.done(election, Json.word(directive.kind()))
+              .set("directive", StatusDocument.directive(directive)));
+    }
+  }
+
+  final void clear(
+      OperatorSession operator,
+      List<String> elections,
+      Directive.Kind kind,
+      Optional<String> node) {
+    Actor by = actor();
+    for (ElectionView view : readable(operator, elections)) {
+      String election = view.election();
+      boolean wasSet =
+          view.directives().all().stream()
+              .anyMatch(each -> each.kind() == kind && each.node().equals(node));
+      operator.awaitChange(
+          "change " + election, operator.operations().clear(election, kind, node, by));
+      String text = Texts.cleared(kind, node, wasSet);
+      ObjectNode json = Json.done(election, "lift " + Json.word(kind)).put("was_there", wasSet);
+      List<String> also = alsoEnd(operator, election, json);
+      if (!also.isEmpty()) {
+        text = (wasSet ? text + ", and " : "") + String.join(", and ", also);
+      }
+      print(election + ": " + text + ".", json);
+    }
+  }
+}

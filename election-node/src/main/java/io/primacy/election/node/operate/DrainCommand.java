@@ -1,0 +1,263 @@
+package io.primacy.election.node.operate;
+
+import io.primacy.election.Actor;
+import io.primacy.election.Directives.Directive;
+import io.primacy.election.ElectionView;
+import io.primacy.election.internal.WorkFailure;
+import io.primacy.election.node.console.CommandException;
+import io.primacy.election.node.console.ExitCode;
+import io.primacy.election.service.internal.ClusterSnapshot;
+import io.primacy.election.service.internal.ElectionSnapshot;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** Makes a node hand over all elections, so that it can be stopped. */
+@Command(
+    name = "drain",
+    description = {
+      "Make a node hand over all elections, so that it can be stopped.",
+      "The node does not lead again until 'undrain'. The command waits until the node leads no"
+          + " election of the file, or else of the namespace."
+    },
+    mixinStandardHelpOptions = true)
+public final class DrainCommand extends DirectiveCommand {
+
+  /** Each round reads the records of all shards. */
+  private static final Duration SHARD_POLLING = Duration.ofSeconds(1);
+
+  @Parameters(
+      arity = "0..1",
+      paramLabel = "NODE",
+      description = "The node. Default: the node in the configuration file.")
+  private @Nullable String node;
+
+  @Option(
+      names = "--start-timeout",
+      paramLabel = "SECONDS",
+      converter = Seconds.class,
+      description =
+          "Also wait this long for the work of each new leader, and for the shards of the node's"
+              + " groups, and exit with 1 unless all of it becomes active."
+              + " Default: 0, which does not check the work.")
+  private int startTimeout;
+
+  @Override
+  void checkArguments() {
+    WorkStart.Waiter.within(startTimeout).check(options);
+  }
+
+  @Override
+  void execute(OperatorSession operator) {
+    List<ElectionView> views = readable(operator, operator.names());
+    List<String> elections = views.stream().map(ElectionView::election).toList();
+    String name = operator.knownOrFutureNode(operator.nodeOrOwn(node), views);
+    boolean seen = warnIfNeverSeen(operator, Optional.of(name), views);
+    Actor actor = actor();
+    List<SuccessionPreview> previews = operator.previews(elections);
+    previews.forEach(preview -> IdleLeader.after(preview, name).ifPresent(options::warn));
+    previews.stream()
+        .filter(preview -> preview.isLedBy(name))
+        .forEach(preview -> preview.failedWork().ofSuccessors(name).forEach(options::warn));
+    List<String> withoutSuccessor = withoutSuccessor(previews, name);
+    confirmation.confirm(
+        options,
+        name
+            + " hands over all elections and does not lead until 'undrain'."
+            + (withoutSuccessor.isEmpty()
+                ? ""
+                : " Warning: no other node can lead "
+                    + String.join(", ", withoutSuccessor)
+                    + " now."));
+    long now = System.currentTimeMillis();
+    set(operator, elections, Directive.drain(name, actor, now));
+    awaitHandovers(operator, previews, name);
+    requireLeaders(operator, withoutSuccessor, name);
+    if (startTimeout > 0) {
+      previews.forEach(preview -> awaitWork(operator, preview, name));
+      // Last, so that a script which tolerates failing shards has had the elections checked.
+      awaitShards(operator, ShardDrain.of(name, views, now));
+    }
+    if (seen) {
+      options.printProgress(name + " leads no election.");
+    }
+  }
+
+  private static void awaitHandovers(
+      OperatorSession operator, List<SuccessionPreview> previews, String name) {
+    try {
+      // An idle election may name a dead node for good.
+      previews.stream()
+          .map(SuccessionPreview::election)
+          .filter(election -> election.idle().isEmpty())
+          .map(ElectionSnapshot::name)
+          .forEach(
+              election ->
+                  operator.awaitHandover(election, noLongerLeads(operator, election, name)));
+    } catch (CommandException e) {
+      throw new CommandException(
+          ExitCode.NO,
+          name
+              + " is drained, but the store still records it as a leader. Check whether its"
+              + " process runs.");
+    }
+  }
+
+  private static void requireLeaders(
+      OperatorSession operator, List<String> withoutSuccessor, String name) {
+    List<String> withoutLeader =
+        withoutSuccessor.stream()
+            .filter(election -> operator.view(election).leader().isEmpty())
+            .toList();
+    if (!withoutLeader.isEmpty()) {
+      throw new CommandException(
+          ExitCode.NO,
+          name
+              + " is drained, and no node leads "
+              + String.join(", ", withoutLeader)
+              + ". "
+              + whyNot(operator, withoutLeader, name)
+              + "Start another node, or let it lead again with 'primacy undrain "
+              + name
+              + " --reason no-successor'.");
+    }
+  }
+
+  private static String remedy(String name) {
+    return " %s is still drained. Let it lead again with 'primacy undrain %s --reason no-successor'."
+        .formatted(name, name);
+  }
+
+  private void awaitShards(OperatorSession operator, ShardDrain drain) {
+    if (drain.groups().isEmpty()) {
+      return;
+    }
+    options.printProgress("Checking the shards of " + String.join(", ", drain.groups()) + " ...");
+    long end = System.nanoTime() + Duration.ofSeconds(startTimeout).toNanos();
+    boolean wasDone = false; // A shard has its new owner a moment before its start can fail.
+    while (true) {
+      ClusterSnapshot snapshot = operator.snapshots().everything(drain.groups(), List.of());
+      boolean isLate = System.nanoTime() - end >= 0;
+      Optional<String> pending = drain.pending(snapshot);
+      Optional<String> problem = drain.failure(snapshot).or(() -> pending.filter(any -> isLate));
+      if (problem.isPresent()) {
+        // The runbook's prepare_stop looks for the first sentence.
+        throw new CommandException(
+            ExitCode.NO, "Not all shards work. " + problem.get() + remedy(drain.node()));
+      }
+      if (pending.isEmpty() && (wasDone || isLate)) {
+        return;
+      }
+      wasDone = pending.isEmpty();
+      try {
+        Thread.sleep(SHARD_POLLING.toMillis());
+      } catch (InterruptedException e) {
+        Thread.currentThread().interrupt();
+        throw new CommandException(ExitCode.NO, "The wait was interrupted." + remedy(drain.node()));
+      }
+    }
+  }
+
+  private void awaitWork(OperatorSession operator, SuccessionPreview preview, String name) {
+    ElectionView before = preview.view();
+    boolean isRepeated = isRepeated(preview, name);
+    if (!preview.isLedBy(name) && !isRepeated) {
+      return;
+    }
+    String remedy = remedy(name);
+    Optional<String> trouble = isRepeated ? troubleOfLeader(preview) : Optional.empty();
+    if (trouble.isPresent()) {
+      throw new CommandException(ExitCode.NO, before.election() + ": " + trouble.get() + remedy);
+    }
+    // The successor of an earlier drain has the present token.
+    long afterToken = before.token().orElseThrow().value() - (isRepeated ? 1 : 0);
+    Optional<WorkStart> start;
+    try {
+      start =
+          WorkStart.Waiter.within(startTimeout)
+              .await(options, operator, before.election(), afterToken, Optional.empty());
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new CommandException(ExitCode.NO, "The wait was interrupted." + remedy);
+    }
+    if (start.isPresent()) {
+      String result = before.election() + ": " + start.get().sentence();
+      if (start.get().isBad()) {
+        throw new CommandException(ExitCode.NO, result + remedy);
+      }
+      options.printProgress(result);
+    }
+  }
+
+  /** Whether an earlier drain keeps this node from work that it could do. */
+  private static boolean isRepeated(SuccessionPreview preview, String name) {
+    return !preview.isLedBy(name)
+        && preview.view().directives().isDrained(name)
+        && preview.election().idle().isEmpty()
+        && preview
+            .view()
+            .candidate(name)
+            .filter(own -> !preview.election().failedToStart(own))
+            .isPresent();
+  }
+
+  private static Optional<String> troubleOfLeader(SuccessionPreview preview) {
+    if (!preview.hasLivingLeader()) {
+      return Optional.of("No live node leads.");
+    }
+    return preview
+        .view()
+        .leader()
+        .flatMap(leader -> preview.view().candidate(leader.node()))
+        .filter(
+            leader ->
+                preview.election().failure(leader).filter(WorkFailure::delaysFailback).isPresent())
+        .flatMap(preview.failedWork()::of);
+  }
+
+  /** The elections that this node leads and that no other node could take over. */
+  private static List<String> withoutSuccessor(List<SuccessionPreview> previews, String name) {
+    return previews.stream()
+        .filter(preview -> preview.isLedBy(name))
+        .filter(preview -> preview.successorOf(name).isEmpty() || preview.pause(name).isPresent())
+        .map(preview -> preview.view().election())
+        .toList();
+  }
+
+  /**
+   * Explains why the other candidates do not lead, since that may change without the operator's
+   * help.
+   */
+  private static String whyNot(OperatorSession operator, List<String> elections, String drained) {
+    return operator.previews(elections).stream()
+        .flatMap(
+            preview ->
+                preview.view().candidates().stream()
+                    .filter(candidate -> !candidate.node().equals(drained))
+                    .flatMap(candidate -> preview.whyNot(candidate).stream()))
+        .distinct()
+        .map(sentence -> sentence + " ")
+        .collect(Collectors.joining());
+  }
+
+  private static CompletableFuture<ElectionView> noLongerLeads(
+      OperatorSession operator, String election, String name) {
+    CompletableFuture<ElectionView> changed = new CompletableFuture<>();
+    operator
+        .elections()
+        .election(election)
+        .observe(
+            view -> {
+              if (view.leader().filter(leader -> leader.node().equals(name)).isEmpty()) {
+                changed.complete(view);
+              }
+            });
+    return changed;
+  }
+}

@@ -1,0 +1,129 @@
+package io.primacy.election.node.operate;
+
+import io.primacy.election.ElectionView.Candidate;
+import io.primacy.election.ShardGroupView;
+import io.primacy.election.internal.ShardMembers;
+import io.primacy.election.service.internal.ClusterSnapshot;
+import io.primacy.election.service.internal.ElectionSnapshot;
+import io.primacy.election.service.internal.ShardGroupSnapshot;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+
+/** The checks of {@code doctor} for shard groups. */
+final class ShardDiagnosis {
+
+  private static final int MAX_SHARD_FINDINGS = 20;
+
+  private ShardDiagnosis() {}
+
+  static List<Finding> findings(ClusterSnapshot snapshot) {
+    List<Finding> findings = new ArrayList<>();
+    for (ShardGroupSnapshot group : snapshot.shardGroups()) {
+      String what = "shards of " + group.name();
+      findings.add(owners(group.view()));
+      group.members().stream()
+          .flatMap(member -> failedCheck(group, member).stream())
+          .forEach(text -> findings.add(Finding.failedCheck(what, text)));
+      differentLists(group).ifPresent(text -> findings.add(Finding.note(what, text)));
+      drainAdvice(group).ifPresent(text -> findings.add(Finding.note(what, text)));
+    }
+    findings.addAll(troubledShards(snapshot.troubledShards()));
+    return findings;
+  }
+
+  private static Finding owners(ShardGroupView group) {
+    String what = "shards of " + group.group();
+    long orphans = count(group, ShardGroupView.Kind.NO_OWNER);
+    long alone = count(group, ShardGroupView.Kind.NO_STANDBY);
+    if (orphans > 0) {
+      return Finding.bad(
+          what,
+          orphans
+              + " of "
+              + group.shards()
+              + " have no owner. See 'primacy status "
+              + group.group()
+              + "'");
+    }
+    return alone > 0
+        ? Finding.note(what, alone + " of " + group.shards() + " have no live standby")
+        : Finding.good(what, "all " + group.shards() + " have an owner and a standby");
+  }
+
+  private static long count(ShardGroupView group, ShardGroupView.Kind kind) {
+    return group.problems().stream().filter(problem -> problem.kind() == kind).count();
+  }
+
+  private static Optional<String> failedCheck(ShardGroupSnapshot group, Candidate member) {
+    return ShardMembers.failedChecks(member)
+        .map(
+            why ->
+                "a health check fails on %s, which owns %s of them: %s"
+                    .formatted(member.node(), group.ownedBy(member.node()), why));
+  }
+
+  /** Only a note, because it is normal while a new list of named shards is rolled out. */
+  private static Optional<String> differentLists(ShardGroupSnapshot group) {
+    List<String> others =
+        group.membersWithOtherCount().stream()
+            .map(
+                member -> member.node() + " lists " + ShardMembers.shardCount(member).orElseThrow())
+            .toList();
+    return others.isEmpty()
+        ? Optional.empty()
+        : Optional.of(
+            "the plan has %s, but %s. Only shards that all nodes list are sure to run"
+                .formatted(group.view().shards(), String.join(", ", others)));
+  }
+
+  private static Optional<String> drainAdvice(ShardGroupSnapshot group) {
+    return group.troubled().stream()
+        .filter(ShardDiagnosis::failsOnBoth)
+        .findFirst()
+        .map(
+            shard -> {
+              List<String> nodes = shard.livingCandidates().stream().sorted().toList();
+              boolean hasThird =
+                  group.availableMembers().stream()
+                      .anyMatch(member -> !nodes.contains(member.node()));
+              return ("%s fails on both its owner and its standby (%s), and no third node tries it."
+                      + " Unless the shard itself is broken, %sdrain one of them:"
+                      + " 'primacy drain %s --reason shards-fail'")
+                  .formatted(
+                      shard.name(),
+                      String.join(", ", nodes),
+                      hasThird ? "" : "start another node and ",
+                      nodes.get(0));
+            });
+  }
+
+  private static boolean failsOnBoth(ElectionSnapshot shard) {
+    FailedWork work = new FailedWork(shard);
+    long failed =
+        shard.view().candidates().stream().filter(each -> shard.failure(each).isPresent()).count();
+    return failed > 1
+        && failed == shard.livingCandidates().size()
+        && (work.isOutage() || work.crashLoop().isPresent());
+  }
+
+  /** The worst findings about the work of shards. */
+  static List<Finding> troubledShards(List<ElectionSnapshot> shards) {
+    List<Finding> all =
+        shards.stream()
+            .flatMap(shard -> ElectionDiagnosis.work("shard " + shard.name(), shard).stream())
+            .sorted(Comparator.comparing(finding -> finding.verdict() != Verdict.BAD))
+            .toList();
+    List<Finding> shown = new ArrayList<>(all.subList(0, Math.min(MAX_SHARD_FINDINGS, all.size())));
+    if (shown.size() < all.size()) {
+      shown.add(
+          Finding.note("shards", shards.size() + " in all have failed or are still starting"));
+    }
+    shards.stream()
+        .flatMap(shard -> new FailedWork(shard).remedy().stream())
+        .findFirst()
+        .ifPresent(text -> shown.add(Finding.note("each failed shard", text)));
+    return shown;
+  }
+}

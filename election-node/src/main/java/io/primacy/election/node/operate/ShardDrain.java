@@ -1,0 +1,107 @@
+package io.primacy.election.node.operate;
+
+import io.primacy.election.Directives.Directive;
+import io.primacy.election.ElectionView;
+import io.primacy.election.ElectionView.Candidate;
+import io.primacy.election.ShardGroupView;
+import io.primacy.election.internal.ShardMembers;
+import io.primacy.election.service.internal.ClusterSnapshot;
+import io.primacy.election.service.internal.ElectionSnapshot;
+import io.primacy.election.service.internal.ShardGroupSnapshot;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * Decides whether the shards of a drained node's groups work without it. Pure functions.
+ *
+ * @param groups those of which the node is a member
+ * @param since when this drain began, or the one that it repeats, on the wall clock
+ */
+record ShardDrain(String node, List<String> groups, long since) {
+
+  /** A repetition looks back no further, because a minute of work clears a failure. */
+  private static final Duration MAX_LOOK_BACK = Duration.ofMinutes(1);
+
+  /**
+   * @param before the elections before the drain
+   */
+  static ShardDrain of(String node, List<ElectionView> before, long now) {
+    List<ElectionView> groups =
+        before.stream()
+            .filter(view -> view.candidate(node).flatMap(ShardMembers::shardCount).isPresent())
+            .toList();
+    long since =
+        groups.stream()
+            .flatMap(view -> view.directives().of(Directive.Kind.DRAIN, node).stream())
+            .mapToLong(Directive::setAt)
+            .reduce(now, Math::min);
+    return new ShardDrain(
+        node,
+        groups.stream().map(ElectionView::election).toList(),
+        Math.max(since, now - MAX_LOOK_BACK.toMillis()));
+  }
+
+  /** Names a shard whose work fails on another node. */
+  Optional<String> failure(ClusterSnapshot snapshot) {
+    List<String> failures =
+        snapshot.troubledShards().stream().flatMap(shard -> failure(shard).stream()).toList();
+    return failures.stream()
+        .findFirst()
+        .map(
+            first ->
+                failures.size() == 1
+                    ? first
+                    : first + " In all, " + failures.size() + " shards fail.");
+  }
+
+  /*
+   * Failures on the drained node are a reason for the drain. An earlier failure on another node may have been repaired, so it counts only while nobody can try. With a wrong clock, a shard that does not work is still pending.
+   */
+  private Optional<String> failure(ElectionSnapshot shard) {
+    FailedWork work = new FailedWork(shard);
+    boolean nobodyTries = !shard.isLed() && shard.succession().successors().isEmpty();
+    for (Candidate each : shard.view().candidates()) {
+      boolean isNew = shard.failure(each).filter(failure -> failure.at() >= since).isPresent();
+      if (!each.node().equals(node) && (isNew || (nobodyTries && work.backsOff(each)))) {
+        return work.cause(each).map(cause -> shard.name() + " fails. " + cause);
+      }
+    }
+    return Optional.empty();
+  }
+
+  /** Names a shard that does not work on another node yet. */
+  Optional<String> pending(ClusterSnapshot snapshot) {
+    return Stream.concat(
+            snapshot.troubledShards().stream()
+                .filter(ShardGroupSnapshot::isStarting)
+                .map(
+                    shard ->
+                        shard.name()
+                            + " is still starting on "
+                            + shard.view().leader().orElseThrow().node()
+                            + "."),
+            snapshot.shardGroups().stream().flatMap(group -> moving(group).stream()))
+        .findFirst();
+  }
+
+  private Optional<String> moving(ShardGroupSnapshot group) {
+    if (!group.membersWithOtherCount().isEmpty()) {
+      return Optional.empty(); // The plan can give a shard to a node that will never start it.
+    }
+    for (ShardGroupView.Problem problem : group.view().problems()) {
+      String shard = group.name() + "." + problem.shard();
+      if (problem.owner().isEmpty()) {
+        return Optional.of(shard + " has no owner.");
+      }
+      if (problem.owner().get().equals(node)) {
+        return Optional.of(
+            shard + " has not moved: it is paused, or its planned owner does not ask for it.");
+      }
+    }
+    return group.ownedBy(node) == 0
+        ? Optional.empty()
+        : Optional.of("The plan of " + group.name() + " still gives shards to " + node + ".");
+  }
+}

@@ -1,0 +1,105 @@
+package io.primacy.election.node.operate;
+
+import io.primacy.election.ElectionView.Candidate;
+import io.primacy.election.ShardGroupView;
+import io.primacy.election.internal.ShardMembers;
+import io.primacy.election.node.operate.StopCheckCommand.Finding;
+import io.primacy.election.service.internal.ShardGroupSnapshot;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/** Decides whether stopping a node would end the work of shards in one group. Pure functions. */
+record ShardStopCheck(ShardGroupSnapshot group, String node) {
+
+  /** The most shards that are listed by name. */
+  private static final int MAX_NAMED = 10;
+
+  /** Present if even the last planner may stop, because a rollback needs that and no work ends. */
+  Optional<Finding> needsNoPlanner() {
+    boolean failsHere =
+        group.troubled().stream()
+            .anyMatch(
+                shard -> shard.view().candidate(node).filter(shard::failedToStart).isPresent());
+    return failsHere && group.working() == 0
+        ? Optional.of(
+            new Finding(
+                group.name(),
+                true,
+                group.name()
+                    + ": no shard works, and the last starts of "
+                    + node
+                    + " have failed."))
+        : Optional.empty();
+  }
+
+  /** One for the group, and one for each shard whose standby is likely to fail. */
+  List<Finding> findings() {
+    Stream<Finding> shards =
+        group.troubled().stream()
+            .map(SuccessionPreview::new)
+            .filter(shard -> shard.isLedBy(node))
+            .map(shard -> StopCheckCommand.check(shard, node))
+            .filter(finding -> !finding.harmless())
+            .limit(MAX_NAMED);
+    return Stream.concat(Stream.of(ofGroup()), shards).toList();
+  }
+
+  private Finding ofGroup() {
+    Set<String> failing = group.retriedBy(node);
+    List<String> orphans =
+        group.view().problems().stream()
+            .filter(problem -> problem.kind() == ShardGroupView.Kind.NO_STANDBY)
+            .filter(problem -> problem.owner().equals(Optional.of(node)))
+            .map(ShardGroupView.Problem::shard)
+            .filter(shard -> !failing.contains(group.name() + "." + shard))
+            .toList();
+    if (!orphans.isEmpty()) {
+      return finding(
+          false,
+          orphans.size()
+              + " would have no owner, because they have no live standby: "
+              + String.join(", ", orphans.stream().limit(MAX_NAMED).toList())
+              + (orphans.size() > MAX_NAMED ? ", ..." : ""));
+    }
+    if (group.ownedBy(node) > failing.size() && isLastHealthyWorker()) {
+      return finding(
+          false,
+          node
+              + " is the last healthy worker. A health check fails on "
+              + String.join(", ", others().stream().map(Candidate::node).toList()));
+    }
+    return finding(
+        true,
+        failing.isEmpty()
+            ? "other nodes would follow " + node + " at once"
+            : "the start of "
+                + failing.size()
+                + " fails on "
+                + node
+                + ", and no working shard depends on it");
+  }
+
+  private boolean isLastHealthyWorker() {
+    List<Candidate> others = others();
+    return group.members().stream().anyMatch(each -> each.node().equals(node) && isHealthy(each))
+        && !others.isEmpty()
+        && others.stream().noneMatch(ShardStopCheck::isHealthy);
+  }
+
+  private List<Candidate> others() {
+    return group.availableMembers().stream().filter(each -> !each.node().equals(node)).toList();
+  }
+
+  private static boolean isHealthy(Candidate member) {
+    return ShardMembers.failedChecks(member).isEmpty();
+  }
+
+  private Finding finding(boolean harmless, String text) {
+    return new Finding(
+        group.name(),
+        harmless,
+        group.ownedBy(node) + " shards of " + group.name() + ": " + text + ".");
+  }
+}
