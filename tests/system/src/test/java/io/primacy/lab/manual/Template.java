@@ -25,9 +25,10 @@ import javax.tools.ToolProvider;
  * <p>A line {@code #include FILE | TEXT [| OLD | NEW]...} stands for the example in FILE that
  * contains TEXT, with each OLD replaced by NEW.
  */
-enum Template {
+public enum Template {
   PLAIN("Plain", "guice"),
   SERVERS("Servers", "fence-jdbc"),
+  SHARD_NODE("ShardNode", "guice"),
   SPRING("Spring", "spring-boot-starter");
 
   static final Path FOLDER = Path.of("src/test/resources/manual");
@@ -46,7 +47,7 @@ enum Template {
     return includes().results().map(Template::fields).map(line -> Snippet.find(line[0], line[1]));
   }
 
-  URLClassLoader compile(Path directory) throws IOException {
+  public URLClassLoader compile(Path directory) throws IOException {
     String source = includes().replaceAll(line -> Matcher.quoteReplacement(expand(fields(line))));
     Path file = Files.writeString(directory.resolve(className + ".java"), source);
     StringBuilder classPath =

@@ -80,6 +80,7 @@ public final class FlowNode {
       // From now on, the database rejects transactions of former owners of this shard.
       FenceEntry fence = JdbcFence.of(database, owned.election()).enter(owned.token(), node);
       Thread started = new Thread(() -> processAll(owned, fence), owned.shard());
+      started.setUncaughtExceptionHandler((dead, cause) -> owned.fail(cause));
       started.start();
       thread = started;
     }
