@@ -48,7 +48,7 @@ class PrometheusTest {
   }
 
   @ParameterizedTest
-  @MethodSource("io.primacy.election.node.operate.Situation#ofLeaders")
+  @MethodSource("io.primacy.election.node.operate.Situation#all")
   void theAlertsFireAsInTheTableOfSituations(Situation situation) throws Exception {
     List<Map<String, String>> scrapes = situation.scrapes(15);
 
@@ -67,13 +67,6 @@ class PrometheusTest {
           test, row.from(), row.to(), row.alerts().stream().map(name -> "Primacy" + name).toList());
     }
     assertEquals(0, testRules(RULES, test), () -> situation + "\n" + output());
-  }
-
-  @ParameterizedTest
-  @MethodSource("io.primacy.election.node.operate.Situation#ofShards")
-  @Tag("soak")
-  void theAlertsFireForShardsAsInTheTable(Situation situation) throws Exception {
-    theAlertsFireAsInTheTableOfSituations(situation);
   }
 
   @Test

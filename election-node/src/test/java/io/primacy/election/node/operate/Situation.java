@@ -21,7 +21,7 @@ public record Situation(String broken, String fault, List<Row> rows) {
   /** What operators see between two times, in seconds. */
   public record Row(int from, int to, String commands, List<String> alerts) {}
 
-  private static List<Situation> all() throws IOException {
+  public static List<Situation> all() throws IOException {
     Map<String, Situation> all = new LinkedHashMap<>();
     try (InputStream table = Situation.class.getResourceAsStream("situations.txt")) {
       new String(table.readAllBytes(), StandardCharsets.UTF_8)

@@ -8,6 +8,8 @@ import io.primacy.election.ShardWorker;
 import io.primacy.election.Shards;
 import io.primacy.election.Timing;
 import io.primacy.election.core.shards.ShardRules;
+import io.primacy.election.internal.Internals;
+import io.primacy.election.internal.ShardMembers;
 import io.primacy.election.spi.ElectionBackend.RecordKey;
 import io.primacy.election.spi.ElectionBackend.StoredRecord;
 import io.primacy.election.tck.sim.FaultyMachine;
@@ -17,6 +19,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -67,6 +70,8 @@ final class ShardCluster {
     final Map<String, OwnedShard> held = new HashMap<>();
     final Node process;
     final Shards group;
+    final Set<OwnedShard> dead = new LinkedHashSet<>();
+    boolean sick;
     private boolean closes;
 
     Member(String name) {
@@ -98,6 +103,26 @@ final class ShardCluster {
     @Override
     public void revoked(OwnedShard owned, EndReason reason) {
       held.remove(owned.shard(), owned);
+    }
+
+    /** Publishes the result of a health check, as the service does. */
+    void setSick(boolean fails) {
+      sick = fails;
+      Internals.administration(process)
+          .adjustShardGroups(
+              chosen -> {
+                Map<String, String> attributes = new TreeMap<>(chosen.attributes());
+                if (fails) {
+                  attributes.put(ShardMembers.HEALTH, "data: failed by the simulation");
+                }
+                return chosen.withAttributes(attributes);
+              });
+    }
+
+    /** Lets some running work die, and repeats all earlier reports. */
+    void killWork(double share) {
+      held.values().stream().filter(any -> scheduler.chance(share)).forEach(dead::add);
+      dead.forEach(owned -> owned.fail(new IllegalStateException("died in the simulation")));
     }
 
     boolean isAlive() {
@@ -208,6 +233,14 @@ final class ShardCluster {
     Set<String> owned =
         members.values().stream().flatMap(Member::owned).collect(Collectors.toSet());
     return IntStream.range(0, shards).filter(shard -> !owned.contains(String.valueOf(shard)));
+  }
+
+  /** Whether all shards have an owner whose work has not died. */
+  boolean allWork() {
+    return allOwned()
+        && members.values().stream()
+            .flatMap(each -> each.dead.stream())
+            .noneMatch(OwnedShard::isHeld);
   }
 
   boolean allOwned() {

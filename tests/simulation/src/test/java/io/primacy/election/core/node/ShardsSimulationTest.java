@@ -23,6 +23,7 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.function.IntPredicate;
+import java.util.function.LongFunction;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
@@ -45,6 +46,7 @@ class ShardsSimulationTest {
   private static final Duration LEASE = Duration.ofNanos(Simulation.LEASE);
   private static final int SHARDS = 12;
   private static final long FEW = 30;
+  private static final long FEW_WITH_FAILING_WORK = 4;
 
   /** The correct rules keep all promises with each of these seeds. */
   private static final List<Long> PROMISE_SEEDS = List.of(1L, 2L, 3L);
@@ -64,6 +66,51 @@ class ShardsSimulationTest {
       cluster.runFor((long) (scheduler.random.nextDouble() * 2 * cluster.lease));
       injectFault(cluster, "n" + (1 + scheduler.random.nextInt(size)));
     }
+    return heal(cluster, seed, Duration.ZERO);
+  }
+
+  /**
+   * The same faults while checks, starts and running work fail. The lease is the default, because
+   * the rules for those count in seconds and minutes.
+   */
+  private static Optional<String> runWithFailingWork(long seed) {
+    ShardCluster cluster =
+        new ShardCluster(seed, SHARDS, Duration.ofSeconds(10), ShardRules.RULES, Mutations.NONE);
+    SeededScheduler scheduler = cluster.scheduler;
+    int size = 2 + scheduler.random.nextInt(3);
+    IntStream.rangeClosed(1, size).forEach(i -> cluster.join("n" + i));
+    cluster.store.faults.loss = scheduler.chance(0.5) ? 0.02 : 0;
+    cluster.store.faults.staleness = scheduler.chance(0.5) ? 0.3 : 0;
+    for (int event = 0; event < 16; event++) {
+      cluster.runFor((long) (scheduler.random.nextDouble() * 4 * cluster.lease));
+      Member member = cluster.members.get("n" + (1 + scheduler.random.nextInt(size)));
+      if (!member.isAlive() || scheduler.chance(0.3)) {
+        injectFault(cluster, member.name);
+      } else {
+        breakWork(cluster, member);
+      }
+    }
+    cluster.poisoned.clear();
+    cluster.members.values().forEach(member -> member.setSick(false));
+    return heal(cluster, seed, Duration.ofMinutes(10)); // The longest wait to hand a shard back.
+  }
+
+  private static void breakWork(ShardCluster cluster, Member member) {
+    switch (cluster.scheduler.random.nextInt(5)) {
+      case 0, 1 -> member.setSick(!member.sick);
+      case 2 -> cluster.members.values().forEach(each -> each.setSick(true));
+      case 3 -> member.killWork(0.5);
+      default -> {
+        IntStream.range(0, SHARDS)
+            .filter(any -> cluster.scheduler.chance(0.7))
+            .forEach(shard -> cluster.poisoned.add(member.name + " " + shard));
+        member.killWork(1);
+      }
+    }
+  }
+
+  /** Ends the faults. Every shard must work soon, and the moves must stop after the extra time. */
+  private static Optional<String> heal(ShardCluster cluster, long seed, Duration extra) {
     cluster.store.faults.loss = 0;
     cluster.store.faults.staleness = 0;
     long healing = 12 * cluster.lease + 4 * cluster.quiet.toNanos();
@@ -76,13 +123,19 @@ class ShardsSimulationTest {
         cluster.join(member.name);
       }
     }
+    if (!extra.isZero()) {
+      if (cluster.runUntil(cluster::allWork, healing).isEmpty()) {
+        cluster.fail("not all shards work");
+      }
+      cluster.runFor(extra.toNanos());
+    }
     if (cluster.runUntil(cluster::isBalanced, healing).isEmpty()) {
       cluster.fail("not all shards have an owner, or the load is not balanced");
     }
     cluster.runFor(2 * cluster.quiet.toNanos());
     int grants = cluster.grants;
     cluster.runFor(2 * cluster.quiet.toNanos());
-    if (cluster.grants != grants || !cluster.isBalanced()) {
+    if (cluster.grants != grants || !cluster.isBalanced() || !cluster.allWork()) {
       cluster.fail("shards move although nothing happened");
     }
     return cluster.violation().map(why -> "seed " + seed + ": " + why + "\n" + cluster.describe());
@@ -112,17 +165,31 @@ class ShardsSimulationTest {
   }
 
   @Test
+  @Tag("slow")
+  void afterFailingChecksAndWorkEveryShardWorksAndTheMovesStop() {
+    requireSound(
+        Long.getLong("simulation.first", 1),
+        Long.getLong("simulation.seeds", FEW_WITH_FAILING_WORK),
+        ShardsSimulationTest::runWithFailingWork);
+  }
+
+  @Test
   @Tag("soak")
   void noneOfManySeedsDoes() {
     assumeTrue(Long.getLong("simulation.seeds") == null, "the seeds are given");
     requireSound(FEW + 1, 400);
+    requireSound(FEW_WITH_FAILING_WORK + 1, 400, ShardsSimulationTest::runWithFailingWork);
   }
 
   private static void requireSound(long first, long seeds) {
+    requireSound(first, seeds, seed -> randomRun(seed, ShardRules.RULES, Mutations.NONE));
+  }
+
+  private static void requireSound(long first, long seeds, LongFunction<Optional<String>> run) {
     Optional<String> broken =
         LongStream.range(first, first + seeds)
             .parallel()
-            .mapToObj(seed -> randomRun(seed, ShardRules.RULES, Mutations.NONE))
+            .mapToObj(run)
             .flatMap(Optional::stream)
             .findFirst();
     assertEquals("", broken.orElse(""));
