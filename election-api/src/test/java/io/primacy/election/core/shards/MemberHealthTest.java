@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.Set;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 class MemberHealthTest {
@@ -12,6 +13,18 @@ class MemberHealthTest {
   private MemberHealth health = MemberHealth.initial(Duration.ofMinutes(1));
   private Set<String> members = Set.of("n1", "n2");
   private long now = Long.MAX_VALUE - 30_000_000_000L; // The monotonic clock can overflow.
+
+  @BeforeEach
+  void allPassAtFirst() {
+    assertThat(avoidedAfter(0)).isEmpty();
+  }
+
+  @Test
+  void aMemberThatWasOnlyWarmingUpReturnsAtOnce() {
+    members = Set.of("n1", "n2", "n3");
+    assertThat(avoidedAfter(30, "n3")).containsExactly("n3");
+    assertThat(avoidedAfter(0)).isEmpty();
+  }
 
   @Test
   void aMemberIsAvoidedAfter20SecondsUntilItHasPassedForTheQuietPeriod() {
@@ -46,6 +59,7 @@ class MemberHealthTest {
   @Test
   void aMemberReturnsEarlyIfNoOtherIsLeft() {
     assertThat(avoidedAfter(20, "n1")).containsExactly("n1");
+    assertThat(avoidedAfter(20, "n2")).as("n2 may only be overloaded").isEmpty();
     assertThat(avoidedAfter(20, "n2")).containsExactly("n2");
     members = Set.of("n2");
     assertThat(avoidedAfter(0, "n2")).isEmpty();

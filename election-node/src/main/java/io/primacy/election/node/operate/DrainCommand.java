@@ -152,6 +152,7 @@ public final class DrainCommand extends DirectiveCommand {
             ExitCode.NO, "Not all shards work. " + problem.get() + remedy(drain.node()));
       }
       if (pending.isEmpty() && (wasDone || isLate)) {
+        drain.warnings(snapshot).forEach(options::warn);
         return;
       }
       wasDone = pending.isEmpty();

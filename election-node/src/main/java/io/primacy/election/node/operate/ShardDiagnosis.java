@@ -89,7 +89,7 @@ final class ShardDiagnosis {
                   group.availableMembers().stream()
                       .anyMatch(member -> !nodes.contains(member.node()));
               return ("%s fails on both its owner and its standby (%s), and no third node tries it."
-                      + " Unless the shard itself is broken, %sdrain one of them:"
+                      + " Unless it would fail on every node, %sdrain one of them:"
                       + " 'primacy drain %s --reason shards-fail'")
                   .formatted(
                       shard.name(),

@@ -9,6 +9,7 @@ import io.primacy.election.service.internal.ClusterSnapshot;
 import io.primacy.election.service.internal.ElectionSnapshot;
 import io.primacy.election.service.internal.ShardGroupSnapshot;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -69,6 +70,26 @@ record ShardDrain(String node, List<String> groups, long since) {
       }
     }
     return Optional.empty();
+  }
+
+  /**
+   * Names the sick members that now run shards. Only a warning, because their work may not need
+   * what the check tests.
+   */
+  List<String> warnings(ClusterSnapshot snapshot) {
+    List<String> warnings = new ArrayList<>();
+    for (ShardGroupSnapshot group : snapshot.shardGroups()) {
+      for (Candidate member : group.availableMembers()) {
+        ShardMembers.failedChecks(member)
+            .filter(any -> group.ownedBy(member.node()) > 0)
+            .ifPresent(
+                why ->
+                    warnings.add(
+                        "%s runs shards of %s although its health check fails: %s"
+                            .formatted(member.node(), group.name(), why)));
+      }
+    }
+    return warnings;
   }
 
   /** Names a shard that does not work on another node yet. */

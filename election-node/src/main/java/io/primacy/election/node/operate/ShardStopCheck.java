@@ -68,7 +68,10 @@ record ShardStopCheck(ShardGroupSnapshot group, String node) {
           false,
           node
               + " is the last healthy worker. A health check fails on "
-              + String.join(", ", others().stream().map(Candidate::node).toList()));
+              + String.join(", ", others().stream().map(Candidate::node).toList())
+              + ". Repair that or, if the shards do not need that check, drain "
+              + node
+              + " first");
     }
     return finding(
         true,

@@ -92,6 +92,12 @@ class ShardCommandsTest {
     workers.settle(THREE);
     assertThat(workers.refusals("n3")).singleElement().asString().contains("last healthy worker");
     assertThat(workers.refusals("n1")).isEmpty();
+
+    assertThat(drain("n3")).isEmpty();
+    assertThat(workers.drain("n3").warnings(workers.snapshot()))
+        .hasSize(2)
+        .allMatch(text -> text.contains("health check fails"));
+    assertThat(workers.refusals("n3")).isEmpty();
   }
 
   @ParameterizedTest

@@ -119,6 +119,17 @@ class TroubledWorkersTest {
   }
 
   @Test
+  void aStandbyThatFallsSickHandsBackWithoutWaiting() {
+    workers.failsStart = (node, shard) -> node.equals("n1");
+    workers.settle(List.of("n1", "n2"));
+    workers.pass(150);
+    workers.repair();
+    workers.failsCheck.add("n2");
+    workers.pass(35);
+    assertThat(workers.owned()).containsExactly(SHARDS, 0);
+  }
+
+  @Test
   void theFirstNodeBackAfterAnOutageWaitsForTheOthers() {
     returnAloneAfterAnOutage();
     workers.store.reconnect("n2");
