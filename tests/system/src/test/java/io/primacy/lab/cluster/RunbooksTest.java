@@ -183,6 +183,9 @@ class RunbooksTest {
 
       assertThat(root.resolve("log/systemctl")).hasContent("restart primacy@n2");
       assertThat(execute("primacy status --config n2.conf", 0)).contains("faulty disk");
+
+      execute("primacy undrain n2 --reason repaired --config n2.conf");
+      assertThat(execute("prepare_stop n2 n2.conf", 0)).contains("ledger: n2 is drained.");
     }
   }
 
