@@ -24,6 +24,9 @@ public record LifecycleSettings(Duration startLimit, Duration stopLimit, WhenStu
      * The process halts immediately, without closing anything, before another node can take over.
      * All components together therefore have nine tenths of the drain limit to stop, and never
      * longer than the lease. If the leadership was lost, they have {@code timing.margin}.
+     *
+     * <p>A blocked log delays the halt: Primacy waits 250 ms for its event loop, 500 ms for the
+     * log, and 100 ms for its last line. A log that is only slow can take 500 ms for each line.
      */
     HALT
   }

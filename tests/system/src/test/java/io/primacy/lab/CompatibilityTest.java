@@ -32,7 +32,7 @@ class CompatibilityTest {
   private static final Pattern RULE_OF_SPEC = Pattern.compile("(?m)^\\*\\*([A-Z]+-\\d+): ");
   private static final Pattern RULE = Pattern.compile("[A-Z]+-\\d+");
   private static final Pattern ROW_OF_README =
-      Pattern.compile("\\| `(\\w+)` \\| (all )?(\\d+) \\|");
+      Pattern.compile("\\.md\\) \\| `(\\w+)` \\|");
   private static final Pattern ROW =
       Pattern.compile("(?m)^\\| (\\S+) \\|[^|]*\\| passed: \\d+ of \\d+ \\|[^|]*\\|([^|]*)\\|$");
 
@@ -62,7 +62,7 @@ class CompatibilityTest {
   }
 
   @Test
-  void theReadmeCountsThePassedRulesAsThePageDoes() throws IOException {
+  void theReadmeListsTheStoresThatHavePassed() throws IOException {
     List<MatchResult> rows =
         ROW_OF_README.matcher(Files.readString(ROOT.resolve("README.md"))).results().toList();
     List<String> page = Files.readAllLines(PAGE);
@@ -73,12 +73,11 @@ class CompatibilityTest {
                 .filter(module -> Files.exists(module.resolve(SERVICE)))
                 .toList());
     for (MatchResult row : rows) {
-      String total = row.group(2) == null ? "" : row.group(3) + " |";
       assertThat(page)
           .filteredOn(line -> line.startsWith("| " + row.group(1) + " |"))
           .singleElement()
           .asString()
-          .contains("| passed: " + row.group(3) + " of " + total);
+          .contains("| passed: ");
     }
   }
 

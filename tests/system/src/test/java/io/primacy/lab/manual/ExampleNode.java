@@ -1,5 +1,7 @@
 package io.primacy.lab.manual;
 
+import io.primacy.election.Candidacy;
+import io.primacy.election.service.ServiceConfig;
 import static java.util.concurrent.TimeUnit.SECONDS;
 
 import io.primacy.election.Elections;
@@ -28,6 +30,7 @@ public abstract class ExampleNode {
   volatile boolean isWorking;
 
   private ExampleNode other;
+  private volatile Candidacy configured;
   private volatile Throwable unexpected;
   private Thread main;
 
@@ -79,7 +82,16 @@ public abstract class ExampleNode {
     Properties properties = new Properties();
     properties.load(new StringReader(rest.substring(0, rest.indexOf("```"))));
     properties.putAll(settings());
+    configured = ServiceConfig.parse(properties, store).candidacy(election());
     return properties;
+  }
+
+  /** An example that reads a file must also campaign as the file says. */
+  final void requireConfiguredCandidacy() {
+    if (configured != null) {
+      var candidate = elections.election(election()).view().flatMap(view -> view.candidate(name));
+      require(candidate.orElseThrow().priority() == configured.priority(), "The file's priority was ignored");
+    }
   }
 
   /** Stands for one action that only the leader may take. */

@@ -1,5 +1,9 @@
 package io.primacy.lab.manual;
 
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import com.typesafe.config.ConfigFactory;
+import io.primacy.election.service.ServiceConfig;
 import static java.util.concurrent.TimeUnit.MINUTES;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.DynamicTest.dynamicTest;
@@ -54,6 +58,21 @@ class ManualExamplesTest {
     assertThat(all.stream().filter(snippet -> !known.contains(snippet)))
         .as("Add these examples to a template in %s, or to not-run.txt", Template.FOLDER)
         .isEmpty();
+  }
+
+  @Test
+  void theChecklistsSettingsFitTheHotColdExample() {
+    String page = Snippet.read(Snippet.ROOT.resolve("docs/operate/production.md"));
+    String settings =
+        Pattern.compile("(?s)```hocon\n(primacy.*?)```").matcher(page).results().map(block -> block.group(1)).collect(Collectors.joining());
+    String variables = "PRIMACY_KEYSTORE = big.p12, PRIMACY_KEYSTORE_PASSWORD = a, LEDGER_PASSWORD = b";
+    String node = Snippet.read(Snippet.ROOT.resolve("examples/hot-cold/conf/big.conf"));
+
+    ServiceConfig config =
+        ServiceConfig.parse(ConfigFactory.parseString(node + settings + variables).resolve().root().unwrapped());
+
+    assertThat(config.elections().provider().name()).isEqualTo("raft");
+    assertThat(config.candidacy("ledger").priority()).isEqualTo(10);
   }
 
   @TestFactory

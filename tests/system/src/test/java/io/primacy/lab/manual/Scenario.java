@@ -22,6 +22,7 @@ record Scenario(ExampleNode first, ExampleNode second) {
 
         second.start("n2", store, first);
         expect("a standby", () -> second.elections != null && second.hasJoined());
+        second.requireConfiguredCandidacy();
         Thread.sleep(WATCH_MILLIS);
         assertThat(second.completed).as("the standby's work").hasValue(0);
 

@@ -171,7 +171,7 @@ class ReportTest {
             Row.rival("Lock", LEASE),
             Row.ours("Primacy on Raft", LEASE),
             Row.ours("Primacy on Atomix", LEASE));
-    assertThat(report(new Result("voters", "", "", SETTING, figures), killed).readme())
+    assertThat(report(new Result("voters", "", "", SETTING, figures), killed).alternatives())
         .contains("Raft | 2 s | 3 ms | 6 ms | Lock | Primacy |")
         .contains("Atomix | 2 s | 9 ms | 6 ms | Lock | Lock |");
   }
