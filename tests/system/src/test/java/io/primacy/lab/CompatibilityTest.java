@@ -31,8 +31,7 @@ class CompatibilityTest {
 
   private static final Pattern RULE_OF_SPEC = Pattern.compile("(?m)^\\*\\*([A-Z]+-\\d+): ");
   private static final Pattern RULE = Pattern.compile("[A-Z]+-\\d+");
-  private static final Pattern ROW_OF_README =
-      Pattern.compile("\\.md\\) \\| `(\\w+)` \\|");
+  private static final Pattern ROW_OF_README = Pattern.compile("\\.md\\) \\| `(\\w+)` \\|");
   private static final Pattern ROW =
       Pattern.compile("(?m)^\\| (\\S+) \\|[^|]*\\| passed: \\d+ of \\d+ \\|[^|]*\\|([^|]*)\\|$");
 

@@ -1,11 +1,11 @@
 package io.primacy.lab.manual;
 
-import io.primacy.election.Candidacy;
-import io.primacy.election.service.ServiceConfig;
 import static java.util.concurrent.TimeUnit.SECONDS;
 
+import io.primacy.election.Candidacy;
 import io.primacy.election.Elections;
 import io.primacy.election.ElectionsConfig;
+import io.primacy.election.service.ServiceConfig;
 import io.primacy.election.tck.sim.SimulatedStore;
 import java.io.IOException;
 import java.io.StringReader;
@@ -90,7 +90,9 @@ public abstract class ExampleNode {
   final void requireConfiguredCandidacy() {
     if (configured != null) {
       var candidate = elections.election(election()).view().flatMap(view -> view.candidate(name));
-      require(candidate.orElseThrow().priority() == configured.priority(), "The file's priority was ignored");
+      require(
+          candidate.orElseThrow().priority() == configured.priority(),
+          "The file's priority was ignored");
     }
   }
 

@@ -1,13 +1,11 @@
 package io.primacy.lab.manual;
 
-import java.util.regex.Pattern;
-import java.util.stream.Collectors;
-import com.typesafe.config.ConfigFactory;
-import io.primacy.election.service.ServiceConfig;
 import static java.util.concurrent.TimeUnit.MINUTES;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.DynamicTest.dynamicTest;
 
+import com.typesafe.config.ConfigFactory;
+import io.primacy.election.node.config.NodeConfig;
 import io.primacy.testing.OwnThread;
 import java.net.URLClassLoader;
 import java.nio.file.Files;
@@ -15,6 +13,8 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.FutureTask;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.DynamicTest;
@@ -61,18 +61,29 @@ class ManualExamplesTest {
   }
 
   @Test
-  void theChecklistsSettingsFitTheHotColdExample() {
+  void theChecklistsSettingsFitTheHotColdExample() throws Exception {
     String page = Snippet.read(Snippet.ROOT.resolve("docs/operate/production.md"));
     String settings =
-        Pattern.compile("(?s)```hocon\n(primacy.*?)```").matcher(page).results().map(block -> block.group(1)).collect(Collectors.joining());
-    String variables = "PRIMACY_KEYSTORE = big.p12, PRIMACY_KEYSTORE_PASSWORD = a, LEDGER_PASSWORD = b";
+        Pattern.compile("(?s)```hocon\n(primacy.*?)```")
+            .matcher(page)
+            .results()
+            .map(block -> block.group(1))
+            .collect(Collectors.joining());
+    String variables =
+        "PRIMACY_KEYSTORE = big.p12, PRIMACY_KEYSTORE_PASSWORD = a, LEDGER_PASSWORD = b";
     String node = Snippet.read(Snippet.ROOT.resolve("examples/hot-cold/conf/big.conf"));
 
-    ServiceConfig config =
-        ServiceConfig.parse(ConfigFactory.parseString(node + settings + variables).resolve().root().unwrapped());
+    String whole =
+        ConfigFactory.parseString(node + settings + variables)
+            .resolve()
+            .withOnlyPath("primacy")
+            .root()
+            .render();
+
+    NodeConfig config = NodeConfig.read(Files.writeString(directory.resolve("big.conf"), whole));
 
     assertThat(config.elections().provider().name()).isEqualTo("raft");
-    assertThat(config.candidacy("ledger").priority()).isEqualTo(10);
+    assertThat(config.candidacies().get(0).candidacy().priority()).isEqualTo(10);
   }
 
   @TestFactory
