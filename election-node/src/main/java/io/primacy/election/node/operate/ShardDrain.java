@@ -58,7 +58,9 @@ record ShardDrain(String node, List<String> groups, long since) {
   }
 
   /*
-   * Failures on the drained node are a reason for the drain. An earlier failure on another node may have been repaired, so it counts only while nobody can try. With a wrong clock, a shard that does not work is still pending.
+   * Failures on the drained node are a reason for the drain. An earlier failure on another node may
+   * have been repaired, so it counts only while nobody can try. With a wrong clock, a shard that
+   * does not work is still pending.
    */
   private Optional<String> failure(ElectionSnapshot shard) {
     FailedWork work = new FailedWork(shard);

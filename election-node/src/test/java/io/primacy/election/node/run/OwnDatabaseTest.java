@@ -66,7 +66,7 @@ class OwnDatabaseTest {
                 new DatabaseConfig.Server("there", false, limit -> role("db2", limit))),
             Schedule.DEFAULT,
             100, // Added to the priority while "here" is writable.
-            Set.of("ledger"))); // Empty for all elections.
+            Set.of("ledger"))); // Empty for all elections and shards.
   }
 
   private DatabaseConfig.Role role(String host, Duration limit) {
