@@ -24,7 +24,17 @@ final class PromExpression {
           "\\s*(?:(\"(?:[^\"\\\\]|\\\\.)*\")|(\\$\\w+|\\$\\{\\w+})|([a-zA-Z_:][a-zA-Z0-9_:]*)"
               + "|([0-9.]+[a-z]*)|(=~|!~|!=|==|>=|<=|[-+*/%^=<>(){}\\[\\],:@]))");
   private static final Set<String> FUNCTIONS =
-      Set.of("sum", "max", "min", "count", "rate", "increase", "changes", "count_over_time");
+      Set.of(
+          "sum",
+          "max",
+          "min",
+          "count",
+          "rate",
+          "increase",
+          "changes",
+          "count_over_time",
+          "max_over_time",
+          "sum_over_time");
   private static final Set<String> LISTS =
       Set.of("by", "without", "on", "ignoring", "group_left", "group_right");
   private static final Set<String> WORDS = Set.of("and", "or", "unless", "bool", "offset");
