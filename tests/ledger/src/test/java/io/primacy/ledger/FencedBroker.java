@@ -1,13 +1,10 @@
 package io.primacy.ledger;
 
-import io.primacy.election.Contender;
 import io.primacy.election.Elections;
 import io.primacy.election.EndReason;
-import io.primacy.election.Leadership;
 import io.primacy.election.service.Activation;
 import io.primacy.election.service.Component;
 import io.primacy.fence.jdbc.FenceEntry;
-import io.primacy.fence.jdbc.FencedContender;
 import io.primacy.fence.jdbc.FencedDataSource;
 import io.primacy.fence.jdbc.JdbcFence;
 import java.util.concurrent.Callable;
@@ -18,17 +15,16 @@ import org.apache.activemq.artemis.core.server.ActiveMQServer;
 import org.apache.activemq.artemis.core.server.ActiveMQServers;
 
 /** The component of docs/develop/existing-server.md. */
-final class FencedBroker implements Component, FencedContender.Code {
+final class FencedBroker implements Component {
+  private final Elections elections;
   private final DataSource pool;
   private final Callable<Configuration> configuration;
-  private final Contender fenced;
   private ActiveMQServer server;
 
   FencedBroker(Elections elections, DataSource pool, Callable<Configuration> configuration) {
+    this.elections = elections;
     this.pool = pool;
     this.configuration = configuration;
-    JdbcFence fence = JdbcFence.of(pool, "broker");
-    fenced = new FencedContender(elections.election("broker"), fence, elections::node, this);
   }
 
   @Override
@@ -38,11 +34,10 @@ final class FencedBroker implements Component, FencedContender.Code {
 
   @Override
   public void start(Activation activation) throws Exception {
-    server = null;
-    fenced.granted(activation.leadership()); // Enters the fence, and calls granted below.
-    if (server == null) {
-      throw new IllegalStateException("The token was stale. The next one will be higher.");
-    }
+    FenceEntry entry = JdbcFence.of(pool, "broker").enter(activation.leadership(), elections);
+    var journal = new DatabaseStorageConfiguration();
+    journal.setDataSource(FencedDataSource.of(pool, entry));
+    server = ActiveMQServers.newActiveMQServer(configuration.call().setStoreConfiguration(journal));
     try {
       server.registerIOCriticalErrorListener((cause, message, file) -> activation.fail(cause));
       server.start();
@@ -57,18 +52,6 @@ final class FencedBroker implements Component, FencedContender.Code {
 
   @Override
   public void stop(Activation activation, EndReason reason) throws Exception {
-    fenced.revoked(activation.leadership(), reason);
-  }
-
-  @Override
-  public void granted(Leadership leadership, FenceEntry entry) throws Exception {
-    var journal = new DatabaseStorageConfiguration();
-    journal.setDataSource(FencedDataSource.of(pool, entry));
-    server = ActiveMQServers.newActiveMQServer(configuration.call().setStoreConfiguration(journal));
-  }
-
-  @Override
-  public void revoked(Leadership leadership, EndReason reason) throws Exception {
     server.stop();
   }
 }

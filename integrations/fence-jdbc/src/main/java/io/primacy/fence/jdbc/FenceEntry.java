@@ -34,7 +34,7 @@ public final class FenceEntry {
   private final FenceTable.Row row;
   private final CommitTracker tracker = new CommitTracker();
   private volatile Runnable refused = () -> {}; // Called for each transaction that is refused.
-  private volatile @Nullable Leadership leadership; // Known only through a FencedContender.
+  private volatile @Nullable Leadership leadership; // Unknown if only a token entered.
   private volatile boolean endsIdleTransactions; // Cached after the first check.
   private volatile boolean noLeaderWaits; // As seen by the last commit.
 

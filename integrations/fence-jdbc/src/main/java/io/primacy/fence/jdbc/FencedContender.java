@@ -6,8 +6,6 @@ import io.primacy.election.Contender;
 import io.primacy.election.EndReason;
 import io.primacy.election.LeaderElection;
 import io.primacy.election.Leadership;
-import java.lang.System.Logger;
-import java.lang.System.Logger.Level;
 import java.util.function.Supplier;
 
 /**
@@ -38,8 +36,6 @@ public final class FencedContender implements Contender {
     /** Called once for each {@code granted}, as for a {@link Contender}. */
     void revoked(Leadership leadership, EndReason reason) throws Exception;
   }
-
-  private static final Logger LOG = System.getLogger(FencedContender.class.getName());
 
   private final LeaderElection election;
   private final JdbcFence fence;
@@ -74,21 +70,14 @@ public final class FencedContender implements Contender {
 
   @Override
   public void granted(Leadership leadership) throws Exception {
+    EnteringLeader leader = new EnteringLeader(leadership, () -> election);
     FenceEntry entry;
     try {
-      entry = fence.enter(leadership.token(), node.get());
+      entry = leader.entered(fence.enter(leadership.token(), node.get()));
     } catch (StaleTokenException stale) {
-      LOG.log(
-          Level.WARNING,
-          "The database rejected a stale token: election={0} token={1} highest={2}",
-          leadership.election(),
-          leadership.token(),
-          stale.highest());
-      election.raiseAbove(stale.highest()); // Ends this leadership.
+      leader.raiseToken(stale);
       return;
     }
-    entry.whenRefused(election::reportRefusedWrite);
-    entry.belongsTo(leadership);
     granted = true;
     code.granted(leadership, entry);
   }

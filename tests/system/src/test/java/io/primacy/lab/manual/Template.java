@@ -49,6 +49,11 @@ public enum Template {
 
   public URLClassLoader compile(Path directory) throws IOException {
     String source = includes().replaceAll(line -> Matcher.quoteReplacement(expand(fields(line))));
+    return compile(directory, source);
+  }
+
+  /** Compiles another source with this template's libraries. */
+  URLClassLoader compile(Path directory, String source) throws IOException {
     Path file = Files.writeString(directory.resolve(className + ".java"), source);
     StringBuilder classPath =
         new StringBuilder(

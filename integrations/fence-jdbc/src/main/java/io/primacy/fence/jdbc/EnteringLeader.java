@@ -1,0 +1,54 @@
+package io.primacy.fence.jdbc;
+
+import io.primacy.election.LeaderElection;
+import io.primacy.election.Leadership;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Supplier;
+
+/**
+ * Tells the election of a leadership what the fence rejects: its token, or later its transactions.
+ *
+ * @param election called only after a rejection, because a node follows every election that it has
+ *     looked up, even that of a shard which it has since lost
+ */
+record EnteringLeader(Leadership leadership, Supplier<LeaderElection> election) {
+
+  /* Users' log settings name this logger. */
+  private static final Logger LOG = System.getLogger("io.primacy.fence.jdbc.FencedContender");
+
+  /* A raise needs only a turn of the event loop, and no answer from the store. */
+  private static final int MAX_RAISE_SECONDS = 5;
+
+  FenceEntry entered(FenceEntry entry) {
+    entry.whenRefused(() -> election.get().reportRefusedWrite());
+    entry.belongsTo(leadership);
+    return entry;
+  }
+
+  /** Ends the leadership, and makes the next token higher than the database's. */
+  CompletionStage<Void> raiseToken(StaleTokenException stale) {
+    LOG.log(
+        Level.WARNING,
+        "The database rejected a stale token: election={0} token={1} highest={2}",
+        leadership.election(),
+        leadership.token(),
+        stale.highest());
+    return election.get().raiseAbove(stale.highest());
+  }
+
+  /** The same, for a caller that throws next: before the end, that counts as a failed start. */
+  void raiseTokenAndWait(StaleTokenException stale) {
+    try {
+      raiseToken(stale).toCompletableFuture().get(MAX_RAISE_SECONDS, TimeUnit.SECONDS);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt(); // The end of the leadership cancels a component's start.
+    } catch (ExecutionException | TimeoutException e) {
+      stale.addSuppressed(e);
+    }
+  }
+}
