@@ -42,6 +42,22 @@ class PrometheusTest {
   }
 
   @Test
+  void theQueriesOfTheDashboardAreValid() throws Exception {
+    String dashboard = Files.readString(RULES.resolveSibling("grafana-dashboard.json"));
+    ObjectNode file = Json.object();
+    ArrayNode rules = file.putArray("groups").addObject().put("name", "panels").putArray("rules");
+    for (String query : Json.parse(dashboard).orElseThrow().findValuesAsText("expr")) {
+      rules
+          .addObject()
+          .put("record", "panel" + rules.size())
+          .put("expr", query.replace("$__rate_interval", "1m"));
+    }
+    assertThat(rules).hasSizeGreaterThan(15);
+    Path panels = Files.writeString(directory.resolve("panels.yml"), file.toString());
+    assertEquals(0, promtool("", "check", "rules", panels.toString()), this::output);
+  }
+
+  @Test
   void alertsFireOnlyForTheirCause() throws Exception {
     Path cases = Path.of("src", "test", "resources", "alerts-test.yml");
     assertEquals(0, promtool("", "test", "rules", cases.toString()), this::output);

@@ -1,21 +1,25 @@
 package io.primacy.election.node.metrics;
 
-import io.primacy.election.node.metrics.PromExpression.Asked;
-import io.primacy.election.node.metrics.PromExpression.Selector;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
-/** Holds expressions and templates against what nodes really say. */
+/** Checks that the metrics and labels in an expression exist. promtool checks the syntax. */
 final class PromNames {
 
   /* What Prometheus itself adds. */
   private static final Set<String> OF_PROMETHEUS = Set.of("job", "instance");
   private static final Pattern TEMPLATE = Pattern.compile("\\$labels\\.(\\w+)");
   private static final Pattern LEGEND = Pattern.compile("\\{\\{\\s*(\\w+)\\s*}}");
+  /* A word with an underscore that is no function or variable, and its label matchers. */
+  private static final Pattern METRIC = Pattern.compile("\\b([a-z]+_\\w++)(?! *\\()(\\{[^}]*}|)");
+  private static final Pattern MATCHER = Pattern.compile("(\\w+)[=!~]+\"([^\"]*)\"");
+  private static final Pattern GROUPING =
+      Pattern.compile("\\b(?:by|without|on|ignoring) *\\(([^)]+)\\)");
 
   private final Exposition real;
 
@@ -34,23 +38,30 @@ final class PromNames {
   }
 
   private List<String> problems(String expression, Pattern pattern, String text) {
-    PromExpression read = PromExpression.of(expression);
     List<String> problems = new ArrayList<>();
     Set<String> known = new HashSet<>(OF_PROMETHEUS);
-    for (Selector selector : read.selectors()) {
-      String metric = selector.metric();
+    for (MatchResult selector : METRIC.matcher(expression).results().toList()) {
+      String metric = selector.group(1);
       if (!real.names().contains(metric)) {
         problems.add("no metric " + metric);
         continue;
       }
       known.addAll(real.labels(metric));
-      selector.labels().forEach(asked -> check(metric, asked, problems));
+      MATCHER
+          .matcher(selector.group(2))
+          .results()
+          .forEach(found -> check(metric, found.group(1), found.group(2), problems));
     }
-    read.grouped().stream()
+    Set<String> grouped = new HashSet<>();
+    GROUPING
+        .matcher(expression)
+        .results()
+        .forEach(found -> grouped.addAll(List.of(found.group(1).split(", *"))));
+    grouped.stream()
         .filter(label -> !known.contains(label))
         .forEach(label -> problems.add("nothing has the label " + label));
     // What was grouped away cannot be shown.
-    Set<String> left = read.grouped().isEmpty() ? known : read.grouped();
+    Set<String> left = grouped.isEmpty() ? known : grouped;
     pattern
         .matcher(text)
         .results()
@@ -60,20 +71,14 @@ final class PromNames {
     return problems;
   }
 
-  private void check(String metric, Asked asked, List<String> problems) {
-    Set<String> values = real.values(metric, asked.label());
-    if (OF_PROMETHEUS.contains(asked.label())) {
-      return;
-    }
+  private void check(String metric, String label, String wanted, List<String> problems) {
+    Set<String> values = real.values(metric, label);
     if (values.isEmpty()) {
-      problems.add(metric + " has no label " + asked.label());
-    } else if (!asked.value().contains("$")) {
-      boolean several = asked.operator().endsWith("~");
-      List<String> each =
-          several ? Arrays.asList(asked.value().split("\\|")) : List.of(asked.value());
-      each.stream()
+      problems.add(metric + " has no label " + label);
+    } else if (!wanted.contains("$")) {
+      Stream.of(wanted.split("\\|"))
           .filter(value -> !values.contains(value))
-          .forEach(value -> problems.add(metric + " has no " + asked.label() + " " + value));
+          .forEach(value -> problems.add(metric + " has no " + label + " " + value));
     }
   }
 }

@@ -1,7 +1,6 @@
 package io.primacy.election.node.metrics;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -41,8 +40,8 @@ class PromNamesTest {
         List.of("no metric primacy_leeder"),
         alert("primacy_leader == 1 unless on (election) primacy_leeder == 1", ""));
     assertEquals(
-        List.of("no metric ended", "nothing has the label election"),
-        alert("sum by (election) (increase(ended[10m])) > 0", ""));
+        List.of("no metric ended_totl", "nothing has the label election"),
+        alert("sum by (election) (increase(ended_totl[10m])) > 0", ""));
   }
 
   @Test
@@ -66,14 +65,6 @@ class PromNamesTest {
     assertEquals(
         List.of("no label nod is left to be shown"),
         names.problemsOfPanel("primacy_leader", "{{nod}}"));
-  }
-
-  @Test
-  void anUnreadableRecordIsRefused() {
-    for (String wrong :
-        List.of("summ(primacy_leader)", "primacy_leader{node=n1}", "primacy_leader ! 1", "1 > 0")) {
-      assertThrows(IllegalArgumentException.class, () -> alert(wrong, ""), wrong);
-    }
   }
 
   private List<String> alert(String expression, String text) {
