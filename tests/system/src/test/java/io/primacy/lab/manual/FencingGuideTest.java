@@ -43,6 +43,7 @@ class FencingGuideTest {
       import com.google.inject.*; import io.primacy.election.*; import io.primacy.election.service.*;
       import io.primacy.fence.jdbc.*; import io.primacy.guice.*; import java.sql.*;
       import java.util.concurrent.*; import javax.sql.DataSource; import org.postgresql.ds.*;
+      import static io.primacy.fence.jdbc.JdbcFence.migrate;
       """;
 
   @AutoClose private static PostgresServer postgres;
