@@ -19,6 +19,7 @@ final class Attempts {
   private final Duration lease;
   private final ReconnectPause pause = new ReconnectPause(FIRST_PAUSE); // Guarded by this.
   private int tried; // Servers tried since the last connection. Guarded by this.
+  private int refused; // Sessions refused since the last pause. Guarded by this.
   private long leaseEnd; // When this node's lease ends at the latest. Guarded by this.
 
   /**
@@ -32,8 +33,9 @@ final class Attempts {
 
   /** Begins an attempt, and returns the pause before it. */
   synchronized Duration begin(int servers, long now) {
-    boolean allFailed = tried > 0 && tried % servers == 0;
+    boolean allFailed = (tried > 0 && tried % servers == 0) || refused >= servers;
     tried++;
+    refused = allFailed ? 0 : refused;
     return allFailed ? pause.begin(now, leaseEnd - now > 0) : Duration.ZERO;
   }
 
@@ -47,7 +49,13 @@ final class Attempts {
     tried = 0;
   }
 
+  /** This node has given up a session, because its server is outside the ensemble. */
+  synchronized void refused() {
+    refused++;
+  }
+
   synchronized void committed(long now) {
+    refused = 0;
     leaseEnd = now + lease.toNanos();
   }
 }

@@ -31,9 +31,6 @@ final class ConditionalWrite {
 
   private static final byte[] EMPTY = new byte[0];
 
-  /** No znode has this version: ZooKeeper counts from 0, and -1 would match any version. */
-  private static final int NO_DATA_VERSION = Integer.MIN_VALUE;
-
   private final ZookeeperConnection connection;
   private final ZnodeReader reader;
   private final ZookeeperErrors errors;
@@ -70,15 +67,20 @@ final class ConditionalWrite {
       create();
       return;
     }
-    reader
-        .cached(path, expected)
-        .ifPresentOrElse(
-            this::update, () -> reader.readCurrent(call, path, this::updateIfExpected, this::end));
+    // Only when connected, because a new connection can invalidate the cached version.
+    connection.whenConnected(
+        call,
+        session ->
+            reader
+                .cached(path, expected)
+                .ifPresentOrElse(
+                    seen -> update(session, seen),
+                    () -> reader.readCurrent(call, path, this::updateIfExpected, this::end)));
   }
 
   private void updateIfExpected(Optional<Found> found) {
     if (isExpected(found)) {
-      update(found.orElseThrow().version());
+      connection.whenConnected(call, session -> update(session, found.orElseThrow().version()));
     } else if (found.isPresent() && found.get().version().version() < expected) {
       testPermission(found);
     } else {
@@ -98,7 +100,7 @@ final class ConditionalWrite {
             replace(
                 session,
                 found.orElseThrow().version().markId(),
-                NO_DATA_VERSION,
+                ZnodeReader.NO_DATA_VERSION,
                 () -> conflict(found)));
   }
 
@@ -151,15 +153,9 @@ final class ConditionalWrite {
         });
   }
 
-  private void update(CachedVersion seen) {
-    connection.whenConnected(
-        call,
-        session ->
-            replace(
-                session,
-                seen.markId(),
-                seen.dataVersion(),
-                () -> readBack(this::conflictOrReplaceMark)));
+  private void update(ZookeeperSession session, CachedVersion seen) {
+    replace(
+        session, seen.markId(), seen.dataVersion(), () -> readBack(this::conflictOrReplaceMark));
   }
 
   /*

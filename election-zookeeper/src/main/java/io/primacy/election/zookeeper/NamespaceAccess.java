@@ -61,12 +61,15 @@ final class NamespaceAccess {
   private final boolean restricts;
   private final List<ACL> named;
   private final Settings settings;
+  private final ClientCertificate certificate;
 
   NamespaceAccess(
       ZookeeperConnection connection,
       ZookeeperErrors errors,
       Layout layout,
+      ClientCertificate certificate,
       BackendContext context) {
+    this.certificate = certificate;
     this.connection = connection;
     this.errors = errors;
     this.root = layout.root();
@@ -98,7 +101,7 @@ final class NamespaceAccess {
   private boolean complete(
       CompletableFuture<List<String>> call, List<String> findings, @Nullable Throwable failure) {
     List<String> warnings = new ArrayList<>();
-    Optional<String> expiry = ZookeeperSettings.expiryWarning(settings);
+    Optional<String> expiry = certificate.warning();
     if (failure == null) {
       warnings.addAll(findings);
     } else {

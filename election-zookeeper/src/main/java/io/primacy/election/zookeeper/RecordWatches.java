@@ -168,6 +168,7 @@ final class RecordWatches {
 
   private void watched(
       WatchedRecord record, ZookeeperSession on, boolean persistently, long version) {
+    errors.serverIsSupported();
     synchronized (lock) {
       if (on != session) {
         return;

@@ -1,5 +1,7 @@
 package io.primacy.election.zookeeper;
 
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
 import io.primacy.election.VoterStatus;
 import io.primacy.election.VoterStatus.State;
 import io.primacy.election.spi.EventLoop;
@@ -12,6 +14,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.apache.zookeeper.client.ConnectStringParser;
@@ -38,32 +41,101 @@ record ServerSurvey(String connect, ZKClientConfig config, Duration limit, Event
    */
   record Answer(String server, boolean reached, String text) {
 
+    private boolean isStandalone() {
+      return mode().equals("standalone");
+    }
+
+    private boolean isInQuorum() {
+      return List.of("leader", "follower", "observer").contains(mode());
+    }
+
+    private boolean lacksQuorum() {
+      return mode().equals("read-only") || text.contains("not currently serving");
+    }
+
     private String mode() {
       Matcher line = MODE.matcher(text);
       return reached && line.find() ? line.group(1) : "";
     }
   }
 
+  /** How a server relates to the others in the connect string. */
+  enum Membership {
+    /** It is part of an ensemble, or no other server is listed. */
+    MEMBER,
+    /** It has not stated its role. */
+    UNKNOWN,
+    /** It runs standalone, and no other server answers as part of an ensemble. */
+    ALONE,
+    /** It runs standalone, although another server is part of an ensemble. */
+    OUTSIDER
+  }
+
   /** Never fails. */
   CompletableFuture<List<VoterStatus>> run() {
-    List<CompletableFuture<Answer>> answers =
-        new ConnectStringParser(connect)
-            .getServerAddresses().stream().distinct().map(this::ask).toList();
+    List<CompletableFuture<Answer>> answers = servers().stream().map(this::askInTime).toList();
     return CompletableFuture.allOf(answers.toArray(CompletableFuture<?>[]::new))
         .thenApply(done -> judge(answers.stream().map(CompletableFuture::join).toList()));
   }
 
+  boolean listsSeveral() {
+    return servers().size() > 1;
+  }
+
+  /** Never fails. The limit applies to each step, but not to DNS, which has its own. */
+  CompletableFuture<Membership> membership(InetSocketAddress server) {
+    if (!listsSeveral()) {
+      return completedFuture(Membership.MEMBER);
+    }
+    return ask(server)
+        .thenCompose(
+            own ->
+                own.isStandalone()
+                    ? lookForEnsemble()
+                    : completedFuture(own.isInQuorum() ? Membership.MEMBER : Membership.UNKNOWN));
+  }
+
+  /* The first member decides, so that a silent server does not delay the result. */
+  private CompletableFuture<Membership> lookForEnsemble() {
+    CompletableFuture<Membership> result = new CompletableFuture<>();
+    Consumer<Answer> note =
+        answer -> {
+          if (answer.isInQuorum() || answer.lacksQuorum()) {
+            result.complete(Membership.OUTSIDER);
+          }
+        };
+    CompletableFuture.allOf(
+            servers().stream()
+                .map(server -> ask(server).thenAccept(note))
+                .toArray(CompletableFuture<?>[]::new))
+        .thenRun(() -> result.complete(Membership.ALONE));
+    return result;
+  }
+
+  static String name(InetSocketAddress server) {
+    return server.getHostString() + ":" + server.getPort();
+  }
+
+  private List<InetSocketAddress> servers() {
+    return new ConnectStringParser(connect).getServerAddresses().stream().distinct().toList();
+  }
+
+  private CompletableFuture<Answer> askInTime(InetSocketAddress server) {
+    CompletableFuture<Answer> answer = ask(server);
+    loop.schedule(limit, () -> answer.complete(new Answer(name(server), false, "timed out")));
+    return answer;
+  }
+
   private CompletableFuture<Answer> ask(InetSocketAddress server) {
-    String name = server.getHostString() + ":" + server.getPort();
+    String name = name(server);
     CompletableFuture<Answer> answer = new CompletableFuture<>();
-    loop.schedule(limit, () -> answer.complete(new Answer(name, false, "timed out")));
     Runnable request =
         () -> {
           try {
             answer.complete(new Answer(name, true, send(server)));
           } catch (UnknownHostException e) {
             answer.complete(new Answer(name, false, "its name has no address"));
-          } catch (IOException | X509Exception e) {
+          } catch (IOException | X509Exception | RuntimeException e) {
             answer.complete(new Answer(name, false, String.valueOf(e.getMessage())));
           }
         };
@@ -82,7 +154,11 @@ record ServerSurvey(String connect, ZKClientConfig config, Duration limit, Event
             config.getBoolean(ZKClientConfig.SECURE_CLIENT)
                 ? tls.createSSLContextAndOptions(config).createSSLSocket()
                 : new Socket()) {
-      socket.connect(new InetSocketAddress(server.getHostString(), server.getPort()), millis);
+      socket.connect(
+          server.isUnresolved()
+              ? new InetSocketAddress(server.getHostString(), server.getPort())
+              : server,
+          millis);
       socket.setSoTimeout(millis);
       socket.getOutputStream().write("srvr".getBytes(StandardCharsets.US_ASCII));
       return new String(socket.getInputStream().readNBytes(LONGEST_ANSWER), StandardCharsets.UTF_8);
@@ -111,10 +187,10 @@ record ServerSurvey(String connect, ZKClientConfig config, Duration limit, Event
       String doubt = all.size() > 3 ? "; counted as a voter, although it may be an observer" : "";
       return new VoterStatus(name, State.UNREACHABLE, answer.text() + doubt);
     }
-    if (mode.equals("read-only") || answer.text().contains("not currently serving")) {
+    if (answer.lacksQuorum()) {
       return new VoterStatus(name, State.NOT_READY, "it is not part of a majority");
     }
-    if (mode.equals("standalone") && all.size() > 1) {
+    if (answer.isStandalone() && all.size() > 1) {
       return new VoterStatus(
           name, State.NOT_READY, "it runs standalone, and shares no data with the others");
     }

@@ -38,7 +38,7 @@ record TlsProbe(Settings settings, ZKClientConfig config, Duration limit) {
       for (InetSocketAddress server : new ConnectStringParser(servers).getServerAddresses()) {
         Optional<String> problem = handshake(server, tls);
         if (problem.isPresent()) {
-          return problem.map(why -> server.getHostString() + ":" + server.getPort() + " " + why);
+          return problem.map(why -> ServerSurvey.name(server) + " " + why);
         }
       }
       return Optional.empty();
@@ -86,7 +86,8 @@ record TlsProbe(Settings settings, ZKClientConfig config, Duration limit) {
 
   private String ownCertificate() {
     return "certificate of this process, which must be valid and trusted there"
-        + ZookeeperSettings.expiryWarning(settings)
+        + new ClientCertificate(config)
+            .warning()
             .map(warning -> ". " + warning.replaceFirst("\\.$", ""))
             .orElse("");
   }

@@ -23,6 +23,9 @@ final class ZnodeReader {
   /** Limits the memory for versions. A write of a forgotten record costs one more round trip. */
   static final int MAX_VERSIONS = 32_768;
 
+  /** No znode has this version: ZooKeeper counts from 0, and -1 would match any version. */
+  static final int NO_DATA_VERSION = Integer.MIN_VALUE;
+
   /** Lets ZooKeeper's client notice that the connection is lost before the next attempt. */
   private static final Duration PAUSE = Duration.ofMillis(20);
 
@@ -100,7 +103,20 @@ final class ZnodeReader {
   /** What a write needs to replace this version, if it is the last one seen. */
   Optional<CachedVersion> cached(String path, long version) {
     synchronized (versions) {
-      return Optional.ofNullable(versions.get(path)).filter(seen -> seen.version() == version);
+      return Optional.ofNullable(versions.get(path))
+          .filter(seen -> seen.version() == version && seen.dataVersion() != NO_DATA_VERSION);
+    }
+  }
+
+  /**
+   * Makes the next write of each record read it first. A server that has left its ensemble has the
+   * same marks, but counts its own writes, so there the same dataVersion means other content.
+   */
+  void distrustVersions() {
+    synchronized (versions) {
+      versions.replaceAll(
+          (path, seen) ->
+              new CachedVersion(seen.version(), NO_DATA_VERSION, seen.markId(), seen.readable()));
     }
   }
 

@@ -236,14 +236,21 @@ final class ZookeeperSession {
    *     Hint#UNKNOWN} without a record
    */
   void watchOnce(String path, Watcher watcher, LongConsumer then, Consumer<Code> refused) {
+    watchStat(
+        path, watcher, stat -> then.accept(stat.map(Stat::getMzxid).orElse(Hint.UNKNOWN)), refused);
+  }
+
+  /** The same, with all metadata that the znode had when the watch was set. */
+  void watchStat(
+      String path, Watcher watcher, Consumer<Optional<Stat>> then, Consumer<Code> refused) {
     zooKeeper.exists(
         path,
         watcher,
         (int rc, String asked, Object context, Stat stat) -> {
           if (ZookeeperErrors.code(rc) == Code.NONODE) {
-            answer(Code.OK.intValue(), () -> then.accept(Hint.UNKNOWN), refused);
+            answer(Code.OK.intValue(), () -> then.accept(Optional.empty()), refused);
           } else {
-            answer(rc, () -> then.accept(stat.getMzxid()), refused);
+            answer(rc, () -> then.accept(Optional.of(stat)), refused);
           }
         },
         null);

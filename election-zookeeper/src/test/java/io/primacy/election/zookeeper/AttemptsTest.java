@@ -60,6 +60,16 @@ final class AttemptsTest {
     assertEquals(0, pauseMillis(1));
   }
 
+  @Test
+  void aNodeThatRefusesEveryServerPausesAfterEachRound() {
+    for (int session = 0; session < 10; session++) {
+      assertEquals(session > 0 && session % 3 == 0, pauseMillis(3) > 0);
+      attempts.connected();
+      attempts.refused();
+      attempts.expired();
+    }
+  }
+
   /* Lets the pause pass. */
   private long pauseMillis(int servers) {
     Duration pause = attempts.begin(servers, now);

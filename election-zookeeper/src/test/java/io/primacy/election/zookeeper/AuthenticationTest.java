@@ -53,6 +53,9 @@ final class AuthenticationTest {
             1,
             "fips-mode=false", // Otherwise, ZooKeeper supports no SASL mechanism but Kerberos.
             "authProvider.sasl=org.apache.zookeeper.server.auth.SASLAuthenticationProvider");
+    try (Operator operator = new Operator(ensemble.connect())) {
+      operator.create("/primacy", ""); // Otherwise it would belong to the first test's identity.
+    }
   }
 
   @AfterAll
@@ -99,6 +102,45 @@ final class AuthenticationTest {
       assertEquals(1, warnings.size(), logged.messages().toString());
       assertThat(warnings.get(0)).startsWith("Authentication with " + proxy.connect() + " failed");
     }
+  }
+
+  @Test
+  void aRefusalAfterAFailedLoginNamesTheLoginAndDoesNotAdviseOpenAccess() {
+    KeyServer.stop();
+    try (var backend = openWithLogin()) {
+      String refusal = await().until(() -> failure(backend), why -> why.contains("(InvalidACL)"));
+
+      assertThat(refusal).contains("SASL login has failed").doesNotContain("acl = open");
+    } finally {
+      KeyServer.start();
+    }
+  }
+
+  @Test
+  void aLoginThatTheApplicationInstallsLaterIsUsed() {
+    Configuration.setConfiguration(null);
+    try (var backend = openWithLogin()) {
+      await().until(() -> failure(backend).contains("(InvalidACL)"));
+
+      Configuration.setConfiguration(new Sections());
+
+      await("a write").until(() -> isStored(backend, "one"));
+    } finally {
+      Configuration.setConfiguration(new Sections());
+    }
+  }
+
+  private ZookeeperBackend openWithLogin() {
+    return Nodes.open(
+        ensemble.connect(),
+        namespace,
+        Nodes.SHORT_TIMEOUT,
+        "acl",
+        "creator",
+        "client.zookeeper.fips-mode",
+        "false",
+        "client.zookeeper.sasl.clientconfig",
+        SECTION);
   }
 
   @Test
@@ -228,6 +270,7 @@ final class AuthenticationTest {
     private @Nullable Subject subject;
 
     static void stop() {
+      REFUSED.clear();
       stopped = true;
       for (Subject subject : SUBJECTS) {
         subject.getPrivateCredentials().clear();

@@ -414,7 +414,11 @@ final class NamespaceAccessTest {
             Certificates.PASSWORD);
     CompletableFuture<List<String>> warnings = new CompletableFuture<>();
     new NamespaceAccess(
-            backend.connection(), Nodes.errors(), new Layout("/primacy", namespace), context)
+            backend.connection(),
+            Nodes.errors(),
+            new Layout("/primacy", namespace),
+            new ClientCertificate(ZookeeperSettings.clientConfig(context)),
+            context)
         .check(space + "/sessions/n1", warnings);
     return get(warnings).stream()
         .map(text -> text.startsWith("The certificate in " + keys) ? EXPIRY : text)

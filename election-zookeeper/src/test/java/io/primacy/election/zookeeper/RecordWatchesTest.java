@@ -196,7 +196,7 @@ final class RecordWatchesTest {
     await("more than " + than + " hints").until(() -> hints.get() > than);
   }
 
-  /** How many paths the server watches for a backend's session. */
+  /** How many records the server watches for a backend's session. */
   private static long watches(ZookeeperBackend backend) {
     return backend
         .connection()
@@ -209,6 +209,7 @@ final class RecordWatchesTest {
                     .lines()
                     .filter(line -> line.strip().equals("0x" + session))
                     .count())
+        .map(paths -> paths - 1) // The namespace is watched too.
         .orElse(-1L);
   }
 }

@@ -1,5 +1,6 @@
 package io.primacy.election.zookeeper;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.primacy.election.tck.sim.VirtualTime;
@@ -18,7 +19,8 @@ final class RefusedWatchesTest {
   private static final Duration SOON = Duration.ofSeconds(1);
 
   private final VirtualTime time = VirtualTime.seeded(1);
-  private final RecordWatches watches = new RecordWatches(Nodes.errors(), time.newLoop("test"));
+  private final ZookeeperErrors errors = Nodes.errors();
+  private final RecordWatches watches = new RecordWatches(errors, time.newLoop("test"));
   private final AtomicInteger hints = new AtomicInteger();
   private ScriptedZookeeper zooKeeper;
   private ZookeeperSession session;
@@ -99,6 +101,20 @@ final class RefusedWatchesTest {
     zooKeeper.answer(other, Code.OK);
     zooKeeper.answer(first.replace("addWatch", "exists"), Code.OK);
     assertEquals(Optional.empty(), zooKeeper.next());
+  }
+
+  /* Commands hide the log, so the calls that lose their connection must name the cause. */
+  @Test
+  void aServerThatIsTooOldIsBlamedForLostCallsUntilAWatchSucceeds() {
+    watch("/a");
+    zooKeeper.answer("addWatch /a", Code.UNIMPLEMENTED);
+    assertThat(errors.knownCause().orElseThrow()).contains("ZooKeeper 3.6 or later");
+    assertThat(errors.explain("write", "/a", Code.CONNECTIONLOSS)).contains("3.6 or later");
+
+    time.advance(SOON);
+    zooKeeper.answer("addWatch /a", Code.OK);
+
+    assertThat(errors.knownCause()).isEmpty();
   }
 
   private void watch(String path) {

@@ -47,6 +47,19 @@ final class ServerOrderTest {
     assertThat(order.first(client(THREE, 0)).getPort()).isBetween(1, 3);
   }
 
+  @Test
+  void aRefusedServerIsTriedLast() {
+    for (int seed = 0; seed < SHUFFLES; seed++) {
+      InetSocketAddress refused = order.next(client(THREE, 0));
+      order.avoid(refused);
+      HostProvider client = client(THREE, seed);
+
+      assertThat(List.of(order.first(client), order.next(client), order.next(client)))
+          .endsWith(refused)
+          .doesNotHaveDuplicates();
+    }
+  }
+
   private static HostProvider client(String connect, long seed) {
     return new StaticHostProvider(new ConnectStringParser(connect).getServerAddresses(), seed);
   }

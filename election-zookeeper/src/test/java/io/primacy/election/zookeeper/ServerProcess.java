@@ -16,7 +16,9 @@ final class ServerProcess {
 
   public static void main(String[] args) {
     Processes.haltWithParent(0);
-    Configuration.setConfiguration(new Users());
+    if (System.getProperty("java.security.auth.login.config") == null) {
+      Configuration.setConfiguration(new Users());
+    }
     QuorumPeerMain.main(args);
   }
 

@@ -4,6 +4,7 @@ import static io.primacy.testing.Await.await;
 
 import io.primacy.election.tck.wire.FreePorts;
 import io.primacy.election.tck.wire.PowerLoss;
+import io.primacy.testing.Certificates;
 import io.primacy.testing.JavaCommand;
 import io.primacy.testing.Processes;
 import io.primacy.testing.ZooKeeperSetup;
@@ -18,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** ZooKeeper servers in separate processes, which can be killed and started again. */
 final class TestEnsemble implements AutoCloseable {
@@ -31,6 +33,8 @@ final class TestEnsemble implements AutoCloseable {
   private final Path home;
   private final List<Integer> ports; // First those for clients, then two for each server.
   private final List<Integer> clientPorts;
+  private final List<String> jvmOptions = new ArrayList<>();
+  private final Map<Integer, Path> data = new TreeMap<>();
   private final Map<Integer, Process> running = new TreeMap<>();
 
   private TestEnsemble(Path home, List<Integer> ports) {
@@ -39,20 +43,69 @@ final class TestEnsemble implements AutoCloseable {
     this.clientPorts = ports.subList(0, ports.size() / 3);
   }
 
-  /** Starts servers and waits until they serve. */
+  /** Starts servers and waits until they serve. A single one runs standalone. */
   static TestEnsemble of(int size, String... config) {
     try {
-      Path home = Files.createTempDirectory(Files.createDirectories(Path.of("target")), "ensemble");
-      TestEnsemble ensemble = new TestEnsemble(home, FreePorts.inRows(3 * size, 1));
-      for (int i = 0; i < size; i++) {
-        ensemble.configure(i, config);
-        ensemble.start(i);
-      }
-      ensemble.awaitServing();
-      return ensemble;
+      return configured(size, config).started();
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
+  }
+
+  /** Starts one server with further options for its JVM. */
+  static TestEnsemble withOptions(List<String> options, String... config) throws IOException {
+    TestEnsemble ensemble = configured(1, config);
+    ensemble.jvmOptions.addAll(options);
+    return ensemble.started();
+  }
+
+  /** Starts one server that also has a port for TLS with client certificates. */
+  static TestEnsemble withTls(int port, String keys, String trusted) {
+    return of(
+        1,
+        "secureClientPort=" + port,
+        "secureClientPortAddress=127.0.0.1",
+        "serverCnxnFactory=org.apache.zookeeper.server.NettyServerCnxnFactory",
+        "ssl.keyStore.location=" + keys,
+        "ssl.keyStore.password=" + Certificates.PASSWORD,
+        "ssl.trustStore.location=" + trusted,
+        "ssl.trustStore.password=" + Certificates.PASSWORD);
+  }
+
+  /** The cheapest real ensemble: one server, which leads itself. */
+  static TestEnsemble ofOneMember() {
+    List<Integer> ports = FreePorts.inRows(2, 1);
+    String peer = peer(1, ports.get(0), ports.get(1)) + ";127.0.0.1:" + CLIENT_PORT;
+    return of(1, "standaloneEnabled=false", peer);
+  }
+
+  /** Starts a server that has this ensemble's data and sessions, but no list of members. */
+  TestEnsemble standaloneCopy() throws IOException {
+    TestEnsemble copy = configured(1);
+    Path to = Files.createDirectories(copy.data.get(0).resolve("version-2"));
+    try (Stream<Path> files = Files.list(data.get(0).resolve("version-2"))) {
+      for (Path file : files.toList()) {
+        Files.copy(file, to.resolve(file.getFileName()));
+      }
+    }
+    return copy.started();
+  }
+
+  private static TestEnsemble configured(int size, String... config) throws IOException {
+    Path home = Files.createTempDirectory(Files.createDirectories(Path.of("target")), "ensemble");
+    TestEnsemble ensemble = new TestEnsemble(home, FreePorts.inRows(3 * size, 1));
+    for (int i = 0; i < size; i++) {
+      ensemble.configure(i, config);
+    }
+    return ensemble;
+  }
+
+  private TestEnsemble started() throws IOException {
+    for (int i = 0; i < size(); i++) {
+      start(i);
+    }
+    awaitServing();
+    return this;
   }
 
   int size() {
@@ -87,12 +140,14 @@ final class TestEnsemble implements AutoCloseable {
 
   void start(int server) throws IOException {
     Path own = home.resolve("server" + server);
-    Process process = Processes.start(command(own.resolve("zoo.cfg")), own.resolve("log"));
+    Process process =
+        Processes.start(
+            command(own.resolve("zoo.cfg"), jvmOptions.toArray(String[]::new)), own.resolve("log"));
     running.put(server, process);
   }
 
   /** The command that runs a server with this configuration. */
-  static List<String> command(Path config) {
+  static List<String> command(Path config, String... options) {
     return JavaCommand.of(ServerProcess.class)
         .classPath(serverClassPath())
         .options(
@@ -102,6 +157,7 @@ final class TestEnsemble implements AutoCloseable {
             "-XX:-UsePerfData",
             "-Dzookeeper.jmx.log4j.disable=true",
             "-Dzookeeper.snapCount=" + SNAP_COUNT)
+        .options(options)
         .arguments(config.toString())
         .toList();
   }
@@ -159,9 +215,9 @@ final class TestEnsemble implements AutoCloseable {
       lines.add(peer(i + 1, ports.get(size + 2 * i), ports.get(size + 2 * i + 1)));
     }
     Path own = Files.createDirectories(home.resolve("server" + server));
-    Path data = Files.createTempDirectory("zookeeper-data").toAbsolutePath();
+    data.put(server, Files.createTempDirectory("zookeeper-data").toAbsolutePath());
     ZooKeeperSetup.configure(
-        own.resolve("zoo.cfg"), data, server + 1, clientPorts.get(server), lines);
+        own.resolve("zoo.cfg"), data.get(server), server + 1, clientPorts.get(server), lines);
   }
 
   /** The line in the configuration of all servers for one of them. */

@@ -13,7 +13,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import io.primacy.election.VoterStatus;
 import io.primacy.election.VoterStatus.State;
 import io.primacy.election.spi.BackendContext;
-import io.primacy.election.spi.Settings;
 import io.primacy.election.tck.wire.FreePorts;
 import io.primacy.testing.Certificates;
 import io.primacy.testing.LogCapture;
@@ -27,10 +26,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.security.KeyStore;
+import java.security.cert.X509Certificate;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Base64;
 import java.util.List;
-import java.util.Map;
 import java.util.logging.Level;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
@@ -56,6 +57,7 @@ final class TlsTest {
   private static String trusted;
   private static String stranger;
   private static String mail;
+  private static String brief;
   private static String secure;
   private static TestEnsemble ensemble;
 
@@ -65,19 +67,11 @@ final class TlsTest {
     trusted = keys("trusted");
     stranger = keys("stranger");
     mail = keys("mail", "CN=n1,EMAILADDRESS=ops@example.com");
-    certificates.trustStore("trusted-trust", "trusted", "mail");
+    brief = keys("short", "CN=x", "-validity", "20");
+    certificates.trustStore("trusted-trust", "trusted", "mail", "short");
     int port = FreePorts.one();
     secure = "127.0.0.1:" + port;
-    ensemble =
-        TestEnsemble.of(
-            1,
-            "secureClientPort=" + port,
-            "secureClientPortAddress=127.0.0.1",
-            "serverCnxnFactory=org.apache.zookeeper.server.NettyServerCnxnFactory",
-            "ssl.keyStore.location=" + trusted,
-            "ssl.keyStore.password=" + PASSWORD,
-            "ssl.trustStore.location=" + trustOf(trusted),
-            "ssl.trustStore.password=" + PASSWORD);
+    ensemble = TestEnsemble.withTls(port, trusted, trustOf(trusted));
   }
 
   @AfterAll
@@ -210,15 +204,44 @@ final class TlsTest {
 
   @Test
   void aCertificateThatExpiresSoonIsReported() throws Exception {
-    String keys = certificates.selfSigned("short", "CN=x", "-validity", "20").toString();
-    Map<String, String> raw =
-        Map.of("connect", secure, "tls-keystore", keys, "tls-keystore-password", PASSWORD);
-    Settings settings =
-        Settings.check("election.zookeeper.", ZookeeperSettings.ALL, raw, new ArrayList<>());
+    try (var backend = open(brief, Nodes.CALL_TIMEOUT)) {
+      String warning = String.join("\n", Nodes.get(backend.warnings("n1")));
 
-    String warning = ZookeeperSettings.expiryWarning(settings).orElseThrow();
+      assertThat(warning).contains("short.p12 expires on");
+    }
+  }
 
-    assertThat(warning).contains("short.p12 expires on");
+  @Test
+  void theStatusHasTheExpiryOfTheCertificateThatIsInTheFileNow() throws Exception {
+    Path keys = Files.copy(Path.of(brief), directory.resolve("replaced.p12"));
+    try (var backend = open(keys.toString(), Nodes.SHORT_TIMEOUT)) {
+      assertThat(backend.status().certificateExpiry()).contains(expiry(brief));
+
+      Files.copy(Path.of(trusted), keys, StandardCopyOption.REPLACE_EXISTING);
+
+      assertThat(backend.status().certificateExpiry()).contains(expiry(trusted));
+    }
+  }
+
+  @Test
+  void theStatusHasTheExpiryOfAPemFile() throws Exception {
+    String pem =
+        "-----BEGIN CERTIFICATE-----\n"
+            + Base64.getMimeEncoder().encodeToString(certificate(brief).getEncoded())
+            + "\n-----END CERTIFICATE-----\n";
+    Path keys = Files.writeString(directory.resolve("short.pem"), pem);
+    try (var backend = open(keys.toString(), Nodes.SHORT_TIMEOUT)) {
+      assertThat(backend.status().certificateExpiry()).contains(expiry(brief));
+    }
+  }
+
+  private static Instant expiry(String keys) throws Exception {
+    return certificate(keys).getNotAfter().toInstant();
+  }
+
+  private static X509Certificate certificate(String keys) throws Exception {
+    KeyStore store = KeyStore.getInstance(new File(keys), PASSWORD.toCharArray());
+    return (X509Certificate) store.getCertificate(store.aliases().nextElement());
   }
 
   @Test

@@ -1,0 +1,50 @@
+package io.primacy.election.internal;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+import static java.util.concurrent.CompletableFuture.failedFuture;
+
+import io.primacy.election.spi.BackendException;
+import io.primacy.election.spi.ElectionBackend;
+import java.util.HashSet;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
+
+/** A backend whose client may be allowed to list its own namespace, but not the whole store. */
+public interface NamespaceListing {
+
+  /** Like {@link ElectionBackend#listRecords}, for the backend's own namespace. */
+  CompletionStage<Set<String>> listNamespace(int limit);
+
+  /**
+   * Lists the backend's namespace, and the others as far as that is allowed. The result therefore
+   * must not be used to choose a namespace.
+   */
+  static CompletionStage<Optional<Set<String>>> listAtLeast(
+      String namespace, ElectionBackend backend, int limit) {
+    CompletionStage<Optional<Set<String>>> all = backend.listRecords(limit);
+    if (!(backend instanceof NamespaceListing own)) {
+      return all;
+    }
+    return all.thenApply(paths -> paths.orElse(Set.of()))
+        .exceptionallyCompose(why -> isRefusal(why) ? completedFuture(Set.of()) : failedFuture(why))
+        .thenCompose(
+            paths ->
+                paths.stream().anyMatch(path -> path.startsWith(namespace + "/"))
+                    ? completedFuture(paths)
+                    : own.listNamespace(limit).thenApply(more -> union(paths, more)))
+        .thenApply(Optional::of);
+  }
+
+  private static boolean isRefusal(Throwable failure) {
+    Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
+    return cause instanceof BackendException answer && answer.isRefusal();
+  }
+
+  private static Set<String> union(Set<String> some, Set<String> more) {
+    Set<String> all = new HashSet<>(some);
+    all.addAll(more);
+    return all;
+  }
+}

@@ -1,0 +1,89 @@
+package io.primacy.election.zookeeper;
+
+import static java.util.Objects.requireNonNull;
+
+import io.primacy.election.spi.TimeSource;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import org.apache.zookeeper.client.ConnectStringParser;
+import org.apache.zookeeper.client.HostProvider;
+import org.apache.zookeeper.client.StaticHostProvider;
+import org.jspecify.annotations.Nullable;
+
+/** Tells one ZooKeeper client which server to try next, and when. */
+final class ServerRotation implements HostProvider {
+
+  private final Shared shared;
+  private final HostProvider servers;
+  private volatile @Nullable Thread thread;
+  private volatile @Nullable InetSocketAddress current;
+
+  /**
+   * What outlasts a client.
+   *
+   * @param closing ends a pause early
+   */
+  record Shared(
+      Attempts attempts,
+      ServerOrder order,
+      NameLookups names,
+      TimeSource time,
+      CountDownLatch closing) {}
+
+  ServerRotation(String connect, Shared shared) {
+    this.shared = shared;
+    this.servers =
+        new StaticHostProvider(
+            new ConnectStringParser(connect).getServerAddresses(), shared.names()::addressesOf);
+  }
+
+  /**
+   * The client's connection thread, for which it has no accessor. Null before the first attempt.
+   */
+  @Nullable Thread thread() {
+    return thread;
+  }
+
+  /** The server of the latest attempt. */
+  InetSocketAddress current() {
+    return requireNonNull(current);
+  }
+
+  @Override
+  public int size() {
+    return servers.size();
+  }
+
+  /* The client calls this before each attempt. */
+  @Override
+  public InetSocketAddress next(long pauseOfClient) {
+    boolean isFirst = thread == null;
+    thread = Thread.currentThread();
+    Duration pause = shared.attempts().begin(size(), shared.time().nanoTime());
+    try {
+      shared.closing().await(pause.toMillis(), TimeUnit.MILLISECONDS);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt(); // The client is closed.
+    }
+    InetSocketAddress listed =
+        isFirst ? shared.order().first(servers) : shared.order().next(servers);
+    InetSocketAddress server = shared.names().withName(listed);
+    current = server;
+    return server;
+  }
+
+  @Override
+  public void onConnected() {
+    shared.attempts().connected();
+    servers.onConnected();
+  }
+
+  @Override
+  public boolean updateServerList(
+      Collection<InetSocketAddress> addresses, InetSocketAddress connected) {
+    return servers.updateServerList(addresses, connected);
+  }
+}
