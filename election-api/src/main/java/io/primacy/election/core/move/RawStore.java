@@ -3,6 +3,7 @@ package io.primacy.election.core.move;
 import io.primacy.election.Names;
 import io.primacy.election.VoterGroup;
 import io.primacy.election.core.record.Line;
+import io.primacy.election.internal.NamespaceListing;
 import io.primacy.election.internal.RecordKinds;
 import io.primacy.election.spi.BackendException;
 import io.primacy.election.spi.ElectionBackend;
@@ -84,7 +85,7 @@ record RawStore(ElectionBackend backend, String namespace, Supplier<String> desc
 
   /** The records of the elections, as far as the store can list them and this user may. */
   CompletableFuture<List<RecordKey>> list(Call call) {
-    return call.send(() -> backend.listRecords(MOST_LISTED))
+    return call.send(() -> NamespaceListing.listAtLeast(namespace, backend, MOST_LISTED))
         .exceptionallyCompose(
             failure ->
                 Call.isRefusal(failure)

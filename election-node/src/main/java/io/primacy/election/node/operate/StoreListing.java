@@ -1,6 +1,7 @@
 package io.primacy.election.node.operate;
 
 import io.primacy.election.ElectionsConfig;
+import io.primacy.election.internal.NamespaceListing;
 import io.primacy.election.node.config.CommandConfig;
 import io.primacy.election.node.console.CommandException;
 import io.primacy.election.node.console.ExitCode;
@@ -63,18 +64,23 @@ final class StoreListing implements AutoCloseable {
 
   /* During a move, the new store may be unreachable, and may contain other services. */
   private CompletionStage<Optional<Set<String>>> paths() {
-    CompletionStage<Optional<Set<String>>> paths = backend.listRecords(MAX_RECORDS);
+    CompletionStage<Optional<Set<String>>> paths = list(backend, config.store().namespace());
     if (oldStore.isEmpty()) {
       return paths;
     }
     String before = config.store().moveFrom().orElseThrow().namespace();
     String after = config.store().namespace();
-    return oldStore
-        .get()
-        .listRecords(MAX_RECORDS)
+    return list(oldStore.get(), before)
         .thenCombine(
             paths.exceptionally(failure -> Optional.empty()),
             (ofOld, ofNew) -> ofOld.map(old -> merge(old, before, ofNew.orElse(Set.of()), after)));
+  }
+
+  /* Without a named namespace, the default one would look like the only one. */
+  private CompletionStage<Optional<Set<String>>> list(ElectionBackend store, String namespace) {
+    return config.hasNamespace()
+        ? NamespaceListing.listAtLeast(namespace, store, MAX_RECORDS)
+        : store.listRecords(MAX_RECORDS);
   }
 
   /** The paths that a move leads to: those of the old store, and what was added to them since. */

@@ -2,6 +2,7 @@ package io.primacy.lab.cluster;
 
 import static io.primacy.testing.Await.await;
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.nio.file.StandardOpenOption.APPEND;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -11,6 +12,7 @@ import io.primacy.election.Candidacy;
 import io.primacy.election.Contender;
 import io.primacy.election.ElectionView;
 import io.primacy.election.Elections;
+import io.primacy.election.ElectionsConfig;
 import io.primacy.election.Leadership;
 import io.primacy.election.Timing;
 import io.primacy.election.node.Commands;
@@ -97,6 +99,42 @@ class ReaderCommandsTest {
         assertThat(drained.err()).contains("no node leads ledger");
       }
     }
+  }
+
+  @Test
+  void belowARootThatCannotBeListedCommandsNeedTheNamespaceEvenIfItIsTheDefault() throws Exception {
+    try (Cluster cluster = Cluster.in(directory)) {
+      ClusterStore store = new ZooKeeperStore(1);
+      store.start(cluster, NODE_TIMING, LIMIT);
+      String access = "auth = \"primacy:secret\", acl = creator";
+      Path owner = config("owner", store, NODE_TIMING, access);
+      Files.writeString(owner, "primacy.election.namespace = other\n", APPEND);
+      campaign(owner).close(); // Creates the root, without readers.
+      Path node = config("node", store, NODE_TIMING, access + ", readers = [\"" + digest() + "\"]");
+      Files.writeString(node, "primacy.election.namespace = default\n", APPEND);
+      ElectionsConfig settings = NodeConfig.read(node).elections();
+      String url =
+          "zookeeper://" + String.join(",", settings.provider().servers(settings.settings()));
+
+      try (Elections n1 = campaign(node)) {
+        assertThat(as("monitor:hidden", url, "status", "-n", "default").out())
+            .contains("led by " + n1.node());
+        for (Answer refused :
+            List.of(
+                as("monitor:mistyped", url, "status", "-n", "default"),
+                as("monitor:hidden", url, "status", "-n", "other"))) {
+          assertThat(refused.err()).contains("permission denied");
+        }
+        Answer unnamed = as("monitor:hidden", url, "stop-check", "n1");
+        assertEquals(69, unnamed.code(), unnamed::toString);
+        assertThat(unnamed.err()).contains("--namespace");
+      }
+    }
+  }
+
+  private static Answer as(String credentials, String url, String... command) {
+    Stream<String> store = Stream.of("--url", url, "--set", "auth=" + credentials, "--wait", "120");
+    return Commands.run(Stream.concat(Stream.of(command), store).toArray(String[]::new));
   }
 
   private static void requireRefused(Path config, String... command) {
