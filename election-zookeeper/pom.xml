@@ -66,6 +66,13 @@
       <scope>runtime</scope>
       <optional>true</optional>
     </dependency>
+    <!-- For zkCli, in which a test runs the manual's commands. -->
+    <dependency>
+      <groupId>commons-cli</groupId>
+      <artifactId>commons-cli</artifactId>
+      <version>1.11.0</version>
+      <scope>test</scope>
+    </dependency>
     <dependency>
       <groupId>org.slf4j</groupId>
       <artifactId>slf4j-jdk14</artifactId>
