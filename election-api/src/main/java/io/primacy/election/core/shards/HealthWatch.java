@@ -1,5 +1,7 @@
 package io.primacy.election.core.shards;
 
+import java.util.stream.Collectors;
+import java.util.TreeMap;
 import io.primacy.election.ElectionView;
 import io.primacy.election.ElectionView.Candidate;
 import io.primacy.election.ShardGroup;
@@ -42,11 +44,8 @@ final class HealthWatch {
   }
 
   void update(ElectionView view, Set<String> members, Optional<Plan> plan, long now) {
-    Map<String, String> failures = new HashMap<>();
-    for (Candidate each : view.candidates()) {
-      ShardMembers.failedChecks(each).ifPresent(checks -> failures.put(each.node(), checks));
-    }
-    health = health.next(members, failures.keySet(), now);
+    Map<String, String> failures = failures(view);
+ health = health.next(members, failures.keySet(), now);
     health.nextChange(now).ifPresent(alarm::atLatest);
 
     String self = context.node();
@@ -63,6 +62,33 @@ final class HealthWatch {
                   + " where your code adds the check.")
               .formatted(group, self, checks));
     }
+  }
+
+  /** Logs if the last update has applied the brake. Only the planner calls this. */
+  void logNewBrake(ElectionView view) {
+    health.newBrake().ifPresent(delay ->
+      LOG.log(
+          Level.WARNING,
+          ("The shards of %s are spread evenly again, because a health check seems to fail wherever"
+                  + " they go, now on %s. A check must now fail for %s s before they move, even if"
+                  + " the fault is real. Use a check that does not depend on the load, for example"
+                  + " one with a connection outside the work's pool.")
+              .formatted(group, failingOwners(view), delay.toSeconds())));
+  }
+
+  private String failingOwners(ElectionView view) {
+    return failures(view).entrySet().stream()
+        .filter(each -> health.states().containsKey(each.getKey()) && !avoided().contains(each.getKey()))
+        .map(each -> each.getKey() + " (" + each.getValue() + ")")
+        .collect(Collectors.joining(", "));
+  }
+
+  private static Map<String, String> failures(ElectionView view) {
+    Map<String, String> failures = new TreeMap<>();
+    for (Candidate each : view.candidates()) {
+      ShardMembers.failedChecks(each).ifPresent(checks -> failures.put(each.node(), checks));
+    }
+    return failures;
   }
 
   /** A planner of an earlier release ignores health. */

@@ -1,5 +1,7 @@
 package io.primacy.election.core.shards;
 
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.ParameterizedTest;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
@@ -63,6 +65,51 @@ class MemberHealthTest {
     assertThat(avoidedAfter(20, "n2")).containsExactly("n2");
     members = Set.of("n2");
     assertThat(avoidedAfter(0, "n2")).isEmpty();
+  }
+
+  @Test
+  void eachTimeTheFailureFollowsTheShardsItMustLastLonger() {
+    String busy = "n1";
+    assertThat(avoidedAfter(20, busy)).containsExactly(busy);
+    for (int seconds : new int[] {40, 120, 600, 600}) {
+      busy = busy.equals("n1") ? "n2" : "n1";
+      assertThat(avoidedAfter(seconds - 1, busy)).isEmpty();
+      assertThat(avoidedAfter(1, busy)).containsExactly(busy);
+    }
+  }
+
+  @Test
+  void theShardsAreSpreadEvenlyAlthoughAThirdMemberIsWell() {
+    members = Set.of("n1", "n2", "n3");
+    assertThat(avoidedAfter(20, "n1")).containsExactly("n1");
+    assertThat(avoidedAfter(20, "n2")).isEmpty();
+  }
+
+  @Test
+  void membersThatFailTogetherAreAllAvoidedAfter20Seconds() {
+    members = Set.of("n1", "n2", "n3");
+    assertThat(avoidedAfter(20, "n1")).containsExactly("n1");
+    assertThat(avoidedAfter(20, "n1", "n2")).containsExactly("n1", "n2");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"119, 40", "120, 20"})
+  void passingWithShardsForTwoMinutesReleasesTheBrake(int passes, int mustFail) {
+    avoidedAfter(20, "n1");
+    avoidedAfter(20, "n2");
+    avoidedAfter(passes);
+    assertThat(avoidedAfter(mustFail - 1, "n1")).isEmpty();
+    assertThat(avoidedAfter(1, "n1")).containsExactly("n1");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"119, 40", "120, 20"})
+  void failingWithoutShardsForTwoMinutesReleasesTheBrake(int fails, int mustFail) {
+    avoidedAfter(20, "n1");
+    avoidedAfter(40 + fails, "n2");
+    assertThat(avoidedAfter(150)).as("n2 has had shards for only 90 s").isEmpty();
+    assertThat(avoidedAfter(mustFail - 1, "n2")).isEmpty();
+    assertThat(avoidedAfter(1, "n2")).containsExactly("n2");
   }
 
   /** Decides now, and then only when the rule asks for it. */

@@ -1,5 +1,6 @@
 package io.primacy.election.node.operate;
 
+import java.util.Optional;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.micrometer.prometheusmetrics.PrometheusConfig;
@@ -59,6 +60,9 @@ final class SimulatedWorkers implements AutoCloseable {
   ShardGroup group = ShardGroup.numbered(GROUP, SHARDS);
   int starts;
 
+/** The check also fails on whichever node runs this shard. */
+String busyShard = "none";
+
   private final Elections operator = store.elections("operator");
   private final Map<String, Worker> workers = new TreeMap<>();
 
@@ -75,7 +79,7 @@ final class SimulatedWorkers implements AutoCloseable {
     registry.config().commonTags("namespace", elections.config().namespace(), "node", node);
     HealthCheck check =
         limit ->
-            failsCheck.contains(node)
+            failsCheck.contains(node) || owner(busyShard).equals(Optional.of(node))
                 ? HealthCheck.Result.unhealthy("no login")
                 : HealthCheck.Result.healthy("logged in");
     ElectionService.Builder builder =
@@ -148,6 +152,10 @@ final class SimulatedWorkers implements AutoCloseable {
 
   void advanceTo(long millis) {
     time.advance(Duration.ofMillis(Math.max(0, millis - millis())));
+  }
+
+  Optional<String> owner(String shard) {
+    return workers.keySet().stream().filter(node -> workers.get(node).shards().owned().contains(shard)).findFirst();
   }
 
   /** How many shards each node runs. */

@@ -1,5 +1,8 @@
 package io.primacy.election.node.operate;
 
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.ParameterizedTest;
 import static io.primacy.election.node.operate.SimulatedWorkers.GROUP;
 import static io.primacy.election.node.operate.SimulatedWorkers.SHARDS;
 import static io.primacy.election.node.operate.SimulatedWorkers.THREE;
@@ -60,6 +63,37 @@ class TroubledWorkersTest {
     workers.pass(15);
     assertThat(workers.owned()).containsExactly(4, 4, 4);
     assertThat(workers.starts).isEqualTo(8);
+  }
+
+  @Test
+  void aBusyShardStopsWanderingAndThePlannerSaysWhy() {
+    workers.settle(THREE);
+    workers.busyShard = "7";
+    for (int second = 0; second < 600; second += 5) {
+      workers.pass(5);
+      assertThat(workers.owned()).allMatch(count -> count <= SHARDS / 2);
+    }
+    assertThat(workers.owned()).containsExactly(4, 4, 4);
+    assertThat(workers.starts).isLessThanOrEqualTo(3 * SHARDS);
+    assertThat(messages())
+        .filteredOn(text -> text.contains("does not depend on the load"))
+        .allMatch(text -> text.contains("(data: no login)"))
+        .map(text -> text.replaceAll(".*must now fail for (\\d+) s.*", "$1"))
+        .containsExactly("40", "120", "600");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"false, 35", "true, 600"})
+  @Tag("slow")
+  void shardsStillLeaveALostWorkerWhileTheBrakeIsOn(boolean isBusy, int seconds) {
+    workers.settle(THREE);
+    workers.busyShard = "7";
+    workers.pass(600);
+    String busy = workers.owner("7").orElseThrow();
+    String lost = THREE.stream().filter(node -> node.equals(busy) == isBusy).findFirst().orElseThrow();
+    workers.failsCheck.add(lost);
+    workers.pass(seconds);
+    assertThat(workers.owned().get(THREE.indexOf(lost))).isZero();
   }
 
   @Test

@@ -95,6 +95,46 @@ class ShardsSimulationTest {
     return heal(cluster, seed, Duration.ofMinutes(10)); // The longest wait to hand a shard back.
   }
 
+  /**
+   * A check fails wherever one busy shard runs. The shards must come to rest, and survive the usual
+   * faults while the brake is on.
+   */
+  private static Optional<String> runWithBusyShard(long seed) {
+    ShardCluster cluster =
+        new ShardCluster(seed, SHARDS, Duration.ofSeconds(20), ShardRules.RULES, Mutations.NONE);
+    SeededScheduler scheduler = cluster.scheduler;
+    int size = 2 + scheduler.random.nextInt(3);
+    IntStream.rangeClosed(1, size).forEach(i -> cluster.join("n" + i));
+    cluster.runFor(2 * cluster.quiet.toNanos());
+    String busy = String.valueOf(scheduler.random.nextInt(SHARDS));
+    checkUnderLoad(cluster, busy, Duration.ofMinutes(8));
+    int before = cluster.grants;
+    checkUnderLoad(cluster, busy, Duration.ofMinutes(10));
+    // One node's share may leave and return once.
+    if (cluster.grants - before > 2 * SHARDS / size) {
+      cluster.fail("a busy shard caused " + (cluster.grants - before) + " starts in ten minutes");
+    }
+    for (int event = 0; event < 4; event++) {
+      injectFault(cluster, "n" + (1 + scheduler.random.nextInt(size)));
+      checkUnderLoad(cluster, busy, Duration.ofSeconds(scheduler.random.nextInt(90)));
+    }
+    cluster.members.values().forEach(member -> member.setSick(false));
+    return heal(cluster, seed, cluster.quiet);
+  }
+
+  /** Each node notices a change of its load after a random delay of up to 15 s. */
+  private static void checkUnderLoad(ShardCluster cluster, String busy, Duration length) {
+    for (int second = 0; second < length.toSeconds(); second += 5) {
+      cluster.runFor(Duration.ofSeconds(5).toNanos());
+      for (Member member : cluster.members.values()) {
+        boolean isBusy = member.owned().anyMatch(busy::equals);
+        if (isBusy != member.sick && (second % 15 == 0 || cluster.scheduler.chance(0.5))) {
+          member.setSick(isBusy);
+        }
+      }
+    }
+  }
+
   private static void breakWork(ShardCluster cluster, Member member) {
     switch (cluster.scheduler.random.nextInt(5)) {
       case 0, 1 -> member.setSick(!member.sick);
@@ -174,11 +214,21 @@ class ShardsSimulationTest {
   }
 
   @Test
+  @Tag("slow")
+  void aCheckThatFailsUnderLoadDoesNotKeepTheShardsMoving() {
+    requireSound(
+        Long.getLong("simulation.first", 1),
+        Long.getLong("simulation.seeds", FEW_WITH_FAILING_WORK),
+        ShardsSimulationTest::runWithBusyShard);
+  }
+
+  @Test
   @Tag("soak")
   void noneOfManySeedsDoes() {
     assumeTrue(Long.getLong("simulation.seeds") == null, "the seeds are given");
     requireSound(FEW + 1, 400);
     requireSound(FEW_WITH_FAILING_WORK + 1, 400, ShardsSimulationTest::runWithFailingWork);
+requireSound(FEW_WITH_FAILING_WORK + 1, 100, ShardsSimulationTest::runWithBusyShard);
   }
 
   private static void requireSound(long first, long seeds) {
