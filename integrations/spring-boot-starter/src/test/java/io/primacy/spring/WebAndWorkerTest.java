@@ -1,5 +1,16 @@
 package io.primacy.spring;
 
+import org.springframework.boot.test.system.OutputCaptureExtension;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.junit.jupiter.api.extension.ExtendWith;
+import io.primacy.election.service.health.HealthCheck;
+import io.primacy.election.service.health.Schedule;
+import io.primacy.election.service.health.NamedCheck;
+import io.primacy.election.service.ElectionService;
+import java.util.function.Consumer;
+import java.util.Set;
+import org.springframework.context.annotation.Bean;
+import static org.assertj.core.api.Assertions.assertThat;
 import static io.primacy.testing.Await.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -32,7 +43,7 @@ class WebAndWorkerTest {
 
   @Configuration
   @ImportAutoConfiguration(PrimacyAutoConfiguration.class)
-  @Import({Jobs.class, Scheduling.class, Listener.class, Reports.class})
+  @Import({Jobs.class, Scheduling.class, Listener.class, Reports.class, Checks.class})
   static class Application {}
 
   @Configuration
@@ -59,6 +70,25 @@ class WebAndWorkerTest {
     int write() {
       return 1;
     }
+  }
+
+  @Profile("checks")
+  static class Checks {
+    @Bean
+    Consumer<ElectionService.Builder> flowsCheck() {
+      return builder -> builder.healthCheck(
+          new NamedCheck("flows", Set.of(), Schedule.DEFAULT, limit -> HealthCheck.Result.healthy("connected")));
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"checks, false, 1", "checks, true, 0", "none, false, 0"})
+  @ExtendWith(OutputCaptureExtension.class)
+  void anIgnoredCheckIsReported(String profile, boolean candidate, int warnings, CapturedOutput log) {
+    start("worker", profile, "primacy.candidate=" + candidate).close();
+    assertThat(log.getAll().lines().filter(line -> line.contains("moves no shards")))
+        .hasSize(warnings)
+        .allMatch(line -> line.contains("WARN") && line.contains("flowsCheck"));
   }
 
   @ParameterizedTest

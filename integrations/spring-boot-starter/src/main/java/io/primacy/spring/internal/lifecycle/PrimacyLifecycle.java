@@ -1,5 +1,8 @@
 package io.primacy.spring.internal.lifecycle;
 
+import io.primacy.spring.internal.config.TrainingRun;
+import org.springframework.core.ResolvableType;
+import org.apache.commons.logging.Log;
 import static java.util.Objects.requireNonNull;
 
 import io.primacy.election.Elections;
@@ -198,8 +201,7 @@ public final class PrimacyLifecycle
     ElectionService.Builder builder = ElectionService.builder(elections);
     description = builder;
     if (!PrimacyProperties.isCandidate(beans.getBean(Environment.class))) {
-      LogFactory.getLog("io.primacy.spring.PrimacyLifecycle")
-          .info("This instance is not a candidate, so it never runs methods with @LeaderOnly");
+      logThatThisIsNoCandidate();
       service = builder.build();
       return;
     }
@@ -221,6 +223,22 @@ public final class PrimacyLifecycle
             builder.components(
                 name, new LeaderSequence(ofElection, events, elections), jobs(name)));
     service = builder.build();
+  }
+
+  private void logThatThisIsNoCandidate() {
+    Log log = LogFactory.getLog("io.primacy.spring.PrimacyLifecycle");
+    log.info("This instance is not a candidate, so it never runs methods with @LeaderOnly");
+    // Calling them would show whether they add a check, but they may need what only candidates have.
+    String[] ignored =
+        beans.getBeanNamesForType(
+            ResolvableType.forClassWithGenerics(Consumer.class, ElectionService.Builder.class), true, false);
+    if (ignored.length > 0 && !TrainingRun.isActive()) {
+      log.warn(
+          "With primacy.candidate=false, beans of type Consumer<ElectionService.Builder> are ignored: "
+              + String.join(", ", ignored)
+              + ". A health check that they add never runs, so it moves no shards. If this instance"
+              + " runs shards, remove that setting. Otherwise declare those beans only on candidates.");
+    }
   }
 
   private List<LeaderOnlyMethod> found(LeaderMethods ofElection) {
