@@ -1,5 +1,6 @@
 package io.primacy.election.node.operate;
 
+import java.nio.charset.Charset;
 import static java.util.Objects.requireNonNull;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -204,7 +205,7 @@ public final class CommandOptions {
 
   /** Prints to standard error, so that people also see it if a script reads the result. */
   void warn(String sentence) {
-    PrintWriter err = requireNonNull(spec).commandLine().getErr();
+    PrintWriter err = spec == null ? new PrintWriter(System.err, false, Charset.defaultCharset()) : spec.commandLine().getErr();
     err.println(Table.wrapped("Warning: " + completeAdvice(sentence), 2));
     err.flush();
   }

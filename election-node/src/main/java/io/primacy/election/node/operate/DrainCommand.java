@@ -59,7 +59,8 @@ public final class DrainCommand extends DirectiveCommand {
     List<String> elections = views.stream().map(ElectionView::election).toList();
     String name = operator.knownOrFutureNode(operator.nodeOrOwn(node), views);
     boolean seen = warnIfNeverSeen(operator, Optional.of(name), views);
-    Actor actor = actor();
+    new UnlistedGroups(operator).notDrained(name).ifPresent(options::warn);
+Actor actor = actor();
     List<SuccessionPreview> previews = operator.previews(elections);
     previews.forEach(preview -> IdleLeader.after(preview, name).ifPresent(options::warn));
     previews.stream()

@@ -79,7 +79,9 @@ record Namespaces(CommandConfig config, Duration limit, Optional<StoreContents> 
               + config.store().provider().name()
               + ") cannot list its namespaces. Name one with --namespace.");
     }
-    List<String> found = contents.get().namespaces();
+    // A namespace with only locks must not make a command about elections ambiguous.
+    List<String> withElections = contents.get().namespaces();
+    List<String> found = withElections.isEmpty() ? contents.get().namespacesWithLocks() : withElections;
     if (found.isEmpty()) {
       throw new CommandException(ExitCode.NO, noElections());
     }
@@ -107,11 +109,20 @@ record Namespaces(CommandConfig config, Duration limit, Optional<StoreContents> 
 
   /** Opens the only namespace. An empty store is an error, just like an unknown namespace. */
   OperatorSession openWithElections() {
+    return openUnlessEmpty().requiringElections();
+  }
+
+  /** The same for a command about a node, which may use only locks. */
+  OperatorSession openWithElectionsOrLocks() {
+    return openUnlessEmpty().requiringElectionsOrLocks();
+  }
+
+  private OperatorSession openUnlessEmpty() {
     if (!config.hasNamespace()
-        && contents.filter(found -> found.namespaces().isEmpty()).isPresent()) {
+        && contents.filter(found -> found.namespacesWithWork().isEmpty()).isPresent()) {
       throw OperatorSession.refused(noElections());
     }
-    return openOnly().requiringElections();
+    return openOnly();
   }
 
   /** Opens the only namespace with locks. It need not have an election. */

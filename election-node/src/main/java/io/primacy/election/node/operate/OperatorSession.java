@@ -1,5 +1,7 @@
 package io.primacy.election.node.operate;
 
+import io.primacy.election.internal.ShardPlan;
+import java.util.function.BooleanSupplier;
 import io.primacy.election.DamagedRecordException;
 import io.primacy.election.ElectionException;
 import io.primacy.election.ElectionView;
@@ -75,8 +77,16 @@ final class OperatorSession implements AutoCloseable {
 
   /** Returns this session. If the namespace has no elections, closes it and throws instead. */
   OperatorSession requiringElections() {
+    return requiring(() -> !names().isEmpty());
+  }
+
+  OperatorSession requiringElectionsOrLocks() {
+    return requiring(() -> !names().isEmpty() || usesOnlyLocks());
+  }
+
+  private OperatorSession requiring(BooleanSupplier hasWork) {
     try {
-      if (names().isEmpty()) {
+      if (!hasWork.getAsBoolean()) {
         throw refused(noElections());
       }
       return this;
@@ -89,13 +99,19 @@ final class OperatorSession implements AutoCloseable {
   /** Explains that the store knows no election in this namespace. */
   String noElections() {
     String namespace = config().namespace();
+    if (usesOnlyLocks()) {
+      return "Namespace '" + namespace + "' contains no elections: its nodes use only locks. See 'primacy locks'.";
+    }
+    if (contents.filter(found -> !found.nodes(namespace).isEmpty()).isPresent()) {
+      return "Namespace '" + namespace + "' contains no elections, although nodes have run in it.";
+    }
     return contents
         .map(
             found ->
                 "Namespace '"
                     + namespace
                     + "' has never been seen: it contains no elections."
-                    + Texts.closest(namespace, found.namespaces()))
+                    + Texts.closest(namespace, found.namespacesWithWork()))
         .orElse(
             "No election is known in namespace '"
                 + namespace
@@ -152,7 +168,28 @@ final class OperatorSession implements AutoCloseable {
   List<String> stored() {
     return contents()
         .map(found -> found.elections(config().namespace()))
-        .orElseGet(() -> await("list the elections", withRetries(operations()::elections)));
+        .orElseGet(this::registered);
+  }
+
+  /** The plans of the shard groups that the file does not list, by group. Skips damaged ones. */
+  Map<String, ShardPlan> unlistedPlans() {
+    Map<String, CompletionStage<ShardPlan>> asked = new LinkedHashMap<>();
+    contents().map(found -> found.shardGroups(config().namespace())).orElseGet(this::registered).stream()
+        .filter(name -> !target.elections().contains(name))
+        .forEach(name -> asked.put(name, withRetries(() -> administration().plan(name))));
+    Map<String, ShardPlan> plans = readable("read the shards of ", asked, damaged -> {});
+    plans.values().removeIf(plan -> plan.owners().isEmpty());
+    return plans;
+  }
+
+  /** The elections that the nodes have registered, which can lack those of the last minute. */
+  private List<String> registered() {
+    return  await("list the elections", withRetries(operations()::elections));
+  }
+
+  /** False if the store does not list its records, because a new election would be overlooked. */
+  boolean usesOnlyLocks() {
+    return names().isEmpty() && !lockSets().orElse(List.of()).isEmpty();
   }
 
   /** The sets of locks in the namespace; empty if the store does not list its records. */
@@ -224,7 +261,7 @@ final class OperatorSession implements AutoCloseable {
   }
 
   /**
-   * Returns the name of an election if the file lists it or, without such a list, if it exists.
+   * Returns the name of an election if the file lists it or, without such a list, if it exists. Shards and their groups need not be listed, because an application's file cannot list them.
    *
    * @throws CommandException otherwise, with the nearest name
    */
@@ -238,6 +275,9 @@ final class OperatorSession implements AutoCloseable {
     if (mayBeShard && current(election).exists()) {
       return election; // It may be a shard's election, which is not listed.
     }
+    if (isListed && isInUnlistedGroup(election)) {
+      return election;
+    }
     throw refused(
         "Election '"
             + election
@@ -245,6 +285,15 @@ final class OperatorSession implements AutoCloseable {
                 ? "' is not in this configuration."
                 : "' has never been seen in this namespace.")
             + Texts.closest(election, names()));
+  }
+
+  private boolean isInUnlistedGroup(String election) {
+    try {
+      return unlistedPlans().values().stream()
+          .anyMatch(plan -> plan.group().equals(election) || plan.elections().contains(election));
+    } catch (CommandException e) {
+      return false; // A mistyped name is reported as such even while the store is down.
+    }
   }
 
   /** The same, but if no file lists the elections, also accepts one that does not exist yet. */
@@ -460,7 +509,7 @@ final class OperatorSession implements AutoCloseable {
             .anyMatch(node -> MajorityCheck.isInstanceOf(name, node));
   }
 
-  private boolean hasSession(String name) {
+  boolean hasSession(String name) {
     try {
       return session(name).exists();
     } catch (DamagedRecordException e) {

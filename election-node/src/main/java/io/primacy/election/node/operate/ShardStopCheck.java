@@ -34,19 +34,18 @@ record ShardStopCheck(ShardGroupSnapshot group, String node) {
         : Optional.empty();
   }
 
-  /** One for the group, and one for each shard whose standby is likely to fail. */
+  /** One for the group, and one for each shard that is paused or whose standby is likely to fail. */
   List<Finding> findings() {
-    Stream<Finding> shards =
-        group.troubled().stream()
+    List<Finding> shards = Stream.concat(group.troubled().stream(), group.paused().stream())
             .map(SuccessionPreview::new)
             .filter(shard -> shard.isLedBy(node))
             .map(shard -> StopCheckCommand.check(shard, node))
             .filter(finding -> !finding.harmless())
-            .limit(MAX_NAMED);
-    return Stream.concat(Stream.of(ofGroup()), shards).toList();
+            .distinct().toList();
+    return Stream.concat(Stream.of(ofGroup(shards.size())), shards.stream().limit(MAX_NAMED)).toList();
   }
 
-  private Finding ofGroup() {
+  private Finding ofGroup(int atRisk) {
     Set<String> failing = group.retriedBy(node);
     List<String> orphans =
         group.view().problems().stream()
@@ -72,6 +71,9 @@ record ShardStopCheck(ShardGroupSnapshot group, String node) {
               + ". Repair that or, if the shards do not need that check, drain "
               + node
               + " first");
+    }
+    if (atRisk > 0) {
+      return finding(true, "other nodes would take over all but " + atRisk);
     }
     return finding(
         true,

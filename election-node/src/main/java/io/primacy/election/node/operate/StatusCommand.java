@@ -121,15 +121,21 @@ public final class StatusCommand implements Callable<Integer> {
     return wanted;
   }
 
-  private static StatusReport read(Namespaces namespaces, String namespace, List<String> wanted) {
+  private StatusReport read(Namespaces namespaces, String namespace, List<String> wanted) {
     try (OperatorSession operator = namespaces.open(namespace)) {
       if (wanted.isEmpty() && !operator.isWitness() && operator.names().isEmpty()) {
         throw new CommandException(ExitCode.NO, operator.noElections());
       }
+      ClusterSnapshot snapshot = snapshot(operator, wanted);
+      if (wanted.isEmpty()) {
+        // Only a warning, because scripts rely on what the document and the exit code cover.
+        new UnlistedGroups(operator).problems(snapshot).forEach(options::warn);
+      }
       return new StatusReport(
           operator.config(),
-          snapshot(operator, wanted).withVoters(VoterReport.readIfPossible(operator).groups()),
-          MoveReport.read(operator));
+          snapshot.withVoters(VoterReport.readIfPossible(operator).groups()),
+          MoveReport.read(operator),
+          operator.isWitness() && operator.hasSession(operator.config().node()));
     }
   }
 

@@ -38,14 +38,17 @@ import picocli.CommandLine.Help.Ansi;
 import picocli.CommandLine.Help.Ansi.Style;
 import picocli.CommandLine.Help.ColorScheme;
 
-/** The status as text, JSON and exit code. All describe the moment of the snapshot. */
-record StatusReport(ElectionsConfig config, ClusterSnapshot snapshot, Optional<MoveReport> move) {
+/** The status as text, JSON and exit code. All describe the moment of the snapshot.
+ *
+ * @param isWorker whether the file only looks like a witness's, because its node uses shards or locks
+ */
+record StatusReport(ElectionsConfig config, ClusterSnapshot snapshot, Optional<MoveReport> move, boolean isWorker) {
 
   /** The most problem shards that the text output lists. */
   private static final int MAX_PROBLEMS = 20;
 
   StatusReport(ElectionsConfig config, ClusterSnapshot snapshot) {
-    this(config, snapshot, Optional.empty());
+    this(config, snapshot, Optional.empty(), false);
   }
 
   int exitCode() {
@@ -87,7 +90,7 @@ record StatusReport(ElectionsConfig config, ClusterSnapshot snapshot, Optional<M
     if (snapshot.views().isEmpty() && snapshot.damaged().isEmpty()) {
       text.append(System.lineSeparator())
           .append(config.node())
-          .append(" is a witness: its configuration contains no elections. The store answers.")
+          .append(isWorker ? " lists no elections. The store answers." : " is a witness: its configuration contains no elections. The store answers.")
           .append(System.lineSeparator());
     }
     snapshot.elections().forEach(each -> append(text, new SuccessionPreview(each), ansi));

@@ -1,5 +1,6 @@
 package io.primacy.election.node.operate;
 
+import java.util.stream.Stream;
 import io.primacy.election.Names;
 import io.primacy.election.internal.RecordKinds;
 import java.util.Arrays;
@@ -55,6 +56,10 @@ final class StoreContents {
         .toList();
   }
 
+  List<String> shardGroups(String namespace) {
+    return List.copyOf(names(namespace, RecordKinds.PLANS));
+  }
+
   /** The nodes that have ever had a session in a namespace. */
   List<String> nodes(String namespace) {
     return List.copyOf(names(namespace, RecordKinds.SESSIONS));
@@ -86,6 +91,11 @@ final class StoreContents {
   /** The namespaces in which a lock was ever requested, in alphabetical order. */
   List<String> namespacesWithLocks() {
     return withRecords(RecordKinds.LOCKS);
+  }
+
+  /** The namespaces with an election or with locks, in alphabetical order. */
+  List<String> namespacesWithWork() {
+    return Stream.concat(namespaces().stream(), namespacesWithLocks().stream()).distinct().sorted().toList();
   }
 
   /** The sets of locks of a namespace, in alphabetical order. */

@@ -33,7 +33,16 @@ record UnknownNames(
             "Node '"
                 + node
                 + "' is unknown in this namespace: it has never been seen."
-                + Texts.closest(node, others));
+                + Texts.closest(node, others) + store.map(found -> elsewhere(node, found)).orElse(""));
+  }
+
+  /* A command never chooses a namespace with only locks while another has elections. */
+  private static String elsewhere(String node, StoreContents store) {
+    return store.namespacesWithNodes().stream()
+        .filter(other -> store.nodes(other).contains(node))
+        .findFirst()
+        .map(other -> " For the one in namespace '" + other + "', add --namespace " + other + ".")
+        .orElse("");
   }
 
   /** Explains the first of these elections that has never had a candidate, if there is one. */

@@ -1,5 +1,7 @@
 package io.primacy.election.node.operate;
 
+import java.time.Duration;
+import java.util.Set;
 import static io.primacy.testing.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -76,6 +78,21 @@ class LostVoterTest {
                     .contains("That is no majority"));
   }
 
+  @Test
+  void theMajorityIsGuardedForWorkersThatUseOnlyLocks() throws Exception {
+    ElectionBackend witness = openWitness();
+    for (Elections node : List.of(open("n1"), open("n2"))) {
+      node.locks("coins").tryLock(Set.of("coin"), "flow", Duration.ofMinutes(2)).orElseThrow().close();
+    }
+    file("n1", "election.namespace = bank");
+    expect(0, "Yes: n2 may be stopped.", "n1", "stop-check", "n2");
+    expect(0, "w is only a voter", "n1", "stop-check", "w");
+    expect(0, "n1 lists no elections", "n1", "status");
+
+    witness.close();
+    expect(1, "No: do not stop n2 now.", "n1", "stop-check", "n2");
+  }
+
   /** Repeats a command with the file of a node until it gives this answer. */
   private void expect(int code, String text, String node, String... command) {
     List<String> line = new ArrayList<>(List.of(command));
@@ -97,10 +114,15 @@ class LostVoterTest {
     return voter;
   }
 
-  private Elections campaign(String name) throws IOException {
+  private Elections open(String name) throws IOException {
     Path file = file(name, "election.namespace = bank, elections = [ { name = ledger } ]");
     Elections node = Elections.open(NodeConfig.read(file).elections());
     opened.push(node);
+    return node;
+  }
+
+  private Elections campaign(String name) throws IOException {
+    Elections node = open(name);
     var unused = node.election("ledger").campaign(Candidacy.plain(), Contender.withoutWork());
     return node;
   }

@@ -1,5 +1,6 @@
 package io.primacy.election.node.operate;
 
+import org.junit.jupiter.params.provider.NullSource;
 import static io.primacy.election.node.operate.SimulatedWorkers.GROUP;
 import static io.primacy.election.node.operate.SimulatedWorkers.SHARDS;
 import static io.primacy.election.node.operate.SimulatedWorkers.THREE;
@@ -84,6 +85,21 @@ class ShardCommandsTest {
     workers.group = ShardGroup.named(GROUP, Map.of("a", 1));
     workers.settle(List.of("n3"));
     assertThat(drain("n2")).isEmpty();
+  }
+
+  @ParameterizedTest
+  @NullSource
+  @ValueSource(strings = {"n1", "n2"})
+  void theOwnerOfAPausedShardMayNotStopUntilThePauseEnds(String pausedFor) {
+    workers.settle(List.of("n1", "n2"));
+    String owner = workers.owner("7").orElseThrow();
+    workers.pause("7", Optional.ofNullable(pausedFor));
+    assertThat(workers.refusals(owner)).singleElement().asString().startsWith("ledger.7: ");
+    assertThat(workers.refusals(owner.equals("n1") ? "n2" : "n1")).isEmpty();
+    assertThat(workers.snapshot().troubledShards()).isEmpty();
+
+    workers.pass(60);
+    assertThat(workers.refusals(owner)).isEmpty();
   }
 
   @Test

@@ -142,6 +142,11 @@ String busyShard = "none";
     return drain;
   }
 
+  void pause(String shard, Optional<String> node) {
+    operator.operations().set(GROUP + "." + shard, Directive.pause(node, Duration.ofMinutes(1), new Actor("operator", "a test"), millis()));
+    pass(1);
+  }
+
   long millis() {
     return operator.wallMillis();
   }

@@ -1,5 +1,10 @@
 package io.primacy.election.node.operate;
 
+import io.primacy.election.EndReason;
+import io.primacy.election.OwnedShard;
+import io.primacy.election.ShardGroup;
+import io.primacy.election.ShardWorker;
+import io.primacy.election.Shards;
 import static io.primacy.testing.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -150,6 +155,71 @@ class UrlCommandsTest {
     expect(0, "No lock has been requested in namespace 'shop'.", "locks", "-n", "shop");
     expect(2, "never been used in namespace 'bank'. Closest: coins.", "locks", "coin");
     expect(2, "a/b", "locks", "a/b");
+  }
+
+  @Test
+  void workersThatUseOnlyLocksAreKnown() throws Exception {
+    openVoter();
+    bank("n1").locks("coins").tryLock(Set.of("coin"), "flow 1", LIMIT).orElseThrow().close();
+
+    expect(0, "n1 uses only locks", "stop-check", "n1");
+    expect(0, "\"elections\":[]", "stop-check", "n1", "--json");
+    expect(2, "Closest: n1.", "stop-check", "n7");
+    expect(2, "Closest: bank.", "stop-check", "n1", "-n", "bnak");
+    String onlyLocks = "its nodes use only locks";
+    expect(0, onlyLocks, "doctor");
+    expect(1, onlyLocks, "status");
+    for (String line : List.of("watch", "history x", "drain n1 --reason t", "pause --all --for 1m --reason t")) {
+      expect(2, onlyLocks, (line + " -n bank").split(" "));
+    }
+    expect(1, "can be read", "repair", "--session", "n1", "--lease", "10s", "--reason", "t");
+    expect(0, "n1: session closed", "fence", "n1", "--reason", "t", "--yes");
+
+    campaign("shop", "till", "ledger").election("ledger").awaitLeadership(LIMIT);
+    expect(0, "leads ledger", "explain", "ledger");
+    expect(2, "add --namespace bank", "stop-check", "n1");
+  }
+
+  @Test
+  void anApplicationsFileDoesNotHideItsShards() throws Exception {
+    openVoter();
+    Elections n1 = campaign("bank", "n1", "ledger");
+    n1.election("ledger").awaitLeadership(LIMIT);
+    Shards customers = runShards(campaign("bank", "n2", "ledger"), "customers");
+    runShards(bank("stranger"), "parcels").close();
+    String file = file("node = n1, namespace = bank", "ledger");
+
+    assertThat(expect(0, "led by n1", "status", "-c", file)).doesNotContain("Warning");
+    expect(0, "n2 keeps its shards of customers", "drain", "n2", "--reason", "t", "--yes", "-c", file);
+    assertThat(expect(0, "2 shards: n2 2", "status", "customers", "-c", file)).doesNotContain("drained");
+    expect(0, "leads customers.1", "explain", "customers.1", "-c", file);
+    expect(2, "is not in this configuration", "explain", "customers.2", "-c", file);
+
+    customers.close();
+    Answer status = Commands.run("status", "--json", "--wait", "1m", "-c", file);
+    assertThat(status.code()).isZero();
+    assertThat(status.out()).doesNotContain("customers");
+    assertThat(status.err()).contains("shards of customers").doesNotContain("parcels");
+    assertThat(expect(1, "bad shards of customers: 2 of 2 have no owner", "doctor", "-c", file)).doesNotContain("parcels");
+
+    expect(0, "customers: n2 is drained", "drain", "n2", "--reason", "t", "--yes");
+    expect(0, "n2 stays drained in customers", "undrain", "n2", "--reason", "t", "-c", file);
+    expect(0, "is retired", "retire", "customers", "--reason", "t", "-c", file);
+    assertThat(expect(0, "led by n1", "status", "-c", file)).doesNotContain("Warning");
+  }
+
+  private static Shards runShards(Elections node, String group) {
+    ShardWorker idle =
+        new ShardWorker() {
+          @Override
+          public void granted(OwnedShard owned) {}
+
+          @Override
+          public void revoked(OwnedShard owned, EndReason reason) {}
+        };
+    Shards shards = node.shards(ShardGroup.numbered(group, 2).withRebalanceAfter(Duration.ofSeconds(1)), shard -> idle);
+    await(group + " runs").until(() -> shards.owned().size() == 2);
+    return shards;
   }
 
   @Test

@@ -22,12 +22,13 @@ import java.util.TreeMap;
  *
  * @param groups the shard groups among these elections, unless they are retired
  * @param troubledShards the shards of these groups whose work has failed, or is slow to start
+ * @param pausedShards those with a pause, which may have expired
  */
 public record ClusterSnapshot(
     List<ElectionSnapshot> elections,
     Map<String, NodeView> sessions,
     List<ShardGroupView> groups,
-    List<ElectionSnapshot> troubledShards,
+    List<ElectionSnapshot> troubledShards, List<ElectionSnapshot> pausedShards,
     List<VoterGroup> voters,
     List<DamagedRecordException> damaged,
     Instant readAt) {
@@ -40,18 +41,18 @@ public record ClusterSnapshot(
       List<VoterGroup> voters,
       List<DamagedRecordException> damaged,
       Instant readAt) {
-    this(elections, sessions, groups, List.of(), voters, damaged, readAt);
+    this(elections, sessions, groups, List.of(), List.of(), voters, damaged, readAt);
   }
 
   public ClusterSnapshot withVoters(List<VoterGroup> found) {
-    return new ClusterSnapshot(elections, sessions, groups, troubledShards, found, damaged, readAt);
+    return new ClusterSnapshot(elections, sessions, groups, troubledShards, pausedShards, found, damaged, readAt);
   }
 
   public List<ElectionView> views() {
     return elections.stream().map(ElectionSnapshot::view).toList();
   }
 
-  /** Each group with its members and its troubled shards. */
+  /** Each group with its members and its troubled and paused shards. */
   public List<ShardGroupSnapshot> shardGroups() {
     return groups.stream()
         .map(
@@ -61,10 +62,12 @@ public record ClusterSnapshot(
                     elections.stream()
                         .filter(each -> each.name().equals(group.group()))
                         .findFirst(),
-                    troubledShards.stream()
-                        .filter(shard -> groupOf(shard).equals(group.group()))
-                        .toList()))
+                    shardsOf(group, troubledShards), shardsOf(group, pausedShards)))
         .toList();
+  }
+
+  private List<ElectionSnapshot> shardsOf(ShardGroupView group, List<ElectionSnapshot> among) {
+    return among.stream().filter(shard -> groupOf(shard).equals(group.group())).toList();
   }
 
   /* Names can contain dots, so one group's name can begin with another's. */

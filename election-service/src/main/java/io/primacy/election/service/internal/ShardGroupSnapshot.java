@@ -14,9 +14,10 @@ import java.util.stream.Collectors;
  *
  * @param election the group's own, whose leader only plans; empty if its record is damaged
  * @param troubled the shards whose work has failed, or is slow to start
+ * @param paused the shards with a pause, which may have expired
  */
 public record ShardGroupSnapshot(
-    ShardGroupView view, Optional<ElectionSnapshot> election, List<ElectionSnapshot> troubled) {
+    ShardGroupView view, Optional<ElectionSnapshot> election, List<ElectionSnapshot> troubled, List<ElectionSnapshot> paused) {
 
   public String name() {
     return view.group();

@@ -1,5 +1,6 @@
 package io.primacy.election.service.internal;
 
+import io.primacy.election.Directives.Directive;
 import io.primacy.election.DamagedRecordException;
 import io.primacy.election.ElectionView;
 import io.primacy.election.Elections;
@@ -66,7 +67,8 @@ public final class SnapshotReader {
     private final Map<String, ShardPlan> plans = new ConcurrentHashMap<>();
     private final Map<String, ElectionView> shards = new ConcurrentHashMap<>();
     private final Map<String, ElectionDetails> troubledShards = new ConcurrentHashMap<>();
-    private final Map<String, DamagedRecordException> damaged = new ConcurrentSkipListMap<>();
+    private final Map<String, ElectionDetails> pausedShards = new ConcurrentHashMap<>();
+private final Map<String, DamagedRecordException> damaged = new ConcurrentSkipListMap<>();
 
     private Records(Collection<String> names) {
       this.names = List.copyOf(names);
@@ -83,6 +85,9 @@ public final class SnapshotReader {
       shards.put(name, shard.view());
       if (!shard.failures().isEmpty() || shard.work().equals(Optional.of(WorkState.STARTING))) {
         troubledShards.put(name, shard);
+      }
+      if (shard.view().directives().all().stream().anyMatch(each -> each.kind() == Directive.Kind.PAUSE)) {
+        pausedShards.put(name, shard);
       }
     }
 
@@ -101,6 +106,7 @@ public final class SnapshotReader {
       List<ElectionSnapshot> judged = new ArrayList<>();
       List<ShardGroupView> groups = new ArrayList<>();
       List<ElectionSnapshot> troubled = new ArrayList<>();
+List<ElectionSnapshot> paused = new ArrayList<>();
       for (String name : names) {
         Optional<ElectionSnapshot> election =
             Optional.ofNullable(elections.get(name))
@@ -118,16 +124,20 @@ public final class SnapshotReader {
             && !plan.owners().isEmpty()
             && election.map(ElectionSnapshot::needsLeader).orElse(true)) {
           groups.add(plan.compare(shards, sessions, readAt.toEpochMilli()));
-          plan.elections().stream()
-              .map(troubledShards::get)
-              .filter(Objects::nonNull)
-              .forEach(
-                  shard ->
-                      troubled.add(new ElectionSnapshot(shard, true, Map.of(), sessions, readAt)));
+          troubled.addAll(shardsOf(plan, troubledShards, sessions, readAt));
+paused.addAll(shardsOf(plan, pausedShards, sessions, readAt));
         }
       }
       return new ClusterSnapshot(
-          judged, sessions, groups, troubled, List.of(), List.copyOf(damaged.values()), readAt);
+          judged, sessions, groups, troubled, paused, List.of(), List.copyOf(damaged.values()), readAt);
+    }
+
+    private static List<ElectionSnapshot> shardsOf(ShardPlan plan, Map<String, ElectionDetails> among, Map<String, NodeView> sessions, Instant readAt) {
+      return plan.elections().stream()
+          .map(among::get)
+          .filter(Objects::nonNull)
+          .map(shard -> new ElectionSnapshot(shard, true, Map.of(), sessions, readAt))
+          .toList();
     }
   }
 

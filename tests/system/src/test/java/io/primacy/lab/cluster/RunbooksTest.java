@@ -185,7 +185,7 @@ class RunbooksTest {
       assertThat(execute("primacy status --config n2.conf", 0)).contains("faulty disk");
 
       execute("primacy undrain n2 --reason repaired --config n2.conf");
-      assertThat(execute("prepare_stop n2 n2.conf", 0)).contains("ledger: n2 is drained.");
+      assertThat(execute("prepare_stop n2 operators.conf", 0)).contains("ledger: n2 is drained.");
     }
   }
 
@@ -210,29 +210,41 @@ class RunbooksTest {
         };
     try (Elections n1 = embedded("n1");
         Elections n2 = embedded("n2")) {
-      execute("sed -i '/^elections/s/.*/}/' n1.conf"); // The commands cover the whole namespace.
+      
       n1.shards("customers", 2, shard -> worker);
       n2.shards("customers", 2, shard -> worker);
       awaitStatus("troubled_shards");
-      assertThat(execute("prepare_stop n1 n1.conf", 0)).doesNotContain("drained");
+      assertThat(execute("prepare_stop n1 operators.conf", 0)).doesNotContain("drained");
 
       n1.election("ledger").campaign(Candidacy.plain()).toCompletableFuture().join();
       n1.election("ledger").awaitLeadership(Duration.ofMinutes(2));
       n2.election("ledger").campaign(Candidacy.plain()).toCompletableFuture().join();
-      assertThat(execute("prepare_stop n1 n1.conf", 0))
+      assertThat(execute("prepare_stop n1 operators.conf", 0))
           .contains("ledger: The work of n2 is active", "Not all shards work");
 
       poisoned.remove("0");
       awaitStatus("\"working_shards\":1");
-      assertThat(execute("prepare_stop n1 n1.conf", 1))
+      assertThat(execute("prepare_stop n1 operators.conf", 1))
           .contains("customers.1 fails", "n1 is no longer drained");
       execute(commands("Shards fail").get(0));
     }
   }
 
+  @Test
+  @Tag("soak")
+  void aWorkerThatUsesOnlyLocksIsRestarted() throws Exception {
+    servers.add(PostgresServer.start());
+    program("systemctl", "#!/bin/bash\necho \"$*\"\n");
+    try (Elections n1 = embedded("n1")) {
+      n1.locks("coins").tryLock(Set.of("coin"), "flow", Duration.ofMinutes(2)).orElseThrow().close();
+      assertThat(execute(commands("Restart workers that use only locks").get(0), 0)).contains("restart primacy@n1");
+      assertThat(execute("prepare_stop n1 operators.conf", 0)).doesNotContain("never been seen");
+    }
+  }
+
   private void awaitStatus(String text) {
     execute(
-        "until [[ $(primacy status --json --config n1.conf) == *'"
+        "until [[ $(primacy status --json --config operators.conf) == *'"
             + text
             + "'* ]]; do sleep 1; done");
   }
@@ -356,6 +368,7 @@ class RunbooksTest {
         folder.resolve(node + ".conf"),
         "primacy { election { node = %s, timing.lease = 4s, %s }\n%s }\n"
             .formatted(node, store, elections));
+    Files.writeString(folder.resolve("operators.conf"), "primacy.election { timing.lease = 4s, %s }\n".formatted(store));
   }
 
   /** The commands of a runbook, one text for each step. */

@@ -1,0 +1,103 @@
+package io.primacy.election.node.operate;
+
+import io.primacy.election.ElectionView;
+import io.primacy.election.internal.ShardPlan;
+import io.primacy.election.node.console.CommandException;
+import io.primacy.election.service.internal.ClusterSnapshot;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
+
+/**
+ * Reports on the shard groups that a command's file leaves out, as an application's always does.
+ * The commands do not simply include them, because scripts use such a file to move only the leader.
+ */
+record UnlistedGroups(OperatorSession operator) {
+
+  private static final int MAX_WARNINGS = 3;
+private static final String REMEDY = "use a file that names no node and no elections";
+
+  /** For {@code doctor}: the state of the groups in which the nodes of these elections work. */
+  List<Finding> findings(ClusterSnapshot listed) {
+    if (operator.target().elections().isEmpty() && !operator.isWitness()) {
+      return List.of();
+    }
+    Set<String> nodes = new HashSet<>(listed.sessions().keySet());
+    operator.target().node().ifPresent(nodes::add);
+    ClusterSnapshot snapshot;
+    try {
+      snapshot = operator.snapshots().everything(groupsOf(nodes), List.of());
+    } catch (CommandException e) {
+      return List.of(Finding.note("shards", notChecked(e)));
+    }
+    List<Finding> findings = new ArrayList<>(ShardDiagnosis.findings(snapshot));
+    for (var group : snapshot.shardGroups()) {
+      findings.add(
+          Finding.note(
+              "shards of " + group.name(),
+              group.members().isEmpty()
+                  ? "the group has no live member. If it is no longer used, run 'primacy retire %s --reason unused'".formatted(group.name())
+                  : "the file does not list this group. For 'status' and 'drain', " + REMEDY));
+    }
+    return findings;
+  }
+
+  /** For {@code status}, which stays quiet while these shards work. */
+  List<String> problems(ClusterSnapshot listed) {
+    return findings(listed).stream()
+        .filter(finding -> finding.verdict() == Verdict.BAD)
+        .limit(MAX_WARNINGS)
+        .map(finding -> "The file leaves out the " + finding.what() + ": " + finding.found() + ".")
+        .toList();
+  }
+
+  Optional<String> notDrained(String node) {
+    return warning(
+        group -> group.candidate(node).isPresent() && !group.directives().isDrained(node),
+        node + " keeps its shards of %s, which the file does not list. To drain and check them too, ");
+  }
+
+  Optional<String> stillDrained(String node) {
+    return warning(
+        group -> group.directives().isDrained(node),
+        node + " stays drained in %s, which the file does not list. To end that too, ");
+  }
+
+  private Optional<String> warning(Predicate<ElectionView> applies, String format) {
+    if (operator.target().elections().isEmpty()) {
+      return Optional.empty();
+    }
+    try {
+      List<String> groups = select(operator.unlistedPlans().keySet(), applies);
+      return groups.isEmpty()
+          ? Optional.empty()
+          : Optional.of(format.formatted(Texts.some(groups)) + REMEDY + ".");
+    } catch (CommandException e) {
+      return Optional.of("The " + notChecked(e));
+    }
+  }
+
+  /* Other services may share the namespace. The plan still names members that have all left. */
+  private List<String> groupsOf(Set<String> nodes) {
+    Map<String, ShardPlan> plans = operator.unlistedPlans();
+    List<String> joined =
+        select(plans.keySet(), group -> nodes.stream().anyMatch(node -> group.candidate(node).isPresent()));
+    return plans.values().stream()
+        .filter(plan -> joined.contains(plan.group()) || !Collections.disjoint(plan.nodes(), nodes))
+        .map(ShardPlan::group)
+        .toList();
+  }
+
+  private List<String> select(Set<String> groups, Predicate<ElectionView> applies) {
+    return operator.views(groups, damaged -> {}).stream().filter(applies).map(ElectionView::election).toList();
+  }
+
+  private static String notChecked(CommandException cause) {
+    return "shard groups that the file does not list were not checked. " + cause.getMessage();
+  }
+}
