@@ -98,7 +98,9 @@ public final class LogWriter {
         run(line.call());
         long lost = takeDropped();
         if (lost > 0) {
-          LOG.log(Level.WARNING, lost + " lines were dropped, because the log was blocked");
+          LOG.log(
+              Level.WARNING,
+              Plural.of(lost, "line was", "lines were") + " dropped, because the log was blocked");
         }
       } catch (RuntimeException | Error e) {
         // The logger fails or memory has run out, so nothing can be reported.

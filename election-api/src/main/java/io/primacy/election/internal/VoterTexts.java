@@ -20,6 +20,10 @@ public final class VoterTexts {
     String consequence;
     if (!group.isKnown() && group.spare() < 1) {
       consequence = "Cannot tell whether the store tolerates the loss of one";
+    } else if (!group.inUse() && group.spare() < 1) {
+      consequence =
+          "No leader depends on this store yet"
+              + (group.unavailable() > 0 ? ", but start all its voters before the move" : "");
     } else if (group.spare() < 0) {
       consequence = "That is no majority";
     } else if (group.spare() == 0) {

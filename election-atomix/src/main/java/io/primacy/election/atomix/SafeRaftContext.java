@@ -16,6 +16,7 @@ import io.atomix.storage.StorageException;
 import io.atomix.storage.journal.Indexed;
 import io.atomix.storage.journal.SegmentedJournalWriter;
 import io.atomix.utils.concurrent.ThreadContextFactory;
+import io.primacy.election.internal.Plural;
 import io.primacy.election.spi.BackendException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -350,7 +351,12 @@ final class SafeRaftContext extends RaftContext {
      */
     private void remove(long index, long missing) throws IOException {
       IOException reason =
-          new IOException("of entry " + index + " " + missing + " bytes were not stored");
+          new IOException(
+              "of entry "
+                  + index
+                  + " "
+                  + Plural.of(missing, "byte was", "bytes were")
+                  + " not stored");
       try {
         channel().write(ByteBuffer.allocate(1)); // Provokes the real error, to report it.
       } catch (IOException e) {

@@ -1,5 +1,6 @@
 package io.primacy.election.raft;
 
+import io.primacy.election.internal.Plural;
 import io.primacy.election.spi.BackendException;
 import io.primacy.election.spi.embedded.DataDirectory;
 import java.io.IOException;
@@ -126,7 +127,11 @@ final class LogFile {
     if (lastIndex < commitIndex) {
       throw DamagedLog.exception(
           directory,
-          "entry " + (lastIndex + 1) + " cannot be read, and " + commitIndex + " were committed");
+          "entry "
+              + (lastIndex + 1)
+              + " cannot be read, and "
+              + Plural.of(commitIndex, "was", "were")
+              + " committed");
     }
     if (!isZero(at, bytes.limit())) {
       requireEndFrom(at);

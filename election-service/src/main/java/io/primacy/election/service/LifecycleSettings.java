@@ -52,9 +52,10 @@ public record LifecycleSettings(Duration startLimit, Duration stopLimit, WhenStu
                 problems.add(
                     "primacy.lifecycle.stop-limit = "
                         + stopLimit.toMillis()
-                        + "ms for each of the "
-                        + count
-                        + " components of '"
+                        + (count == 1
+                            ? "ms for the only component"
+                            : "ms for each of the " + count + " components")
+                        + " of '"
                         + election
                         + "' is "
                         + together.toMillis()

@@ -1,17 +1,7 @@
 package io.primacy.spring;
 
-import org.springframework.boot.test.system.OutputCaptureExtension;
-import org.springframework.boot.test.system.CapturedOutput;
-import org.junit.jupiter.api.extension.ExtendWith;
-import io.primacy.election.service.health.HealthCheck;
-import io.primacy.election.service.health.Schedule;
-import io.primacy.election.service.health.NamedCheck;
-import io.primacy.election.service.ElectionService;
-import java.util.function.Consumer;
-import java.util.Set;
-import org.springframework.context.annotation.Bean;
-import static org.assertj.core.api.Assertions.assertThat;
 import static io.primacy.testing.Await.await;
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -20,15 +10,25 @@ import io.primacy.election.ElectionView;
 import io.primacy.election.Elections;
 import io.primacy.election.LeaderElection;
 import io.primacy.election.NotLeadingException;
+import io.primacy.election.service.ElectionService;
+import io.primacy.election.service.health.HealthCheck;
+import io.primacy.election.service.health.NamedCheck;
+import io.primacy.election.service.health.Schedule;
 import io.primacy.election.spi.Environment;
 import io.primacy.election.tck.sim.SimulatedStore;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
+import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Import;
 import org.springframework.context.annotation.Profile;
@@ -76,15 +76,21 @@ class WebAndWorkerTest {
   static class Checks {
     @Bean
     Consumer<ElectionService.Builder> flowsCheck() {
-      return builder -> builder.healthCheck(
-          new NamedCheck("flows", Set.of(), Schedule.DEFAULT, limit -> HealthCheck.Result.healthy("connected")));
+      return builder ->
+          builder.healthCheck(
+              new NamedCheck(
+                  "flows",
+                  Set.of(),
+                  Schedule.DEFAULT,
+                  limit -> HealthCheck.Result.healthy("connected")));
     }
   }
 
   @ParameterizedTest
   @CsvSource({"checks, false, 1", "checks, true, 0", "none, false, 0"})
   @ExtendWith(OutputCaptureExtension.class)
-  void anIgnoredCheckIsReported(String profile, boolean candidate, int warnings, CapturedOutput log) {
+  void anIgnoredCheckIsReported(
+      String profile, boolean candidate, int warnings, CapturedOutput log) {
     start("worker", profile, "primacy.candidate=" + candidate).close();
     assertThat(log.getAll().lines().filter(line -> line.contains("moves no shards")))
         .hasSize(warnings)

@@ -16,6 +16,7 @@ import io.primacy.election.core.session.Decider;
 import io.primacy.election.core.session.Session;
 import io.primacy.election.core.store.CoreContext;
 import io.primacy.election.internal.LogWriter;
+import io.primacy.election.internal.Plural;
 import io.primacy.election.spi.ElectionBackend;
 import io.primacy.election.spi.Registration;
 import java.lang.System.Logger;
@@ -217,7 +218,9 @@ final class NodeShutdown {
     }
     notYetLeft.remove(locks); // The locks report themselves.
     if (!notYetLeft.isEmpty()) {
-      LOG.log(Level.WARNING, notYetLeft.size() + " elections did not end within the time limit");
+      LOG.log(
+          Level.WARNING,
+          Plural.of(notYetLeft.size(), "election") + " did not end within the time limit");
     }
     participations.forEach(Participation::cutShort);
     notYetLeft.clear();

@@ -2,6 +2,7 @@ package io.primacy.election.core.session;
 
 import io.primacy.election.Interruptions;
 import io.primacy.election.Timing;
+import io.primacy.election.internal.Plural;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
@@ -76,6 +77,7 @@ public record LeaseRules(Timing timing, Optional<Duration> shortest) {
         interval,
         forStore > forCandidates
             ? "a renewal takes " + TimeUnit.NANOSECONDS.toMillis(state.renewalNanos()) + " ms"
-            : state.candidates() + " candidates read each renewal");
+            : Plural.of(state.candidates(), "candidate reads", "candidates read")
+                + " each renewal");
   }
 }

@@ -6,6 +6,7 @@ import io.primacy.election.ShardGroup;
 import io.primacy.election.core.shards.Assignment.Place;
 import io.primacy.election.core.shards.GroupContext.PlanListener;
 import io.primacy.election.core.shards.GroupContext.PlanRecord;
+import io.primacy.election.internal.Plural;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.util.List;
@@ -99,7 +100,7 @@ final class CurrentPlan {
       Plan found = Plan.decode(content);
       // A node that was refused has the wrong number itself, and must not blame the record.
       if (plan.filter(last -> last.isFor(group)).isPresent() && !found.isFor(group)) {
-        reject("it distributes " + found.count() + " shards");
+        reject("it distributes " + Plural.of(found.count(), "shard"));
       } else {
         warnOfDropped(found);
         plan = Optional.of(found);

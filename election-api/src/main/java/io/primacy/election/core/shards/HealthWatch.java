@@ -1,17 +1,16 @@
 package io.primacy.election.core.shards;
 
-import java.util.stream.Collectors;
-import java.util.TreeMap;
 import io.primacy.election.ElectionView;
 import io.primacy.election.ElectionView.Candidate;
 import io.primacy.election.ShardGroup;
 import io.primacy.election.internal.ShardMembers;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
-import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
 
 /**
  * Follows the {@link MemberHealth} of a group, and logs when it costs this node its shards. Every
@@ -45,7 +44,7 @@ final class HealthWatch {
 
   void update(ElectionView view, Set<String> members, Optional<Plan> plan, long now) {
     Map<String, String> failures = failures(view);
- health = health.next(members, failures.keySet(), now);
+    health = health.next(members, failures.keySet(), now);
     health.nextChange(now).ifPresent(alarm::atLatest);
 
     String self = context.node();
@@ -66,19 +65,24 @@ final class HealthWatch {
 
   /** Logs if the last update has applied the brake. Only the planner calls this. */
   void logNewBrake(ElectionView view) {
-    health.newBrake().ifPresent(delay ->
-      LOG.log(
-          Level.WARNING,
-          ("The shards of %s are spread evenly again, because a health check seems to fail wherever"
-                  + " they go, now on %s. A check must now fail for %s s before they move, even if"
-                  + " the fault is real. Use a check that does not depend on the load, for example"
-                  + " one with a connection outside the work's pool.")
-              .formatted(group, failingOwners(view), delay.toSeconds())));
+    health
+        .newBrake()
+        .ifPresent(
+            delay ->
+                LOG.log(
+                    Level.WARNING,
+                    ("The shards of %s are spread evenly again, because a health check seems to fail wherever"
+                            + " they go, now on %s. A check must now fail for %s s before they move, even if"
+                            + " the fault is real. Use a check that does not depend on the load, for example"
+                            + " one with a connection outside the work's pool.")
+                        .formatted(group, failingOwners(view), delay.toSeconds())));
   }
 
   private String failingOwners(ElectionView view) {
     return failures(view).entrySet().stream()
-        .filter(each -> health.states().containsKey(each.getKey()) && !avoided().contains(each.getKey()))
+        .filter(
+            each ->
+                health.states().containsKey(each.getKey()) && !avoided().contains(each.getKey()))
         .map(each -> each.getKey() + " (" + each.getValue() + ")")
         .collect(Collectors.joining(", "));
   }

@@ -1,5 +1,6 @@
 package io.primacy.election.spi.embedded;
 
+import io.primacy.election.internal.Plural;
 import io.primacy.election.spi.BackendException;
 import io.primacy.election.spi.Setting;
 import io.primacy.election.spi.Settings;
@@ -165,7 +166,7 @@ public final class TlsFiles<T> {
             + keys
             + (left.isNegative()
                 ? " expired on " + day + ": other processes refuse connections"
-                : " expires on " + day + ", in " + left.toDays() + " days")
+                : " expires on " + day + ", in " + Plural.of(left.toDays(), "day"))
             + ". Replace the file.");
   }
 

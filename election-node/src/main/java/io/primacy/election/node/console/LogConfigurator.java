@@ -11,6 +11,7 @@ import ch.qos.logback.classic.spi.LogbackServiceProvider;
 import ch.qos.logback.core.ConsoleAppender;
 import ch.qos.logback.core.encoder.EncoderBase;
 import ch.qos.logback.core.spi.ContextAwareBase;
+import io.primacy.election.internal.Plural;
 import io.primacy.election.internal.Release;
 import io.primacy.election.spi.Excerpt;
 import io.primacy.election.spi.Secrets;
@@ -155,7 +156,9 @@ public final class LogConfigurator extends ContextAwareBase implements Configura
     }
 
     private static byte[] report(int count) {
-      String line = count + " log messages are missing, because nobody read the output\n";
+      String line =
+          Plural.of(count, "log message is", "log messages are")
+              + " missing, because nobody read the output\n";
       return line.getBytes(StandardCharsets.US_ASCII);
     }
   }

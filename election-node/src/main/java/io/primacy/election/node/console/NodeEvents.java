@@ -1,6 +1,7 @@
 package io.primacy.election.node.console;
 
 import io.primacy.election.EndReason;
+import io.primacy.election.internal.Plural;
 import java.util.List;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
@@ -170,7 +171,9 @@ public final class NodeEvents {
   /** Nobody read the output for a long time, so these events are missing. */
   public static NodeEvent dropped(int count) {
     return NodeEvent.of(
-            "events-dropped", count + " events were not printed, because nobody read the output")
+            "events-dropped",
+            Plural.of(count, "event was", "events were")
+                + " not printed, because nobody read the output")
         .with("count", count);
   }
 

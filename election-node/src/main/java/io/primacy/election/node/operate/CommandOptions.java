@@ -1,6 +1,5 @@
 package io.primacy.election.node.operate;
 
-import java.nio.charset.Charset;
 import static java.util.Objects.requireNonNull;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -18,6 +17,7 @@ import java.io.PrintWriter;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
+import java.nio.charset.Charset;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -205,7 +205,10 @@ public final class CommandOptions {
 
   /** Prints to standard error, so that people also see it if a script reads the result. */
   void warn(String sentence) {
-    PrintWriter err = spec == null ? new PrintWriter(System.err, false, Charset.defaultCharset()) : spec.commandLine().getErr();
+    PrintWriter err =
+        spec == null
+            ? new PrintWriter(System.err, false, Charset.defaultCharset())
+            : spec.commandLine().getErr();
     err.println(Table.wrapped("Warning: " + completeAdvice(sentence), 2));
     err.flush();
   }

@@ -349,7 +349,7 @@ public final class DirectiveCommands {
       String known = operator.knownOrFutureNode(operator.nodeOrOwn(node), views);
       warnIfNeverSeen(operator, Optional.of(known), views);
       clear(operator, operator.names(), Directive.Kind.DRAIN, Optional.of(known));
-new UnlistedGroups(operator).stillDrained(known).ifPresent(options::warn);
+      new UnlistedGroups(operator).stillDrained(known).ifPresent(options::warn);
     }
   }
 }

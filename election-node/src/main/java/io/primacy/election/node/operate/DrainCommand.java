@@ -60,7 +60,7 @@ public final class DrainCommand extends DirectiveCommand {
     String name = operator.knownOrFutureNode(operator.nodeOrOwn(node), views);
     boolean seen = warnIfNeverSeen(operator, Optional.of(name), views);
     new UnlistedGroups(operator).notDrained(name).ifPresent(options::warn);
-Actor actor = actor();
+    Actor actor = actor();
     List<SuccessionPreview> previews = operator.previews(elections);
     previews.forEach(preview -> IdleLeader.after(preview, name).ifPresent(options::warn));
     previews.stream()

@@ -129,7 +129,7 @@ public final class ExplainCommand implements Callable<Integer> {
                 elected.from().isEmpty()
                     ? " because there was no leader, and it was the first candidate"
                     : elected.from().equals(elected.node())
-                        ? " again because no other node had followed after it lost its session"
+                        ? " again because no other node had taken over after it lost its session"
                         : " because "
                             + before
                             + " was lost or stopped, and it was the next candidate";
@@ -176,7 +176,7 @@ public final class ExplainCommand implements Callable<Integer> {
         return noLeader
             + (view.candidates().stream().anyMatch(preview.failedWork()::backsOff)
                 ? ": the work has failed, and is tried again after a cool-down."
-                : ": no candidate is alive and may lead.");
+                : ": " + preview.whyNobodyMayLead() + ".");
       }
       String next =
           able.stream()

@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.primacy.election.LockSetView;
 import io.primacy.election.LockSetView.Claim;
 import io.primacy.election.NodeView;
+import io.primacy.election.internal.Plural;
 import io.primacy.election.node.console.Json;
 import io.primacy.election.node.console.Table;
 import io.primacy.election.service.SessionState;
@@ -34,7 +35,11 @@ record LockReport(String namespace, LockSetView view, long now) {
     }
     int waiters = view.keys().stream().mapToInt(key -> key.waiters().size()).sum();
     String heading =
-        view.name() + ": " + count(view.keys().size(), "key") + ", " + count(waiters, "waiter");
+        view.name()
+            + ": "
+            + Plural.of(view.keys().size(), "key")
+            + ", "
+            + Plural.of(waiters, "waiter");
     return Stream.concat(Stream.of(heading, table.render(ansi, 2).stripTrailing()), notes())
         .collect(Collectors.joining(System.lineSeparator()));
   }
@@ -54,10 +59,6 @@ record LockReport(String namespace, LockSetView view, long now) {
   /** Any text is a key, and a table would hide an empty one or the spaces around it. */
   private static String visible(String key) {
     return key.isEmpty() || !key.equals(key.strip()) ? '"' + key + '"' : key;
-  }
-
-  private static String count(int number, String noun) {
-    return number + " " + noun + (number == 1 ? "" : "s");
   }
 
   private Stream<String> notes() {

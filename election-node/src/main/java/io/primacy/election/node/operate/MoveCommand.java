@@ -5,6 +5,7 @@ import io.primacy.election.Actor;
 import io.primacy.election.ElectionView;
 import io.primacy.election.FencingToken;
 import io.primacy.election.StoreMove;
+import io.primacy.election.internal.Plural;
 import io.primacy.election.node.config.CommandConfig;
 import io.primacy.election.node.console.CommandException;
 import io.primacy.election.node.console.ExitCode;
@@ -150,7 +151,8 @@ public final class MoveCommand implements Callable<Integer> {
   }
 
   private static String plan(StoreMove move) {
-    String what = move.records() + " records from " + move.from() + " to " + move.to() + ".";
+    String what =
+        Plural.of(move.records(), "record") + " from " + move.from() + " to " + move.to() + ".";
     if (move.phase() == StoreMove.Phase.MOVING) {
       return "This completes the interrupted move of " + what;
     }
@@ -211,7 +213,11 @@ public final class MoveCommand implements Callable<Integer> {
       boolean isLast = moved == total && printed < total;
       if (isLast || moved >= printed + Math.max(LEAST_STEP, total / 10)) {
         printed = moved;
-        options.printProgress(moved + " of " + Math.max(moved, total) + " records have moved.");
+        options.printProgress(
+            moved
+                + " of "
+                + Plural.of(Math.max(moved, total), "record has", "records have")
+                + " moved.");
       }
     }
   }

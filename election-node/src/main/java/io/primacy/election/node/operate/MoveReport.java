@@ -1,6 +1,7 @@
 package io.primacy.election.node.operate;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.primacy.election.ElectionsConfig;
 import io.primacy.election.StoreMove;
 import io.primacy.election.node.console.CommandException;
 import io.primacy.election.node.console.Json;
@@ -12,8 +13,9 @@ import java.util.Optional;
  *
  * @param json the same as {@code text}
  * @param verdict bad if the move is stuck, or cannot take place
+ * @param phase empty if it cannot be read
  */
-record MoveReport(String text, ObjectNode json, Verdict verdict, boolean needsOldStore) {
+record MoveReport(String text, ObjectNode json, Verdict verdict, Optional<StoreMove.Phase> phase) {
 
   /** Empty if the command is not configured for a move. */
   static Optional<MoveReport> read(OperatorSession operator) {
@@ -23,7 +25,12 @@ record MoveReport(String text, ObjectNode json, Verdict verdict, boolean needsOl
       // The elections can be well although the new store is not, so the rest is still shown.
       String why = String.valueOf(e.getMessage());
       ObjectNode json = Json.object().put("phase", "blocked").put("next_step", why);
-      return Optional.of(new MoveReport("blocked. " + why, json, Verdict.BAD, true));
+      // A new embedded store has no majority until enough nodes have been restarted with it.
+      boolean isUnused =
+          VoterReport.readIfPossible(operator).groups().stream().anyMatch(group -> !group.inUse());
+      Optional<StoreMove.Phase> phase =
+          isUnused ? Optional.of(StoreMove.Phase.PREPARING) : Optional.empty();
+      return Optional.of(new MoveReport("blocked. " + why, json, Verdict.BAD, phase));
     }
   }
 
@@ -32,7 +39,25 @@ record MoveReport(String text, ObjectNode json, Verdict verdict, boolean needsOl
         phase(move) + ", from " + move.from() + " to " + move.to() + ". " + nextStep(move),
         json(move),
         move.phase() == StoreMove.Phase.MOVING ? Verdict.BAD : Verdict.NOTE,
-        move.phase() != StoreMove.Phase.MOVED);
+        Optional.of(move.phase()));
+  }
+
+  /** Names the store that holds the records, which during a move is not the configured one. */
+  static String storeInUse(ElectionsConfig config, Optional<MoveReport> move) {
+    String to = config.provider().name();
+    String from = config.moveFrom().orElse(config).provider().name();
+    if (from.equals(to)) {
+      return to;
+    }
+    return move.flatMap(report -> report.phase())
+        .map(
+            phase ->
+                switch (phase) {
+                  case PREPARING -> from;
+                  case MOVING -> from + " and " + to;
+                  case MOVED -> to;
+                })
+        .orElse(from + " or " + to);
   }
 
   static ObjectNode json(StoreMove move) {
@@ -62,8 +87,8 @@ record MoveReport(String text, ObjectNode json, Verdict verdict, boolean needsOl
               + " it again.";
       case MOVED ->
           "Remove primacy.election.move-from and restart the nodes one after the other. Then switch off"
-              + " the old store, or revoke the nodes' access to it: releases that cannot move"
-              + " do not know that it was left.";
+              + " the old store, or revoke the nodes' access to it. Otherwise a node of an old"
+              + " release, which knows nothing about moves, could become a second leader there.";
     };
   }
 

@@ -81,7 +81,8 @@ record Namespaces(CommandConfig config, Duration limit, Optional<StoreContents> 
     }
     // A namespace with only locks must not make a command about elections ambiguous.
     List<String> withElections = contents.get().namespaces();
-    List<String> found = withElections.isEmpty() ? contents.get().namespacesWithLocks() : withElections;
+    List<String> found =
+        withElections.isEmpty() ? contents.get().namespacesWithLocks() : withElections;
     if (found.isEmpty()) {
       throw new CommandException(ExitCode.NO, noElections());
     }

@@ -1,7 +1,5 @@
 package io.primacy.election.node.operate;
 
-import io.primacy.election.internal.ShardPlan;
-import java.util.function.BooleanSupplier;
 import io.primacy.election.DamagedRecordException;
 import io.primacy.election.ElectionException;
 import io.primacy.election.ElectionView;
@@ -14,6 +12,7 @@ import io.primacy.election.StoreMove;
 import io.primacy.election.Timing;
 import io.primacy.election.internal.Administration;
 import io.primacy.election.internal.Internals;
+import io.primacy.election.internal.ShardPlan;
 import io.primacy.election.internal.WorkState;
 import io.primacy.election.node.config.CommandConfig;
 import io.primacy.election.node.console.CommandException;
@@ -39,6 +38,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.BinaryOperator;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -100,7 +100,9 @@ final class OperatorSession implements AutoCloseable {
   String noElections() {
     String namespace = config().namespace();
     if (usesOnlyLocks()) {
-      return "Namespace '" + namespace + "' contains no elections: its nodes use only locks. See 'primacy locks'.";
+      return "Namespace '"
+          + namespace
+          + "' contains no elections: its nodes use only locks. See 'primacy locks'.";
     }
     if (contents.filter(found -> !found.nodes(namespace).isEmpty()).isPresent()) {
       return "Namespace '" + namespace + "' contains no elections, although nodes have run in it.";
@@ -174,7 +176,10 @@ final class OperatorSession implements AutoCloseable {
   /** The plans of the shard groups that the file does not list, by group. Skips damaged ones. */
   Map<String, ShardPlan> unlistedPlans() {
     Map<String, CompletionStage<ShardPlan>> asked = new LinkedHashMap<>();
-    contents().map(found -> found.shardGroups(config().namespace())).orElseGet(this::registered).stream()
+    contents()
+        .map(found -> found.shardGroups(config().namespace()))
+        .orElseGet(this::registered)
+        .stream()
         .filter(name -> !target.elections().contains(name))
         .forEach(name -> asked.put(name, withRetries(() -> administration().plan(name))));
     Map<String, ShardPlan> plans = readable("read the shards of ", asked, damaged -> {});
@@ -184,7 +189,7 @@ final class OperatorSession implements AutoCloseable {
 
   /** The elections that the nodes have registered, which can lack those of the last minute. */
   private List<String> registered() {
-    return  await("list the elections", withRetries(operations()::elections));
+    return await("list the elections", withRetries(operations()::elections));
   }
 
   /** False if the store does not list its records, because a new election would be overlooked. */
@@ -261,7 +266,8 @@ final class OperatorSession implements AutoCloseable {
   }
 
   /**
-   * Returns the name of an election if the file lists it or, without such a list, if it exists. Shards and their groups need not be listed, because an application's file cannot list them.
+   * Returns the name of an election if the file lists it or, without such a list, if it exists.
+   * Shards and their groups need not be listed, because an application's file cannot list them.
    *
    * @throws CommandException otherwise, with the nearest name
    */

@@ -3,6 +3,7 @@ package io.primacy.election.node.operate;
 import io.primacy.election.ElectionException;
 import io.primacy.election.ElectionView;
 import io.primacy.election.ElectionsConfig;
+import io.primacy.election.internal.Plural;
 import io.primacy.election.internal.RecordKinds;
 import io.primacy.election.node.console.CommandException;
 import io.primacy.election.spi.ElectionBackend;
@@ -66,8 +67,8 @@ final class RecordSizes {
             "its record is "
                 + percent
                 + " % full, with "
-                + candidates
-                + " candidates. Further nodes cannot join a full record. Run fewer candidates, or"
+                + Plural.of(candidates, "candidate")
+                + ". Further nodes cannot join a full record. Run fewer candidates, or"
                 + " publish fewer attributes."));
   }
 }

@@ -62,7 +62,8 @@ public final class RecoveryCommands {
 
     @Override
     public Integer call() {
-      try (OperatorSession operator = options.namespaces().openWithElectionsOrLocks()) { Clock clock = Clock.systemUTC();
+      try (OperatorSession operator = options.namespaces().openWithElectionsOrLocks()) {
+        Clock clock = Clock.systemUTC();
         List<ElectionView> views = operator.views(operator.names());
         String known = operator.seenNode(node, views);
         long leading = // After a forged write, a recorded leader may have no session in the store.
@@ -81,7 +82,9 @@ public final class RecoveryCommands {
                 + known
                 + " is "
                 + Texts.session(before, before.incarnation(), clock)
-                + ". If its process runs, two nodes may " + (views.isEmpty() ? "hold the same lock" : "lead") + " for up to "
+                + ". If its process runs, two nodes may "
+                + (views.isEmpty() ? "hold the same lock" : "lead")
+                + " for up to "
                 + Texts.length(lease)
                 + ". Your proof that it does not run: "
                 + actor.reason()
@@ -157,7 +160,10 @@ public final class RecoveryCommands {
         throw options.usage("Write either one ELECTION, --session NODE or --locks RECORD.");
       }
       Actor actor = confirmation.actor(options);
-      try (OperatorSession operator = locks == null ? options.namespaces().openWithElectionsOrLocks() : options.openWithLocks()) {
+      try (OperatorSession operator =
+          locks == null
+              ? options.namespaces().openWithElectionsOrLocks()
+              : options.openWithLocks()) {
         if (lease == null && operator.target().guessesTimes()) {
           throw options.usage(
               "Without the configuration of a node, the lease is unknown, and a leader could outlast"

@@ -39,17 +39,18 @@ final class ShardDiagnosis {
     long alone = count(group, ShardGroupView.Kind.NO_STANDBY);
     if (orphans > 0) {
       return Finding.bad(
-          what,
-          orphans
-              + " of "
-              + group.shards()
-              + " have no owner. See 'primacy status "
-              + group.group()
-              + "'");
+          what, someHave(orphans, group) + " no owner. See 'primacy status " + group.group() + "'");
     }
     return alone > 0
-        ? Finding.note(what, alone + " of " + group.shards() + " have no live standby")
-        : Finding.good(what, "all " + group.shards() + " have an owner and a standby");
+        ? Finding.note(what, someHave(alone, group) + " no live standby")
+        : Finding.good(
+            what,
+            (group.shards() == 1 ? "the only one has" : "all " + group.shards() + " have")
+                + " an owner and a standby");
+  }
+
+  private static String someHave(long count, ShardGroupView group) {
+    return count + " of " + group.shards() + (count == 1 ? " has" : " have");
   }
 
   private static long count(ShardGroupView group, ShardGroupView.Kind kind) {

@@ -2,6 +2,7 @@ package io.primacy.election.node.operate;
 
 import io.primacy.election.ElectionView.Candidate;
 import io.primacy.election.ShardGroupView;
+import io.primacy.election.internal.Plural;
 import io.primacy.election.internal.ShardMembers;
 import io.primacy.election.node.operate.StopCheckCommand.Finding;
 import io.primacy.election.service.internal.ShardGroupSnapshot;
@@ -34,15 +35,20 @@ record ShardStopCheck(ShardGroupSnapshot group, String node) {
         : Optional.empty();
   }
 
-  /** One for the group, and one for each shard that is paused or whose standby is likely to fail. */
+  /**
+   * One for the group, and one for each shard that is paused or whose standby is likely to fail.
+   */
   List<Finding> findings() {
-    List<Finding> shards = Stream.concat(group.troubled().stream(), group.paused().stream())
+    List<Finding> shards =
+        Stream.concat(group.troubled().stream(), group.paused().stream())
             .map(SuccessionPreview::new)
             .filter(shard -> shard.isLedBy(node))
             .map(shard -> StopCheckCommand.check(shard, node))
             .filter(finding -> !finding.harmless())
-            .distinct().toList();
-    return Stream.concat(Stream.of(ofGroup(shards.size())), shards.stream().limit(MAX_NAMED)).toList();
+            .distinct()
+            .toList();
+    return Stream.concat(Stream.of(ofGroup(shards.size())), shards.stream().limit(MAX_NAMED))
+        .toList();
   }
 
   private Finding ofGroup(int atRisk) {
@@ -58,7 +64,9 @@ record ShardStopCheck(ShardGroupSnapshot group, String node) {
       return finding(
           false,
           orphans.size()
-              + " would have no owner, because they have no live standby: "
+              + " would have no owner, because "
+              + (orphans.size() == 1 ? "it has" : "they have")
+              + " no live standby: "
               + String.join(", ", orphans.stream().limit(MAX_NAMED).toList())
               + (orphans.size() > MAX_NAMED ? ", ..." : ""));
     }
@@ -105,6 +113,6 @@ record ShardStopCheck(ShardGroupSnapshot group, String node) {
     return new Finding(
         group.name(),
         harmless,
-        group.ownedBy(node) + " shards of " + group.name() + ": " + text + ".");
+        Plural.of(group.ownedBy(node), "shard") + " of " + group.name() + ": " + text + ".");
   }
 }

@@ -11,6 +11,7 @@ import io.primacy.election.ElectionsConfig;
 import io.primacy.election.NodeView;
 import io.primacy.election.ShardGroupView;
 import io.primacy.election.VoterGroup;
+import io.primacy.election.internal.Plural;
 import io.primacy.election.internal.VoterTexts;
 import io.primacy.election.internal.WorkState;
 import io.primacy.election.node.console.ExitCode;
@@ -38,11 +39,14 @@ import picocli.CommandLine.Help.Ansi;
 import picocli.CommandLine.Help.Ansi.Style;
 import picocli.CommandLine.Help.ColorScheme;
 
-/** The status as text, JSON and exit code. All describe the moment of the snapshot.
+/**
+ * The status as text, JSON and exit code. All describe the moment of the snapshot.
  *
- * @param isWorker whether the file only looks like a witness's, because its node uses shards or locks
+ * @param isWorker whether the file only looks like a witness's, because its node uses shards or
+ *     locks
  */
-record StatusReport(ElectionsConfig config, ClusterSnapshot snapshot, Optional<MoveReport> move, boolean isWorker) {
+record StatusReport(
+    ElectionsConfig config, ClusterSnapshot snapshot, Optional<MoveReport> move, boolean isWorker) {
 
   /** The most problem shards that the text output lists. */
   private static final int MAX_PROBLEMS = 20;
@@ -71,7 +75,7 @@ record StatusReport(ElectionsConfig config, ClusterSnapshot snapshot, Optional<M
         "namespace "
             + config.namespace()
             + " on "
-            + config.provider().name()
+            + MoveReport.storeInUse(config, move)
             + ", read at "
             + Texts.moment(snapshot.readAt().toEpochMilli());
     text.append(Table.wrapped(title, 2)).append(System.lineSeparator());
@@ -90,7 +94,10 @@ record StatusReport(ElectionsConfig config, ClusterSnapshot snapshot, Optional<M
     if (snapshot.views().isEmpty() && snapshot.damaged().isEmpty()) {
       text.append(System.lineSeparator())
           .append(config.node())
-          .append(isWorker ? " lists no elections. The store answers." : " is a witness: its configuration contains no elections. The store answers.")
+          .append(
+              isWorker
+                  ? " lists no elections. The store answers."
+                  : " is a witness: its configuration contains no elections. The store answers.")
           .append(System.lineSeparator());
     }
     snapshot.elections().forEach(each -> append(text, new SuccessionPreview(each), ansi));
@@ -112,7 +119,7 @@ record StatusReport(ElectionsConfig config, ClusterSnapshot snapshot, Optional<M
             .collect(Collectors.joining(", "));
     text.append(nl)
         .append(ansi.text("@|bold shards of " + group.group() + "|@  "))
-        .append(group.shards() + " shards: " + owned)
+        .append(Plural.of(group.shards(), "shard") + ": " + owned)
         .append(nl);
     group.problems().stream()
         .limit(MAX_PROBLEMS)
@@ -269,9 +276,9 @@ record StatusReport(ElectionsConfig config, ClusterSnapshot snapshot, Optional<M
         lines.add(
             "  "
                 + candidate.node()
-                + " tried to write after another node had followed it: "
-                + refused
-                + " writes were refused by the fence");
+                + " tried to write after another node had taken over: "
+                + Plural.of(refused, "write was", "writes were")
+                + " refused by the fence");
       }
     }
     return lines;

@@ -1,6 +1,5 @@
 package io.primacy.election.node.operate;
 
-import java.util.stream.Stream;
 import io.primacy.election.Names;
 import io.primacy.election.internal.RecordKinds;
 import java.util.Arrays;
@@ -10,6 +9,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 
 /** The namespaces of a store, with their elections, nodes and sets of locks. */
 final class StoreContents {
@@ -95,7 +95,10 @@ final class StoreContents {
 
   /** The namespaces with an election or with locks, in alphabetical order. */
   List<String> namespacesWithWork() {
-    return Stream.concat(namespaces().stream(), namespacesWithLocks().stream()).distinct().sorted().toList();
+    return Stream.concat(namespaces().stream(), namespacesWithLocks().stream())
+        .distinct()
+        .sorted()
+        .toList();
   }
 
   /** The sets of locks of a namespace, in alphabetical order. */

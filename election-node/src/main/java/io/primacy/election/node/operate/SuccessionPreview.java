@@ -152,7 +152,7 @@ record SuccessionPreview(ElectionSnapshot election) {
               + health(candidate)
                   .map(why -> ": health check failed: " + why + ".")
                   .orElse(
-                      ": its own setting, work that has not stopped, or a pause after 'step-down' or a failure."));
+                      ". Either it has declared that itself, or its work is still stopping, or it is cooling down after 'step-down' or a failure."));
     }
     if (!isAlive(candidate)) {
       return Optional.of(
@@ -173,6 +173,13 @@ record SuccessionPreview(ElectionSnapshot election) {
             + " "
             + node
             + " --reason maintenance'.");
+  }
+
+  /** For an election in which no live candidate may lead. */
+  String whyNobodyMayLead() {
+    return election.livingCandidates().isEmpty()
+        ? "no candidate is alive"
+        : "every live candidate is drained or ineligible";
   }
 
   /** The cool-down of a candidate, and how to end it. */

@@ -27,6 +27,9 @@ public final class Texts {
   private static final DateTimeFormatter TIME = DateTimeFormatter.ofPattern("yyyy-MM-dd HH:mm:ss");
   private static final Duration WEEK = Duration.ofDays(7);
 
+  /** Before this, an adaptive lease is about as long as it can be, whatever was observed. */
+  private static final Duration ENOUGH_FOR_ADVICE = Duration.ofMinutes(10);
+
   private static final int MAX_NAMES = 30;
 
   private Texts() {}
@@ -166,6 +169,9 @@ public final class Texts {
           + ", and failover takes "
           + roughly(timing.patience(lease))
           + whileLearning(found, config);
+    }
+    if (found.observed().compareTo(ENOUGH_FOR_ADVICE) < 0) {
+      return interrupted + ", in only " + length(found.observed()) + " of observation";
     }
     // A command's file may specify a different lease than the nodes use.
     Duration longest = present.values().stream().max(Duration::compareTo).orElse(timing.lease());

@@ -33,7 +33,8 @@ record UnknownNames(
             "Node '"
                 + node
                 + "' is unknown in this namespace: it has never been seen."
-                + Texts.closest(node, others) + store.map(found -> elsewhere(node, found)).orElse(""));
+                + Texts.closest(node, others)
+                + store.map(found -> elsewhere(node, found)).orElse(""));
   }
 
   /* A command never chooses a namespace with only locks while another has elections. */

@@ -20,7 +20,7 @@ import java.util.function.Predicate;
 record UnlistedGroups(OperatorSession operator) {
 
   private static final int MAX_WARNINGS = 3;
-private static final String REMEDY = "use a file that names no node and no elections";
+  private static final String REMEDY = "use a file that names no node and no elections";
 
   /** For {@code doctor}: the state of the groups in which the nodes of these elections work. */
   List<Finding> findings(ClusterSnapshot listed) {
@@ -41,7 +41,8 @@ private static final String REMEDY = "use a file that names no node and no elect
           Finding.note(
               "shards of " + group.name(),
               group.members().isEmpty()
-                  ? "the group has no live member. If it is no longer used, run 'primacy retire %s --reason unused'".formatted(group.name())
+                  ? "the group has no live member. If it is no longer used, run 'primacy retire %s --reason unused'"
+                      .formatted(group.name())
                   : "the file does not list this group. For 'status' and 'drain', " + REMEDY));
     }
     return findings;
@@ -59,7 +60,8 @@ private static final String REMEDY = "use a file that names no node and no elect
   Optional<String> notDrained(String node) {
     return warning(
         group -> group.candidate(node).isPresent() && !group.directives().isDrained(node),
-        node + " keeps its shards of %s, which the file does not list. To drain and check them too, ");
+        node
+            + " keeps its shards of %s, which the file does not list. To drain and check them too, ");
   }
 
   Optional<String> stillDrained(String node) {
@@ -86,7 +88,9 @@ private static final String REMEDY = "use a file that names no node and no elect
   private List<String> groupsOf(Set<String> nodes) {
     Map<String, ShardPlan> plans = operator.unlistedPlans();
     List<String> joined =
-        select(plans.keySet(), group -> nodes.stream().anyMatch(node -> group.candidate(node).isPresent()));
+        select(
+            plans.keySet(),
+            group -> nodes.stream().anyMatch(node -> group.candidate(node).isPresent()));
     return plans.values().stream()
         .filter(plan -> joined.contains(plan.group()) || !Collections.disjoint(plan.nodes(), nodes))
         .map(ShardPlan::group)
@@ -94,7 +98,10 @@ private static final String REMEDY = "use a file that names no node and no elect
   }
 
   private List<String> select(Set<String> groups, Predicate<ElectionView> applies) {
-    return operator.views(groups, damaged -> {}).stream().filter(applies).map(ElectionView::election).toList();
+    return operator.views(groups, damaged -> {}).stream()
+        .filter(applies)
+        .map(ElectionView::election)
+        .toList();
   }
 
   private static String notChecked(CommandException cause) {

@@ -1,7 +1,9 @@
 package io.primacy.election.node.operate;
 
 import io.primacy.election.ElectionsConfig;
+import io.primacy.election.StoreMove.Phase;
 import io.primacy.election.VoterGroup;
+import io.primacy.election.VoterStatus.State;
 import io.primacy.election.internal.VoterTexts;
 import io.primacy.election.spi.embedded.VoterSettings;
 import java.util.ArrayList;
@@ -10,8 +12,12 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
 
-/** The checks of {@code doctor} for the voters or servers of a store. */
-record VoterDiagnosis(OperatorSession operator) {
+/**
+ * The checks of {@code doctor} for the voters or servers of a store.
+ *
+ * @param hasWritten whether the store has just answered a write, which takes a majority
+ */
+record VoterDiagnosis(OperatorSession operator, boolean hasWritten) {
 
   /** An IPv4 or IPv6 address with a port. */
   private static final Pattern IP_ADDRESS = Pattern.compile("[0-9.]+:\\d+|.*:.*:\\d+");
@@ -19,9 +25,10 @@ record VoterDiagnosis(OperatorSession operator) {
   private static final int FEWEST = 3;
 
   /**
-   * @param needsOldStore whether a move is configured and not complete
+   * @param phase empty without a move
    */
-  List<Finding> findings(boolean needsOldStore) {
+  List<Finding> findings(Optional<Phase> phase) {
+    boolean needsOldStore = phase.filter(now -> now != Phase.MOVED).isPresent();
     List<Finding> findings = new ArrayList<>();
     VoterReport report = VoterReport.readIfPossible(operator);
     report
@@ -29,32 +36,37 @@ record VoterDiagnosis(OperatorSession operator) {
         .forEach(
             group ->
                 findings.add(
-                    ofEmbedded(report.subject(group), group, operator.target().hasFile())));
+                    ofEmbedded(
+                        report.subject(group), group, operator.target().hasFile(), hasWritten)));
     ElectionsConfig config = operator.config();
     config
         .moveFrom()
         .filter(old -> needsOldStore)
-        .flatMap(old -> tryServers("voters of the old store", old))
+        .flatMap(old -> tryServers("voters of the old store", old, true))
         .ifPresent(findings::add);
-    tryServers(needsOldStore ? "voters of the new store" : "voters", config)
+    tryServers(
+            needsOldStore ? "voters of the new store" : "voters",
+            config,
+            !phase.equals(Optional.of(Phase.PREPARING)))
         .ifPresent(findings::add);
     return findings;
   }
 
-  private Optional<Finding> tryServers(String what, ElectionsConfig store) {
+  private Optional<Finding> tryServers(String what, ElectionsConfig store, boolean inUse) {
     Set<String> servers = store.provider().servers(store.settings());
     if (servers.isEmpty() || store.provider().settings().contains(VoterSettings.ID)) {
       return Optional.empty();
     }
     return VoterReport.probe(store).groups().stream()
-        .map(group -> ofServers(what, servers, group, operator.target().hasFile()))
+        .map(group -> new VoterGroup(group.store(), inUse, group.voters()))
+        .map(group -> ofServers(what, servers, group, operator.target().hasFile(), hasWritten))
         .findFirst();
   }
 
-  static Finding ofEmbedded(String what, VoterGroup group, boolean isFromFile) {
+  static Finding ofEmbedded(String what, VoterGroup group, boolean isFromFile, boolean hasWritten) {
     int count = group.voters().size();
     if (count == 0 || count >= FEWEST) {
-      return ofStates(what, group);
+      return ofStates(what, group, hasWritten);
     }
     Finding found =
         tooFew(what, count, group, "Use three; the third may be a witness that runs nothing else");
@@ -67,7 +79,8 @@ record VoterDiagnosis(OperatorSession operator) {
    * @param servers the configured ones, as {@code host:port}
    * @param isFromFile false for a URL, which may name one server although the nodes use several
    */
-  static Finding ofServers(String what, Set<String> servers, VoterGroup group, boolean isFromFile) {
+  static Finding ofServers(
+      String what, Set<String> servers, VoterGroup group, boolean isFromFile, boolean hasWritten) {
     String first = servers.iterator().next();
     if (servers.size() == 1 && !IP_ADDRESS.matcher(first).matches()) {
       // Resolving the name would not help, because a load balancer has one address for all servers.
@@ -81,7 +94,7 @@ record VoterDiagnosis(OperatorSession operator) {
     int count =
         group.voters().isEmpty() ? servers.size() : Math.min(servers.size(), group.voters().size());
     if (count >= FEWEST) {
-      return ofStates(what, group);
+      return ofStates(what, group, hasWritten);
     }
     return isFromFile
         ? tooFew(what, count, group, "Use three servers that vote, and list all of them")
@@ -99,7 +112,17 @@ record VoterDiagnosis(OperatorSession operator) {
             .formatted(count, VoterTexts.problems(group), advice));
   }
 
-  private static Finding ofStates(String what, VoterGroup group) {
+  private static Finding ofStates(String what, VoterGroup group, boolean hasWritten) {
+    if (hasWritten && group.inUse() && group.isKnown() && group.spare() < 0) {
+      return Finding.uncheckedVoters(
+          what,
+          ("the store has just answered a write, so a majority works, but this command could"
+                  + " confirm only %d of %d%s. Repeat it on a machine that is not overloaded, and can reach them all")
+              .formatted(
+                  group.count(State.UP_TO_DATE),
+                  group.voters().size(),
+                  VoterTexts.problems(group)));
+    }
     String found = VoterTexts.summary(group);
     if (group.unavailable() > 0) {
       return Finding.bad(what, found + ". " + VoterTexts.ADVICE);

@@ -1,6 +1,7 @@
 package io.primacy.election.node.supervise;
 
 import io.primacy.election.ReapOutcome;
+import io.primacy.election.internal.Plural;
 import io.primacy.election.node.console.Json;
 import io.primacy.election.node.console.NodeEvent;
 import java.util.List;
@@ -108,10 +109,11 @@ final class SupervisorEvents {
     return NodeEvent.of(
             "not-restarted",
             "is not restarted: "
-                + restarts
-                + " restarts within "
+                + Plural.of(restarts, "restart")
+                + " within "
                 + withinMillis / 1000
-                + " s are the limit (primacy.watchdog.restart)")
+                + (restarts == 1 ? " s is" : " s are")
+                + " the limit (primacy.watchdog.restart)")
         .with("restarts", restarts)
         .with("withinMillis", withinMillis);
   }

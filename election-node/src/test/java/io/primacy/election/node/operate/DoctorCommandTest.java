@@ -54,8 +54,34 @@ class DoctorCommandTest {
     VoterGroup group = MajorityCheckTest.group(voters);
     Set<String> servers = Set.of("a:1", "b:1", "c:1");
 
-    assertEquals(expected, VoterDiagnosis.ofEmbedded("voters", group, true).verdict());
-    assertEquals(expected, VoterDiagnosis.ofServers("voters", servers, group, true).verdict());
+    assertEquals(expected, VoterDiagnosis.ofEmbedded("voters", group, true, false).verdict());
+    assertEquals(
+        expected, VoterDiagnosis.ofServers("voters", servers, group, true, false).verdict());
+  }
+
+  @ParameterizedTest
+  @CsvSource({"a+ b- c-, NOTE", "a- b- c-, NOTE", "a+ b+ c-, BAD", "a+ b+ c+, GOOD"})
+  void aStoreThatHasJustAnsweredAWriteHasAMajority(String voters, Verdict expected) {
+    VoterGroup group = MajorityCheckTest.group(voters);
+    for (Finding found :
+        List.of(
+            VoterDiagnosis.ofEmbedded("voters", group, true, true),
+            VoterDiagnosis.ofServers("voters", Set.of("a:1", "b:1", "c:1"), group, true, true))) {
+      assertEquals(expected, found.verdict());
+      assertThat(found.found()).doesNotContain("no majority");
+      assertEquals(
+          expected == Verdict.GOOD,
+          DoctorCommand.summary(List.of(found)).equals("Nothing is wrong."));
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"a+ b+ c-", "a+ b- c-"})
+  void noLeaderDependsOnTheDestinationOfAMoveYet(String voters) {
+    VoterGroup unused = new VoterGroup("raft", false, MajorityCheckTest.group(voters).voters());
+    assertThat(VoterDiagnosis.ofEmbedded("voters", unused, true, true).found())
+        .contains("start all its voters before the move")
+        .doesNotContain("stop all leaders", "majority");
   }
 
   @Test
@@ -180,7 +206,8 @@ class DoctorCommandTest {
     List<VoterStatus> all =
         Stream.of(servers).map(name -> new VoterStatus(name, State.UP_TO_DATE, "")).toList();
     Finding found =
-        VoterDiagnosis.ofServers("voters", Set.of(servers), new VoterGroup("zk", true, all), true);
+        VoterDiagnosis.ofServers(
+            "voters", Set.of(servers), new VoterGroup("zk", true, all), true, false);
     assertThat(found.found()).doesNotContain("witness");
     return found.verdict();
   }

@@ -1,7 +1,5 @@
 package io.primacy.election.node.operate;
 
-import java.time.Duration;
-import java.util.Set;
 import static io.primacy.testing.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -20,10 +18,12 @@ import io.primacy.election.tck.wire.FreePorts;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
+import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -82,7 +82,10 @@ class LostVoterTest {
   void theMajorityIsGuardedForWorkersThatUseOnlyLocks() throws Exception {
     ElectionBackend witness = openWitness();
     for (Elections node : List.of(open("n1"), open("n2"))) {
-      node.locks("coins").tryLock(Set.of("coin"), "flow", Duration.ofMinutes(2)).orElseThrow().close();
+      node.locks("coins")
+          .tryLock(Set.of("coin"), "flow", Duration.ofMinutes(2))
+          .orElseThrow()
+          .close();
     }
     file("n1", "election.namespace = bank");
     expect(0, "Yes: n2 may be stopped.", "n1", "stop-check", "n2");

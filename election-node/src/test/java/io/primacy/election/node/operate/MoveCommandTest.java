@@ -8,9 +8,12 @@ import io.primacy.election.Contender;
 import io.primacy.election.Elections;
 import io.primacy.election.ElectionsConfig;
 import io.primacy.election.Leadership;
+import io.primacy.election.StoreMove;
 import io.primacy.election.node.Commands;
 import io.primacy.election.node.Commands.Answer;
 import io.primacy.election.node.backends.InstalledBackends;
+import io.primacy.election.node.console.Json;
+import io.primacy.election.service.internal.ClusterSnapshot;
 import io.primacy.election.spi.ElectionProvider;
 import io.primacy.election.spi.Environment;
 import io.primacy.election.tck.wire.FreePorts;
@@ -22,12 +25,16 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import picocli.CommandLine.Help.Ansi;
 
 /** What the commands say before and after a move between two namespaces of one voter. */
 @Timeout(600)
@@ -111,6 +118,28 @@ class MoveCommandTest {
         "-n",
         "old");
     assertThat(leadership.isHeld()).isTrue();
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "PREPARING, zookeeper",
+    "MOVING, zookeeper and raft",
+    "MOVED, raft",
+    ", zookeeper or raft"
+  })
+  void statusNamesTheStoreThatHoldsTheRecords(StoreMove.Phase phase, String store) {
+    ElectionsConfig both =
+        config("n1")
+            .moveFrom(InstalledBackends.providers().get("zookeeper"))
+            .set("election.move-from.zookeeper.connect", address)
+            .build();
+    MoveReport move = new MoveReport("", Json.object(), Verdict.NOTE, Optional.ofNullable(phase));
+    ClusterSnapshot empty =
+        new ClusterSnapshot(
+            List.of(), Map.of(), List.of(), List.of(), List.of(), StatusReportTest.NOW);
+
+    assertThat(new StatusReport(both, empty, Optional.of(move), false).text(Ansi.OFF))
+        .contains(" on " + store + ", read at");
   }
 
   @Test

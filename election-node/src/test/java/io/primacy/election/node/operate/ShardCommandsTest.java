@@ -1,6 +1,5 @@
 package io.primacy.election.node.operate;
 
-import org.junit.jupiter.params.provider.NullSource;
 import static io.primacy.election.node.operate.SimulatedWorkers.GROUP;
 import static io.primacy.election.node.operate.SimulatedWorkers.SHARDS;
 import static io.primacy.election.node.operate.SimulatedWorkers.THREE;
@@ -14,6 +13,7 @@ import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.NullSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What drain, stop-check and doctor decide about shards, in virtual time. */
@@ -100,6 +100,24 @@ class ShardCommandsTest {
 
     workers.pass(60);
     assertThat(workers.refusals(owner)).isEmpty();
+  }
+
+  @Test
+  void oneShardIsNamedInTheSingular() {
+    workers.group = ShardGroup.numbered(GROUP, 1);
+    workers.settle(List.of("n1"));
+    assertThat(workers.refusals("n1"))
+        .contains("1 shard of ledger: 1 would have no owner, because it has no live standby: 0.");
+    assertThat(workers.doctor()).map(Finding::found).contains("1 of 1 has no live standby");
+  }
+
+  @Test
+  void doctorTellsDrainedCandidatesFromMissingOnes() {
+    workers.settle(List.of("n1"));
+    drain("n1");
+    assertThat(workers.doctor().get(0).found()).startsWith("every live candidate is drained");
+    workers.stop("n1");
+    assertThat(workers.doctor().get(0).found()).startsWith("no candidate is alive. Start a node");
   }
 
   @Test

@@ -1,6 +1,5 @@
 package io.primacy.election.node.operate;
 
-import java.util.Optional;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.micrometer.prometheusmetrics.PrometheusConfig;
@@ -27,6 +26,7 @@ import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BiPredicate;
@@ -60,8 +60,8 @@ final class SimulatedWorkers implements AutoCloseable {
   ShardGroup group = ShardGroup.numbered(GROUP, SHARDS);
   int starts;
 
-/** The check also fails on whichever node runs this shard. */
-String busyShard = "none";
+  /** The check also fails on whichever node runs this shard. */
+  String busyShard = "none";
 
   private final Elections operator = store.elections("operator");
   private final Map<String, Worker> workers = new TreeMap<>();
@@ -143,7 +143,12 @@ String busyShard = "none";
   }
 
   void pause(String shard, Optional<String> node) {
-    operator.operations().set(GROUP + "." + shard, Directive.pause(node, Duration.ofMinutes(1), new Actor("operator", "a test"), millis()));
+    operator
+        .operations()
+        .set(
+            GROUP + "." + shard,
+            Directive.pause(
+                node, Duration.ofMinutes(1), new Actor("operator", "a test"), millis()));
     pass(1);
   }
 
@@ -160,7 +165,9 @@ String busyShard = "none";
   }
 
   Optional<String> owner(String shard) {
-    return workers.keySet().stream().filter(node -> workers.get(node).shards().owned().contains(shard)).findFirst();
+    return workers.keySet().stream()
+        .filter(node -> workers.get(node).shards().owned().contains(shard))
+        .findFirst();
   }
 
   /** How many shards each node runs. */

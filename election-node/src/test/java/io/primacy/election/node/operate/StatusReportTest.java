@@ -170,7 +170,7 @@ class StatusReportTest {
 
         ledger  led by n2 (47@host-n2), token 17, for 1 min 15 s
           work: not published by this leader
-          n2 tried to write after another node had followed it: 3 writes were refused by
+          n2 tried to write after another node had taken over: 3 writes were refused by
             the fence
           paused, 4 min 0 s left (until 2025-03-01 13:04:00 +01:00): patch day (alice)
           n1 is drained: disk (bob)
@@ -252,9 +252,17 @@ class StatusReportTest {
   @Test
   void aLeaseThatIsLongForLackOfObservationIsShownWithItsLaterLength() {
     assertEquals(
-        "renewals were interrupted for at most 75 ms; failover takes about 10 s. primacy.election.timing.lease = auto"
-            + " would choose 10000 ms. That is based on only 7 s of observation; after a week like"
+        "renewals were interrupted for at most 175 ms; failover takes about 10 s. primacy.election.timing.lease = auto"
+            + " would choose 10000 ms. That is based on only 10 min 0 s of observation; after a week like"
             + " this, the lease would be 1000 ms",
+        Texts.interruptions(
+            new Interruptions(Duration.ofMillis(175), Duration.ofMinutes(10)), Map.of(), config));
+  }
+
+  @Test
+  void aFewSecondsOfObservationLeadToNoAdvice() {
+    assertEquals(
+        "renewals were interrupted for at most 75 ms, in only 7 s of observation",
         Texts.interruptions(
             new Interruptions(Duration.ofMillis(75), Duration.ofSeconds(7)), Map.of(), config));
   }
@@ -529,7 +537,7 @@ class StatusReportTest {
         preview.whyNot(unwell));
     assertEquals(
         Optional.of(
-            "n3 is not eligible: its own setting, work that has not stopped, or a pause after 'step-down' or a failure."),
+            "n3 is not eligible. Either it has declared that itself, or its work is still stopping, or it is cooling down after 'step-down' or a failure."),
         preview.whyNot(preview.view().candidate("n3").orElseThrow()));
   }
 
@@ -636,7 +644,7 @@ class StatusReportTest {
     String why = new ExplainCommand.Explanation(preview, config.timing()).sentences().get(0);
     assertThat(why)
         .startsWith(
-            "n2 leads ledger again because no other node had followed after it lost its session");
+            "n2 leads ledger again because no other node had taken over after it lost its session");
   }
 
   @Test

@@ -1,8 +1,5 @@
 package io.primacy.election.node.operate;
 
-import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.ParameterizedTest;
 import static io.primacy.election.node.operate.SimulatedWorkers.GROUP;
 import static io.primacy.election.node.operate.SimulatedWorkers.SHARDS;
 import static io.primacy.election.node.operate.SimulatedWorkers.THREE;
@@ -19,7 +16,10 @@ import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.slf4j.LoggerFactory;
 
 /** Where shards run while checks or work fail, and what the workers log, in virtual time. */
@@ -90,7 +90,8 @@ class TroubledWorkersTest {
     workers.busyShard = "7";
     workers.pass(600);
     String busy = workers.owner("7").orElseThrow();
-    String lost = THREE.stream().filter(node -> node.equals(busy) == isBusy).findFirst().orElseThrow();
+    String lost =
+        THREE.stream().filter(node -> node.equals(busy) == isBusy).findFirst().orElseThrow();
     workers.failsCheck.add(lost);
     workers.pass(seconds);
     assertThat(workers.owned().get(THREE.indexOf(lost))).isZero();

@@ -1,10 +1,5 @@
 package io.primacy.election.node.operate;
 
-import io.primacy.election.EndReason;
-import io.primacy.election.OwnedShard;
-import io.primacy.election.ShardGroup;
-import io.primacy.election.ShardWorker;
-import io.primacy.election.Shards;
 import static io.primacy.testing.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -14,7 +9,12 @@ import io.primacy.election.Candidacy;
 import io.primacy.election.Contender;
 import io.primacy.election.Elections;
 import io.primacy.election.ElectionsConfig;
+import io.primacy.election.EndReason;
 import io.primacy.election.HeldLock;
+import io.primacy.election.OwnedShard;
+import io.primacy.election.ShardGroup;
+import io.primacy.election.ShardWorker;
+import io.primacy.election.Shards;
 import io.primacy.election.node.Commands;
 import io.primacy.election.node.Commands.Answer;
 import io.primacy.election.node.Main;
@@ -165,14 +165,15 @@ class UrlCommandsTest {
     expect(0, "n1 uses only locks", "stop-check", "n1");
     expect(0, "\"elections\":[]", "stop-check", "n1", "--json");
     expect(2, "Closest: n1.", "stop-check", "n7");
-    expect(2, "Closest: bank.", "stop-check", "n1", "-n", "bnak");
+    expect(2, "Closest: bank.", "stop-check", "n1", "-n", "banks");
     String onlyLocks = "its nodes use only locks";
     expect(0, onlyLocks, "doctor");
     expect(1, onlyLocks, "status");
-    for (String line : List.of("watch", "history x", "drain n1 --reason t", "pause --all --for 1m --reason t")) {
+    for (String line :
+        List.of("watch", "history x", "drain n1 --reason t", "pause --all --for 1m --reason t")) {
       expect(2, onlyLocks, (line + " -n bank").split(" "));
     }
-    expect(1, "can be read", "repair", "--session", "n1", "--lease", "10s", "--reason", "t");
+    expect(1, "can be read", "repair", "--session", "n1", "--lease", "1m", "--reason", "t");
     expect(0, "n1: session closed", "fence", "n1", "--reason", "t", "--yes");
 
     campaign("shop", "till", "ledger").election("ledger").awaitLeadership(LIMIT);
@@ -190,8 +191,10 @@ class UrlCommandsTest {
     String file = file("node = n1, namespace = bank", "ledger");
 
     assertThat(expect(0, "led by n1", "status", "-c", file)).doesNotContain("Warning");
-    expect(0, "n2 keeps its shards of customers", "drain", "n2", "--reason", "t", "--yes", "-c", file);
-    assertThat(expect(0, "2 shards: n2 2", "status", "customers", "-c", file)).doesNotContain("drained");
+    expect(
+        0, "n2 keeps its shards of customers", "drain", "n2", "--reason", "t", "--yes", "-c", file);
+    assertThat(expect(0, "2 shards: n2 2", "status", "customers", "-c", file))
+        .doesNotContain("drained");
     expect(0, "leads customers.1", "explain", "customers.1", "-c", file);
     expect(2, "is not in this configuration", "explain", "customers.2", "-c", file);
 
@@ -200,7 +203,8 @@ class UrlCommandsTest {
     assertThat(status.code()).isZero();
     assertThat(status.out()).doesNotContain("customers");
     assertThat(status.err()).contains("shards of customers").doesNotContain("parcels");
-    assertThat(expect(1, "bad shards of customers: 2 of 2 have no owner", "doctor", "-c", file)).doesNotContain("parcels");
+    assertThat(expect(1, "bad shards of customers: 2 of 2 have no owner", "doctor", "-c", file))
+        .doesNotContain("parcels");
 
     expect(0, "customers: n2 is drained", "drain", "n2", "--reason", "t", "--yes");
     expect(0, "n2 stays drained in customers", "undrain", "n2", "--reason", "t", "-c", file);
@@ -217,7 +221,9 @@ class UrlCommandsTest {
           @Override
           public void revoked(OwnedShard owned, EndReason reason) {}
         };
-    Shards shards = node.shards(ShardGroup.numbered(group, 2).withRebalanceAfter(Duration.ofSeconds(1)), shard -> idle);
+    Shards shards =
+        node.shards(
+            ShardGroup.numbered(group, 2).withRebalanceAfter(Duration.ofSeconds(1)), shard -> idle);
     await(group + " runs").until(() -> shards.owned().size() == 2);
     return shards;
   }

@@ -28,7 +28,8 @@ public record ClusterSnapshot(
     List<ElectionSnapshot> elections,
     Map<String, NodeView> sessions,
     List<ShardGroupView> groups,
-    List<ElectionSnapshot> troubledShards, List<ElectionSnapshot> pausedShards,
+    List<ElectionSnapshot> troubledShards,
+    List<ElectionSnapshot> pausedShards,
     List<VoterGroup> voters,
     List<DamagedRecordException> damaged,
     Instant readAt) {
@@ -45,7 +46,8 @@ public record ClusterSnapshot(
   }
 
   public ClusterSnapshot withVoters(List<VoterGroup> found) {
-    return new ClusterSnapshot(elections, sessions, groups, troubledShards, pausedShards, found, damaged, readAt);
+    return new ClusterSnapshot(
+        elections, sessions, groups, troubledShards, pausedShards, found, damaged, readAt);
   }
 
   public List<ElectionView> views() {
@@ -62,7 +64,8 @@ public record ClusterSnapshot(
                     elections.stream()
                         .filter(each -> each.name().equals(group.group()))
                         .findFirst(),
-                    shardsOf(group, troubledShards), shardsOf(group, pausedShards)))
+                    shardsOf(group, troubledShards),
+                    shardsOf(group, pausedShards)))
         .toList();
   }
 

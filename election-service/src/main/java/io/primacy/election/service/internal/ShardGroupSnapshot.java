@@ -17,7 +17,10 @@ import java.util.stream.Collectors;
  * @param paused the shards with a pause, which may have expired
  */
 public record ShardGroupSnapshot(
-    ShardGroupView view, Optional<ElectionSnapshot> election, List<ElectionSnapshot> troubled, List<ElectionSnapshot> paused) {
+    ShardGroupView view,
+    Optional<ElectionSnapshot> election,
+    List<ElectionSnapshot> troubled,
+    List<ElectionSnapshot> paused) {
 
   public String name() {
     return view.group();

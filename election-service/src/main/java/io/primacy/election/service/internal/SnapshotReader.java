@@ -1,7 +1,7 @@
 package io.primacy.election.service.internal;
 
-import io.primacy.election.Directives.Directive;
 import io.primacy.election.DamagedRecordException;
+import io.primacy.election.Directives.Directive;
 import io.primacy.election.ElectionView;
 import io.primacy.election.Elections;
 import io.primacy.election.JobRun;
@@ -68,7 +68,7 @@ public final class SnapshotReader {
     private final Map<String, ElectionView> shards = new ConcurrentHashMap<>();
     private final Map<String, ElectionDetails> troubledShards = new ConcurrentHashMap<>();
     private final Map<String, ElectionDetails> pausedShards = new ConcurrentHashMap<>();
-private final Map<String, DamagedRecordException> damaged = new ConcurrentSkipListMap<>();
+    private final Map<String, DamagedRecordException> damaged = new ConcurrentSkipListMap<>();
 
     private Records(Collection<String> names) {
       this.names = List.copyOf(names);
@@ -86,7 +86,8 @@ private final Map<String, DamagedRecordException> damaged = new ConcurrentSkipLi
       if (!shard.failures().isEmpty() || shard.work().equals(Optional.of(WorkState.STARTING))) {
         troubledShards.put(name, shard);
       }
-      if (shard.view().directives().all().stream().anyMatch(each -> each.kind() == Directive.Kind.PAUSE)) {
+      if (shard.view().directives().all().stream()
+          .anyMatch(each -> each.kind() == Directive.Kind.PAUSE)) {
         pausedShards.put(name, shard);
       }
     }
@@ -106,7 +107,7 @@ private final Map<String, DamagedRecordException> damaged = new ConcurrentSkipLi
       List<ElectionSnapshot> judged = new ArrayList<>();
       List<ShardGroupView> groups = new ArrayList<>();
       List<ElectionSnapshot> troubled = new ArrayList<>();
-List<ElectionSnapshot> paused = new ArrayList<>();
+      List<ElectionSnapshot> paused = new ArrayList<>();
       for (String name : names) {
         Optional<ElectionSnapshot> election =
             Optional.ofNullable(elections.get(name))
@@ -125,14 +126,25 @@ List<ElectionSnapshot> paused = new ArrayList<>();
             && election.map(ElectionSnapshot::needsLeader).orElse(true)) {
           groups.add(plan.compare(shards, sessions, readAt.toEpochMilli()));
           troubled.addAll(shardsOf(plan, troubledShards, sessions, readAt));
-paused.addAll(shardsOf(plan, pausedShards, sessions, readAt));
+          paused.addAll(shardsOf(plan, pausedShards, sessions, readAt));
         }
       }
       return new ClusterSnapshot(
-          judged, sessions, groups, troubled, paused, List.of(), List.copyOf(damaged.values()), readAt);
+          judged,
+          sessions,
+          groups,
+          troubled,
+          paused,
+          List.of(),
+          List.copyOf(damaged.values()),
+          readAt);
     }
 
-    private static List<ElectionSnapshot> shardsOf(ShardPlan plan, Map<String, ElectionDetails> among, Map<String, NodeView> sessions, Instant readAt) {
+    private static List<ElectionSnapshot> shardsOf(
+        ShardPlan plan,
+        Map<String, ElectionDetails> among,
+        Map<String, NodeView> sessions,
+        Instant readAt) {
       return plan.elections().stream()
           .map(among::get)
           .filter(Objects::nonNull)

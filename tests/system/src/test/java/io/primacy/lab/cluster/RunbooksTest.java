@@ -210,7 +210,7 @@ class RunbooksTest {
         };
     try (Elections n1 = embedded("n1");
         Elections n2 = embedded("n2")) {
-      
+
       n1.shards("customers", 2, shard -> worker);
       n2.shards("customers", 2, shard -> worker);
       awaitStatus("troubled_shards");
@@ -236,8 +236,12 @@ class RunbooksTest {
     servers.add(PostgresServer.start());
     program("systemctl", "#!/bin/bash\necho \"$*\"\n");
     try (Elections n1 = embedded("n1")) {
-      n1.locks("coins").tryLock(Set.of("coin"), "flow", Duration.ofMinutes(2)).orElseThrow().close();
-      assertThat(execute(commands("Restart workers that use only locks").get(0), 0)).contains("restart primacy@n1");
+      n1.locks("coins")
+          .tryLock(Set.of("coin"), "flow", Duration.ofMinutes(2))
+          .orElseThrow()
+          .close();
+      assertThat(execute(commands("Restart workers that use only locks").get(0), 0))
+          .contains("restart primacy@n1");
       assertThat(execute("prepare_stop n1 operators.conf", 0)).doesNotContain("never been seen");
     }
   }
@@ -368,7 +372,9 @@ class RunbooksTest {
         folder.resolve(node + ".conf"),
         "primacy { election { node = %s, timing.lease = 4s, %s }\n%s }\n"
             .formatted(node, store, elections));
-    Files.writeString(folder.resolve("operators.conf"), "primacy.election { timing.lease = 4s, %s }\n".formatted(store));
+    Files.writeString(
+        folder.resolve("operators.conf"),
+        "primacy.election { timing.lease = 4s, %s }\n".formatted(store));
   }
 
   /** The commands of a runbook, one text for each step. */

@@ -1,5 +1,6 @@
 package io.primacy.lab.cluster;
 
+import io.primacy.election.internal.Plural;
 import io.primacy.election.tck.history.Bounds;
 import io.primacy.election.tck.history.Event;
 import io.primacy.election.tck.history.Event.Kind;
@@ -53,7 +54,9 @@ public record Check(String claim, boolean held, String found) {
       highest = entry.token();
     }
     return new Check(
-        claim, !ledger.isEmpty(), ledger.size() + " entries, highest token " + highest);
+        claim,
+        !ledger.isEmpty(),
+        Plural.of(ledger.size(), "entry", "entries") + ", highest token " + highest);
   }
 
   private static Check eachTokenBelongsToOneNode(List<Ledger.Entry> ledger) {
@@ -66,7 +69,7 @@ public record Check(String claim, boolean held, String found) {
             claim, false, "token " + entry.token() + ": " + other + " and " + entry.node());
       }
     }
-    return new Check(claim, !ledger.isEmpty(), nodes.size() + " tokens");
+    return new Check(claim, !ledger.isEmpty(), Plural.of(nodes.size(), "token"));
   }
 
   /* Writers number their appends, so a gap is a lost append and a repetition is a duplicate. */
@@ -106,7 +109,9 @@ public record Check(String claim, boolean held, String found) {
     return new Check(
         "each append reported as accepted is in the ledger",
         reported > 0 && missing.isEmpty(),
-        missing.isEmpty() ? reported + " appends" : "missing: " + missing.iterator().next());
+        missing.isEmpty()
+            ? Plural.of(reported, "append")
+            : "missing: " + missing.iterator().next());
   }
 
   /** Checks the safety properties of docs/internals/histories.md on a recorded history. */
@@ -137,7 +142,7 @@ public record Check(String claim, boolean held, String found) {
 
   private static Check ofViolations(String claim, List<Event> events, List<Violation> violations) {
     if (!violations.isEmpty()) {
-      StringBuilder found = new StringBuilder(violations.size() + " violations");
+      StringBuilder found = new StringBuilder(Plural.of(violations.size(), "violation"));
       violations.stream()
           .limit(MAX_VIOLATIONS)
           .forEach(violation -> found.append(System.lineSeparator()).append(violation));
@@ -150,7 +155,7 @@ public record Check(String claim, boolean held, String found) {
             .distinct()
             .count();
     // A history without any leader proves nothing.
-    String found = events.size() + " events, " + leaderships + " leaderships";
+    String found = Plural.of(events.size(), "event") + ", " + Plural.of(leaderships, "leadership");
     return new Check(claim, leaderships > 0, found);
   }
 }

@@ -1,5 +1,6 @@
 package io.primacy.lab.cluster;
 
+import io.primacy.election.internal.Plural;
 import java.io.FileOutputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -81,6 +82,6 @@ public final class LockHistory {
         changes++;
       }
     }
-    return new Check(claim, changes > 0, changes + " changes of holder");
+    return new Check(claim, changes > 0, Plural.of(changes, "change") + " of holder");
   }
 }

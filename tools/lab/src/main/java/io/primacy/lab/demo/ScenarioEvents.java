@@ -1,5 +1,6 @@
 package io.primacy.lab.demo;
 
+import io.primacy.election.internal.Plural;
 import io.primacy.election.node.console.ExitCode;
 import io.primacy.lab.cluster.Check;
 import io.primacy.lab.cluster.Ledger;
@@ -129,7 +130,7 @@ record ScenarioEvents(List<Event> before, List<Event> during) {
     return new Check(
         "exactly one leader",
         enough && leaders.size() == 1,
-        enough ? String.join(" and ", leaders) : "only " + last.size() + " appends");
+        enough ? String.join(" and ", leaders) : "only " + Plural.of(last.size(), "append"));
   }
 
   /** The leader changed once, to the other node, with a higher token. */

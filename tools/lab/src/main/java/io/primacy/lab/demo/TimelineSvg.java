@@ -1,5 +1,6 @@
 package io.primacy.lab.demo;
 
+import io.primacy.election.internal.Plural;
 import io.primacy.lab.cluster.Ledger;
 import io.primacy.lab.cluster.Timeline;
 import io.primacy.lab.cluster.Timeline.Accepted;
@@ -208,7 +209,12 @@ final class TimelineSvg {
     }
     for (Term term : terms(accepted, node)) {
       String title =
-          "token " + term.token() + ", " + term.appends() + " appends in " + length(term.span());
+          "token "
+              + term.token()
+              + ", "
+              + Plural.of(term.appends(), "append")
+              + " in "
+              + length(term.span());
       bar("term node" + index, term.span(), middle - BAR / 2, BAR, title);
       double begin = x(term.span().begin());
       double width = x(term.span().end()) - begin;

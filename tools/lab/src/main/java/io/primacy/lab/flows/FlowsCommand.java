@@ -2,6 +2,7 @@ package io.primacy.lab.flows;
 
 import static java.util.Objects.requireNonNull;
 
+import io.primacy.election.internal.Plural;
 import io.primacy.election.node.backends.InstalledBackends;
 import io.primacy.election.node.console.CommandException;
 import io.primacy.election.node.console.ExitCode;
@@ -194,7 +195,7 @@ public final class FlowsCommand implements Callable<Integer> {
     try (ResultSet rows =
         database.executeQuery("select node, count(*) from flow group by node order by node")) {
       while (rows.next()) {
-        println(out, rows.getString(1) + " processed " + rows.getLong(2) + " flows.");
+        println(out, rows.getString(1) + " processed " + Plural.of(rows.getLong(2), "flow") + ".");
       }
     }
     long once = number(database, "select count(*) from flow where runs = 1");

@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.primacy.election.Timing;
+import io.primacy.election.internal.Plural;
 import io.primacy.election.node.console.ExitCode;
 import io.primacy.election.node.console.Json;
 import io.primacy.election.tck.history.Event.Kind;
@@ -345,9 +346,13 @@ public final class UpgradeTestCommand implements Callable<Integer> {
       longestGap = gap.compareTo(longestGap) > 0 ? gap : longestGap;
       long changes = leaders.count() - leaderships;
       String result =
-          "%s runs %s: %s without a leader, %d changes of the leader, %s leads"
+          "%s runs %s: %s without a leader, %s of the leader, %s leads"
               .formatted(
-                  process.name(), title, Timeline.text(gap), changes, leaders.currentLeader());
+                  process.name(),
+                  title,
+                  Timeline.text(gap),
+                  Plural.of(changes, "change"),
+                  leaders.currentLeader());
       out.println(result);
       out.flush();
       if (changes != (leads ? 1 : 0)) {

@@ -2,6 +2,7 @@ package io.primacy.spring.internal.jobs;
 
 import io.primacy.election.JobRun;
 import io.primacy.election.JobRun.Result;
+import io.primacy.election.internal.Plural;
 import io.primacy.spring.internal.jobs.JobSchedule.Every;
 import io.primacy.spring.internal.methods.JobCall.Outcome;
 import java.time.Duration;
@@ -440,7 +441,9 @@ record JobRules(JobSchedule schedule, boolean makesUpMissed, boolean repeatsUnfi
                     + (due <= leadingSince
                         ? ", when this instance did not lead yet."
                         : ", but " + DELAYED)
-                    + (missed > 0 ? " Since then, it has missed " + missed + " more runs." : "")));
+                    + (missed > 0
+                        ? " Since then, it has missed " + Plural.of(missed, "more run") + "."
+                        : "")));
       }
       return start(Result.RUNNING, run.missed() + missed, now - next <= ON_TIME ? next : now);
     }

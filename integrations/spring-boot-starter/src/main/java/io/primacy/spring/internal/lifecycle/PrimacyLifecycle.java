@@ -1,8 +1,5 @@
 package io.primacy.spring.internal.lifecycle;
 
-import io.primacy.spring.internal.config.TrainingRun;
-import org.springframework.core.ResolvableType;
-import org.apache.commons.logging.Log;
 import static java.util.Objects.requireNonNull;
 
 import io.primacy.election.Elections;
@@ -16,6 +13,7 @@ import io.primacy.spring.internal.annotations.KnownWork;
 import io.primacy.spring.internal.annotations.LeaderOnlyMethod;
 import io.primacy.spring.internal.config.Dependency;
 import io.primacy.spring.internal.config.PrimacyProperties;
+import io.primacy.spring.internal.config.TrainingRun;
 import io.primacy.spring.internal.jobs.JobElections;
 import io.primacy.spring.internal.jobs.JobNames;
 import io.primacy.spring.internal.jobs.JobRunner;
@@ -34,6 +32,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.function.Consumer;
+import org.apache.commons.logging.Log;
 import org.apache.commons.logging.LogFactory;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.ObjectProvider;
@@ -44,6 +43,7 @@ import org.springframework.boot.availability.LivenessState;
 import org.springframework.context.ApplicationEventPublisher;
 import org.springframework.context.SmartLifecycle;
 import org.springframework.context.support.DefaultLifecycleProcessor;
+import org.springframework.core.ResolvableType;
 import org.springframework.core.SpringProperties;
 import org.springframework.core.env.Environment;
 
@@ -228,10 +228,13 @@ public final class PrimacyLifecycle
   private void logThatThisIsNoCandidate() {
     Log log = LogFactory.getLog("io.primacy.spring.PrimacyLifecycle");
     log.info("This instance is not a candidate, so it never runs methods with @LeaderOnly");
-    // Calling them would show whether they add a check, but they may need what only candidates have.
+    // Calling them would show whether they add a check, but they may need what only candidates
+    // have.
     String[] ignored =
         beans.getBeanNamesForType(
-            ResolvableType.forClassWithGenerics(Consumer.class, ElectionService.Builder.class), true, false);
+            ResolvableType.forClassWithGenerics(Consumer.class, ElectionService.Builder.class),
+            true,
+            false);
     if (ignored.length > 0 && !TrainingRun.isActive()) {
       log.warn(
           "With primacy.candidate=false, beans of type Consumer<ElectionService.Builder> are ignored: "

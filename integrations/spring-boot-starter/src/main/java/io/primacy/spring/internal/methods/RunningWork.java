@@ -2,6 +2,7 @@ package io.primacy.spring.internal.methods;
 
 import io.primacy.election.Leadership;
 import io.primacy.election.internal.LogWriter;
+import io.primacy.election.internal.Plural;
 import io.primacy.spring.internal.methods.Admission.Source;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
@@ -248,7 +249,14 @@ public final class RunningWork {
       int waiting = queued.size();
       if (waiting > 0) {
         warnings.add(
-            () -> warn("Gave up waiting for " + waiting + " requests or queued @Async calls", why));
+            () ->
+                warn(
+                    "Gave up waiting for "
+                        + Plural.of(
+                            waiting,
+                            "request or queued @Async call",
+                            "requests or queued @Async calls"),
+                    why));
       }
       queued.clear();
     }

@@ -2,6 +2,7 @@ package io.primacy.spring.internal.jobs;
 
 import io.primacy.election.JobRun;
 import io.primacy.election.JobRun.Result;
+import io.primacy.election.internal.Plural;
 import io.primacy.spring.internal.jobs.JobSchedule.Every;
 import java.time.Duration;
 import java.time.Instant;
@@ -165,7 +166,9 @@ record ReleasedJobRules(JobSchedule schedule, boolean makesUpMissed, boolean rep
                 "It runs now. It was due at "
                     + time(next)
                     + ", when this instance did not lead yet."
-                    + (missed > 0 ? " Since then, it has missed " + missed + " more runs." : "")));
+                    + (missed > 0
+                        ? " Since then, it has missed " + Plural.of(missed, "more run") + "."
+                        : "")));
       }
       return start(Result.RUNNING, run.missed() + missed, now - next <= ON_TIME ? next : now);
     }

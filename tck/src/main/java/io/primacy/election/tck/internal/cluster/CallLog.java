@@ -1,5 +1,6 @@
 package io.primacy.election.tck.internal.cluster;
 
+import io.primacy.election.internal.Plural;
 import io.primacy.election.spi.ElectionBackend.StoredRecord;
 import io.primacy.election.spi.ElectionBackend.WriteOutcome;
 import io.primacy.election.spi.TimeSource;
@@ -125,10 +126,10 @@ public final class CallLog {
   public synchronized String speed() {
     return sent == 0
         ? ""
-        : "The store answered %d of %d calls from the nodes, in %d ms on average and %d ms at most."
+        : "The store answered %d of %s from the nodes, in %d ms on average and %d ms at most."
             .formatted(
                 answered,
-                sent,
+                Plural.of(sent, "call"),
                 TimeUnit.NANOSECONDS.toMillis(totalNanos / Math.max(1, answered)),
                 TimeUnit.NANOSECONDS.toMillis(slowestNanos));
   }

@@ -1,5 +1,6 @@
 package io.primacy.election.tck.internal.timing;
 
+import io.primacy.election.internal.Plural;
 import java.lang.management.ManagementFactory;
 import java.time.Duration;
 import java.util.Locale;
@@ -57,6 +58,7 @@ public record MachineLoad(double slowdown, double average, int processors) {
                 Locale.ROOT, "threads ran %.1f times slower than on a free processor, ", slowdown)
             : "";
     return measured
-        + String.format(Locale.ROOT, "load average %.1f with %d processors", average, processors);
+        + String.format(
+            Locale.ROOT, "load average %.1f with %s", average, Plural.of(processors, "processor"));
   }
 }

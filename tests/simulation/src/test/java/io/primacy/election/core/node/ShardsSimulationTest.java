@@ -228,7 +228,7 @@ class ShardsSimulationTest {
     assumeTrue(Long.getLong("simulation.seeds") == null, "the seeds are given");
     requireSound(FEW + 1, 400);
     requireSound(FEW_WITH_FAILING_WORK + 1, 400, ShardsSimulationTest::runWithFailingWork);
-requireSound(FEW_WITH_FAILING_WORK + 1, 100, ShardsSimulationTest::runWithBusyShard);
+    requireSound(FEW_WITH_FAILING_WORK + 1, 100, ShardsSimulationTest::runWithBusyShard);
   }
 
   private static void requireSound(long first, long seeds) {
