@@ -5,6 +5,7 @@ import static io.primacy.election.node.operate.SimulatedWorkers.SHARDS;
 import static io.primacy.election.node.operate.SimulatedWorkers.THREE;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
@@ -33,6 +34,7 @@ class TroubledWorkersTest {
 
   @BeforeEach
   void captureLog() {
+    logger.setLevel(Level.WARN); // A command in an earlier test may have limited the log to errors.
     log.start();
     logger.addAppender(log);
   }
@@ -40,6 +42,7 @@ class TroubledWorkersTest {
   @AfterEach
   void close() {
     logger.detachAppender(log);
+    logger.setLevel(null);
     workers.close();
   }
 
@@ -66,6 +69,7 @@ class TroubledWorkersTest {
   }
 
   @Test
+  @Tag("slow")
   void aBusyShardStopsWanderingAndThePlannerSaysWhy() {
     workers.settle(THREE);
     workers.busyShard = "7";
