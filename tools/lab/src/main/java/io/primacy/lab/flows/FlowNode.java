@@ -53,7 +53,7 @@ public final class FlowNode {
     Shards shards =
         elections.shards(
             ShardGroup.named("customers", customers).withRebalanceAfter(Duration.ofSeconds(5)),
-            customer -> new CustomerWorker(database, type.work(), node));
+            customer -> new CustomerWorker(database, type.work(), elections));
     // This never returns. SIGTERM closes the elections, which hands over all shards.
     new Transfers(node, database, type.work(), elections.locks("accounts")).processAll(shards);
   }
@@ -66,19 +66,19 @@ public final class FlowNode {
 
     private final DataSource database;
     private final String work;
-    private final String node;
+    private final Elections elections;
     private @Nullable Thread thread;
 
-    CustomerWorker(DataSource database, String work, String node) {
+    CustomerWorker(DataSource database, String work, Elections elections) {
       this.database = database;
       this.work = work;
-      this.node = node;
+      this.elections = elections;
     }
 
     @Override
     public void granted(OwnedShard owned) throws Exception {
       // From now on, the database rejects transactions of former owners of this shard.
-      FenceEntry fence = JdbcFence.of(database, owned.election()).enter(owned.token(), node);
+      FenceEntry fence = JdbcFence.of(database, owned.election()).enter(owned, elections);
       Thread started = new Thread(() -> processAll(owned, fence), owned.shard());
       started.setUncaughtExceptionHandler((dead, cause) -> owned.fail(cause));
       started.start();
@@ -102,7 +102,8 @@ public final class FlowNode {
         } catch (StaleTokenException e) {
           more = false; // Another node owns the shard.
         } catch (Exception e) {
-          System.err.println(node + " repeats a flow of " + owned.shard() + ": " + e.getMessage());
+          System.err.println(
+              elections.node() + " repeats a flow of " + owned.shard() + ": " + e.getMessage());
           more = pauseBeforeRetry();
         }
       }
@@ -137,7 +138,7 @@ public final class FlowNode {
       }
       try (PreparedStatement done =
           connection.prepareStatement("update flow set runs = runs + 1, node = ? where id = ?")) {
-        done.setString(1, node);
+        done.setString(1, elections.node());
         done.setLong(2, flow);
         done.executeUpdate();
       }
