@@ -68,6 +68,8 @@
     <!-- Modules that are only used in this repository set it to true. -->
     <not.published>false</not.published>
     <maven.deploy.skip>${not.published}</maven.deploy.skip>
+    <maven.javadoc.skip>${not.published}</maven.javadoc.skip>
+    <cyclonedx.skip>${not.published}</cyclonedx.skip>
     <!-- The modules that a module may compile against, besides election-api. -->
     <allowed.modules>io.primacy:primacy-election-api</allowed.modules>
     <!-- The name on the module path, for a published module without a descriptor. -->
@@ -1123,7 +1125,6 @@
                   <goal>jar</goal>
                 </goals>
                 <configuration>
-                  <skip>${not.published}</skip>
                   <doclint>all,-missing</doclint>
                   <legacyMode>${javadoc.on.class.path}</legacyMode>
                   <excludePackageNames>*.internal,*.internal.*,*.internal.*.*</excludePackageNames>
@@ -1149,7 +1150,6 @@
                   <goal>makeBom</goal>
                 </goals>
                 <configuration>
-                  <skip>${not.published}</skip>
                   <skipNotDeployed>false</skipNotDeployed>
                 </configuration>
               </execution>
