@@ -24,3 +24,34 @@ jobs:
           java-version: ${{ matrix.java }}
           cache: maven
       - run: ./mvnw verify
+
+  lint:
+    runs-on: ubuntu-latest
+    timeout-minutes: 30
+    steps:
+      - uses: actions/checkout@v5
+      - uses: actions/setup-java@v5
+        with:
+          distribution: temurin
+          java-version: 17
+          cache: maven
+      - run: .ci/scripts
+      - run: .ci/lint
+
+  kit:
+    runs-on: ubuntu-latest
+    timeout-minutes: 45
+    strategy:
+      fail-fast: false
+      matrix:
+        include:
+          - { module: election-zookeeper, test: ZookeeperTckTest }
+          - { module: election-raft, test: RaftTckTest }
+    steps:
+      - uses: actions/checkout@v5
+      - uses: actions/setup-java@v5
+        with:
+          distribution: temurin
+          java-version: 17
+          cache: maven
+      - run: ./mvnw test -am -pl ${{ matrix.module }} -Dtest='${{ matrix.test }}'
