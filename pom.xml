@@ -52,11 +52,9 @@
     <module>election-node</module>
     <module>integrations/guice</module>
     <module>integrations/spring-boot-starter</module>
-    <module>tests/spring-application</module>
     <module>tools</module>
     <module>tools/lab</module>
     <module>tests/system</module>
-    <module>tools/bench</module>
   </modules>
 
   <properties>
@@ -839,6 +837,19 @@
           <scope>test</scope>
         </dependency>
       </dependencies>
+    </profile>
+    <!-- -Dbench adds the benchmarks, which download all the libraries that they compare Primacy with. -->
+    <profile>
+      <id>bench</id>
+      <activation>
+        <property>
+          <name>bench</name>
+        </property>
+      </activation>
+      <modules>
+        <module>tests/spring-application</module>
+        <module>tools/bench</module>
+      </modules>
     </profile>
     <!-- The formatter, Error Prone and NullAway, which take four times as long as the compiler itself. Maven does not
          compile a class again because options changed, so .ci/lint applies it to a clean copy. -->

@@ -6,14 +6,19 @@ import com.tngtech.archunit.library.dependencies.SliceAssignment;
 import com.tngtech.archunit.library.dependencies.SliceIdentifier;
 import com.tngtech.archunit.library.dependencies.SlicesRuleDefinition;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** The files of the tools can be read in one direction. */
 class FileCyclesTest implements SliceAssignment {
 
+  static List<String> builtTools() {
+    return Boolean.getBoolean("bench") ? List.of("lab", "bench") : List.of("lab");
+  }
+
   @ParameterizedTest
-  @ValueSource(strings = {"lab", "bench"})
+  @MethodSource("builtTools")
   void theFilesOfAModuleHaveNoCycle(String module) {
     SlicesRuleDefinition.slices()
         .assignedFrom(this)

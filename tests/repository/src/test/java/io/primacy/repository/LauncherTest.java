@@ -140,7 +140,7 @@ class LauncherTest {
     "demo --backend zokeeper, -Donly.store=zookeeper -Dwith.server.zookeeper -pl tools/lab",
     "flows, -Donly.store=postgres -Dwith.server.postgres -pl tools/lab",
     "flows --backend MYSQL, -Donly.store=mysql -Dwith.server.mysql -pl tools/lab",
-    "bench, -Dwith.server.postgres -Dwith.server.mysql -pl tools/bench",
+    "bench, -Dbench -Dwith.server.postgres -Dwith.server.mysql -pl tools/bench",
     "status, -pl election-node",
     "status --url jdbc:postgresql://db1/app, -Donly.store=postgres -pl election-node",
     "watch --url=jdbc:mariadb://db1/app, -Donly.store=mysql -pl election-node",

@@ -97,11 +97,14 @@ class TidyTest {
     return found;
   }
 
-  /* What the default build contains; a profile's modules answer for themselves. */
+  /* The default build and the benchmarks; the modules of other profiles answer for themselves. */
   private static List<Path> modules() {
     String pom = text(ROOT.resolve("pom.xml"));
+    int bench = pom.indexOf("<id>bench</id>");
     return MODULE
-        .matcher(pom.substring(0, pom.indexOf("<profiles>")))
+        .matcher(
+            pom.substring(0, pom.indexOf("<profiles>"))
+                + pom.substring(bench, pom.indexOf("</profile>", bench)))
         .results()
         .map(module -> ROOT.resolve(module.group(1)))
         .toList();
