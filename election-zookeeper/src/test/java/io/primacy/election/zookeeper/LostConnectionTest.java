@@ -10,6 +10,7 @@ import static io.primacy.election.zookeeper.Nodes.unknown;
 import static io.primacy.election.zookeeper.Nodes.write;
 import static io.primacy.testing.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -126,6 +127,26 @@ final class LostConnectionTest {
                   + " ms; 127.0.0.1:1: not connected for \\d+ ms. Check that a majority of the"
                   + " servers are running and reachable.");
       assertThrows(ExecutionException.class, () -> read(nowhere, "ledger"));
+    }
+  }
+
+  @Test
+  void callsToAServerThatIsTooOldSaySo() throws Exception {
+    try (MovableAddress old = new MovableAddress()) {
+      old.imitateOldServer();
+      old.leadTo(ensemble);
+      try (var backend = Nodes.open(old.toString(), "empty", Nodes.CALL_TIMEOUT)) {
+        assertThatThrownBy(() -> get(backend.listNamespace(1)))
+            .hasMessageContaining("3.6 or later");
+      }
+      try (var backend = Nodes.open(old.toString(), "empty", TIMEOUT)) {
+        backend.watch(key("ledger"), version -> {});
+        await()
+            .untilAsserted(
+                () ->
+                    assertThatThrownBy(() -> read(backend, "ledger"))
+                        .hasMessageContaining("3.6 or later"));
+      }
     }
   }
 

@@ -1,14 +1,17 @@
 package io.primacy.election.zookeeper;
 
 import io.primacy.testing.OwnThread;
+import java.io.DataInputStream;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.apache.zookeeper.ZooDefs.OpCode;
 
 /** An entry of the connect string that leads to different servers over time, or to none. */
 final class MovableAddress implements AutoCloseable {
@@ -20,6 +23,7 @@ final class MovableAddress implements AutoCloseable {
   private final AtomicInteger surveys = new AtomicInteger();
   private int port = NOWHERE; // Guarded by this.
   private volatile boolean ignoresSurveys;
+  private volatile boolean isOld;
 
   MovableAddress() throws IOException {
     inBackground(
@@ -43,6 +47,11 @@ final class MovableAddress implements AutoCloseable {
   /** Decides whether {@code srvr} stays without an answer. */
   void ignoreSurveys(boolean ignore) {
     ignoresSurveys = ignore;
+  }
+
+  /** Makes the server treat the requests that are new in 3.6 as unknown. */
+  void imitateOldServer() {
+    isOld = true;
   }
 
   /** How often {@code srvr} was sent here. */
@@ -74,7 +83,11 @@ final class MovableAddress implements AutoCloseable {
       } else if (target != NOWHERE) {
         try (Socket server = new Socket(InetAddress.getLoopbackAddress(), target)) {
           server.getOutputStream().write(start);
-          inBackground(() -> forward(client, server));
+          if (isOld && !isSurvey) {
+            inBackground(() -> forwardToOld(ByteBuffer.wrap(start).getInt(), client, server));
+          } else {
+            inBackground(() -> forward(client, server));
+          }
           forward(server, client);
         }
       }
@@ -85,6 +98,23 @@ final class MovableAddress implements AutoCloseable {
     try (to) {
       to.setTcpNoDelay(true);
       from.getInputStream().transferTo(to.getOutputStream());
+    }
+  }
+
+  /* After the handshake, each request begins with its length, its id and its type. */
+  private static void forwardToOld(int handshake, Socket from, Socket to) throws IOException {
+    try (to) {
+      DataInputStream input = new DataInputStream(from.getInputStream());
+      to.getOutputStream().write(input.readNBytes(handshake));
+      while (!to.isClosed()) {
+        int length = input.readInt();
+        ByteBuffer request =
+            ByteBuffer.allocate(4 + length).putInt(length).put(input.readNBytes(length));
+        if (request.getInt(8) >= OpCode.getEphemerals) {
+          request.putInt(8, Integer.MAX_VALUE);
+        }
+        to.getOutputStream().write(request.array());
+      }
     }
   }
 

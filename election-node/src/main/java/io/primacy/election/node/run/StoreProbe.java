@@ -37,6 +37,8 @@ public final class StoreProbe {
       return ofOld;
     }
     try (ElectionBackend backend = open(config)) {
+      // As nodes and commands do, because a server that is too old may fail only then.
+      backend.watch(new RecordKey(RecordKinds.SESSIONS, config.node()), version -> {});
       Optional<String> problem = whyUnavailable(backend, config);
       for (int i = 0; i < elections.size() && problem.isEmpty(); i++) {
         problem =
