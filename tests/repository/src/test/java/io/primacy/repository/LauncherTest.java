@@ -77,6 +77,29 @@ class LauncherTest {
         statesOptions("script", "--quiet", "--return", "--command", run, "/dev/null"));
   }
 
+  @ParameterizedTest
+  @NeedsLinux("GNU env")
+  @CsvSource({
+    "'', run, true",
+    "'', exec, true",
+    "'', status, false",
+    "OSTYPE=darwin, run, false",
+    "JAVA_TOOL_OPTIONS=-Djdk.lang.Process.launchMechanism=VFORK, run, false",
+    "JDK_JAVA_OPTIONS=@own, exec, false"
+  })
+  void nodesForkUnlessTheUserHasChosen(String variable, String command, boolean forks)
+      throws Exception {
+    Files.writeString(directory.resolve("own"), "-Djdk.lang.Process.launchMechanism=VFORK");
+    run(
+        "bash",
+        "-c",
+        "cd \"$0\" && " + variable + " bash primacy " + command,
+        directory.toString());
+
+    assertEquals(
+        forks, Files.readAllLines(options).contains("-Djdk.lang.Process.launchMechanism=FORK"));
+  }
+
   @Test
   void bothLaunchersFilterDeserializationEvenWithoutArguments() throws Exception {
     for (String script : List.of(launcher.toString(), launcherOfASourceTree())) {

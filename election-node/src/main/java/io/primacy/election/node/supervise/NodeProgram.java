@@ -1,13 +1,16 @@
 package io.primacy.election.node.supervise;
 
+import io.primacy.election.internal.JavaUpdate;
 import io.primacy.election.node.console.CommandException;
 import io.primacy.election.node.console.ExitCode;
 import io.primacy.election.node.run.SupervisorConnection;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * Starts the node with the program of this process, and with the same standard input, output and
@@ -31,7 +34,7 @@ final class NodeProgram implements ChildProcess.Program {
   @Override
   public Process start(Path lifeline) {
     try {
-      return new ProcessBuilder(command(lifeline)).inheritIO().start();
+      return JavaUpdate.start(new ProcessBuilder(command(lifeline)).inheritIO());
     } catch (IOException e) {
       throw new CommandException(
           ExitCode.SOFTWARE, "The node's process cannot be started: " + e.getMessage() + ".");
@@ -40,11 +43,10 @@ final class NodeProgram implements ChildProcess.Program {
 
   private List<String> command(Path lifeline) {
     List<String> command = new ArrayList<>();
-    command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-    List<String> supervisors = words("PRIMACY_SUPERVISOR_OPTS");
-    ManagementFactory.getRuntimeMXBean().getInputArguments().stream()
-        .filter(option -> !supervisors.contains(option))
-        .forEach(command::add);
+    command.add(java());
+    command.addAll(ManagementFactory.getRuntimeMXBean().getInputArguments());
+    // Only once each, because the launcher may have set the same option for both processes.
+    words("PRIMACY_SUPERVISOR_OPTS").forEach(command::remove);
     command.addAll(words("PRIMACY_OPTS"));
     command.add("-D" + SupervisorConnection.PROPERTY + "=" + lifeline);
     command.addAll(List.of("-cp", System.getProperty("java.class.path")));
@@ -52,7 +54,18 @@ final class NodeProgram implements ChildProcess.Program {
     return command;
   }
 
-  private static List<String> words(String variable) {
+  /* An update can remove the folder of this Java. The new one is where the launcher would look. */
+  private static String java() {
+    return Stream.of(System.getProperty("java.home"), System.getenv().getOrDefault("JAVA_HOME", ""))
+        .filter(home -> !home.isEmpty())
+        .map(home -> Path.of(home, "bin"))
+        .filter(bin -> Files.exists(bin.resolve("java")) || Files.exists(bin.resolve("java.exe")))
+        .map(bin -> bin.resolve("java").toString())
+        .findFirst()
+        .orElse("java");
+  }
+
+  static List<String> words(String variable) {
     String value = System.getenv(variable);
     return value == null || value.isBlank() ? List.of() : List.of(value.strip().split("\\s+"));
   }

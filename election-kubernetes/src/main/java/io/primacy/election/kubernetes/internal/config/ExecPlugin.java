@@ -2,6 +2,7 @@ package io.primacy.election.kubernetes.internal.config;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.primacy.election.internal.JavaUpdate;
 import io.primacy.election.kubernetes.internal.Json;
 import io.primacy.election.kubernetes.internal.KubernetesThreads;
 import io.primacy.election.kubernetes.internal.SharedRun;
@@ -271,7 +272,12 @@ public final class ExecPlugin implements Credentials {
       String hint = entry.path("installHint").asText().replaceAll("[\\s\\p{C}]+", " ").strip();
       String remedy =
           hint.isEmpty() ? "Install it." : "Install it: " + hint.replaceFirst("\\.?$", ".");
-      throw new IOException(problem("cannot be started (" + e.getMessage() + "). " + remedy));
+      throw new IOException(
+          problem(
+              "cannot be started ("
+                  + e.getMessage()
+                  + "). "
+                  + JavaUpdate.remedy(e).orElse(remedy)));
     }
   }
 
