@@ -27,6 +27,7 @@ import io.primacy.election.node.run.NodeCommand;
 import io.primacy.election.node.run.NodeProcess;
 import io.primacy.election.node.run.SupervisorConnection;
 import io.primacy.election.node.run.WitnessProcess;
+import io.primacy.election.node.supervise.NodeLogin;
 import io.primacy.election.node.supervise.Supervisor;
 import io.primacy.election.service.ElectionService;
 import io.primacy.election.spi.Excerpt;
@@ -93,6 +94,9 @@ final class RunCommands {
 
     @Override
     public Integer call() throws InterruptedException {
+      if (supervised) {
+        NodeLogin.adopt();
+      }
       NodeConfig node = NodeConfig.read(requireNonNull(config));
       EventPrinter events =
           printer(node.elections(), output, requireNonNull(spec).commandLine().getOut());
@@ -180,6 +184,10 @@ final class RunCommands {
       if (onceArguments.isQuiet()) {
         LogConfigurator.silence();
       }
+      boolean isSupervisor = System.getProperty(SupervisorConnection.PROPERTY) == null;
+      if (isSupervisor) {
+        NodeLogin.adopt();
+      }
       NodeConfig node = store.readNode(election, System.getenv());
       if (!command.isEmpty()) {
         node = node.with(node.elections(), node.exec().withCommand(command));
@@ -196,9 +204,7 @@ final class RunCommands {
       if (onceArguments.isQuiet()) {
         events = new QuietEvents(events, once.orElseThrow());
       }
-      return System.getProperty(SupervisorConnection.PROPERTY) == null
-          ? supervise(node, once, events)
-          : lead(node, once, events);
+      return isSupervisor ? supervise(node, once, events) : lead(node, once, events);
     }
 
     private static StopMode parseStopMode(String text) {

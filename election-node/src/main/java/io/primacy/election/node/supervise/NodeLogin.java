@@ -1,0 +1,94 @@
+package io.primacy.election.node.supervise;
+
+import java.io.IOException;
+import java.nio.charset.Charset;
+import java.nio.file.Files;
+import java.nio.file.InvalidPathException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/**
+ * Gives the supervisor the node's system properties for JAAS, Kerberos and TLS, without which it
+ * could not close the node's session. The launcher does not pass them, because any user can read a
+ * command line, and they may come from an argument file that keeps a password off it.
+ */
+public final class NodeLogin {
+
+  /** Without the switches for debugging, which print keys. */
+  private static final Pattern LOGIN =
+      Pattern.compile(
+          "(?!.*debug$)(javax?\\.security\\.(auth|krb5)|sun\\.security\\.(krb5|jgss)"
+              + "|javax\\.net\\.ssl|jdk\\.tls|zookeeper)\\..+");
+
+  private static final Pattern FILE_OPTION = Pattern.compile("(?:@|-XX:VMOptionsFile=)(.+)");
+  private static final Pattern QUOTED =
+      Pattern.compile("\"(?:[^\"\\\\]++|\\\\.)*+\"|'(?:[^'\\\\]++|\\\\.)*+'", Pattern.DOTALL);
+  private static final Pattern WORD_OR_COMMENT =
+      Pattern.compile("#[^\\n]*+|(?:[^\\s\"']++|" + QUOTED + ")++", Pattern.DOTALL);
+
+  private NodeLogin() {}
+
+  /** Call this before anything uses TLS or JAAS, which read their properties only once. */
+  public static void adopt() {
+    inherited(NodeProgram.words("PRIMACY_OPTS"), NodeProgram.words("PRIMACY_SUPERVISOR_OPTS"))
+        .forEach(System::setProperty);
+  }
+
+  /** The node's login, except for what the supervisor's own options replace. */
+  static Map<String, String> inherited(List<String> nodeOptions, List<String> ownOptions) {
+    Set<String> own = login(ownOptions).keySet();
+    Map<String, String> login = login(nodeOptions);
+    login.keySet().removeIf(name -> own.contains(name) || own.contains(fileProperty(name)));
+    return login;
+  }
+
+  /* The password, type or section of the node's file would not fit a file of the supervisor's own. */
+  private static String fileProperty(String name) {
+    return name.equals("zookeeper.sasl.clientconfig")
+        ? "java.security.auth.login.config"
+        : name.replaceFirst("Store\\w+$", "Store").replaceFirst("Store\\..+", "Store.location");
+  }
+
+  private static Map<String, String> login(List<String> options) {
+    Map<String, String> properties = new TreeMap<>();
+    options.stream()
+        .flatMap(NodeLogin::expand)
+        .filter(option -> option.startsWith("-D"))
+        .map(option -> option.substring(2).split("=", 2))
+        .filter(pair -> LOGIN.matcher(pair[0]).matches())
+        .forEach(pair -> properties.put(pair[0], pair.length > 1 ? pair[1] : ""));
+    return properties;
+  }
+
+  private static Stream<String> expand(String option) {
+    Matcher file = FILE_OPTION.matcher(option);
+    try {
+      // Reading a pipe would leave nothing for the node.
+      if (!file.matches() || !Files.isRegularFile(Path.of(file.group(1)))) {
+        return Stream.of(option);
+      }
+      String text =
+          new String(Files.readAllBytes(Path.of(file.group(1))), Charset.defaultCharset());
+      return WORD_OR_COMMENT
+          .matcher(text)
+          .results()
+          .map(
+              word ->
+                  QUOTED
+                      .matcher(word.group())
+                      .replaceAll(part -> Matcher.quoteReplacement(unquote(part.group()))));
+    } catch (IOException | InvalidPathException e) {
+      return Stream.empty(); // The node's JVM refuses to start, and names the file.
+    }
+  }
+
+  private static String unquote(String quoted) {
+    return quoted.substring(1, quoted.length() - 1).replaceAll("\\\\(?:\\R\\s*|(.))", "$1");
+  }
+}
