@@ -123,6 +123,11 @@ public final class DatabaseAffinity implements AutoCloseable {
               environment.time(),
               thread,
               this::onResult);
+      if (server.access() instanceof DatabaseConfig.Postgresql query) {
+        prober.lookUpFirst(query.access().servers(), environment);
+      } else if (server.access() instanceof DatabaseConfig.Mysql query) {
+        prober.lookUpFirst(query.access().servers(), environment);
+      }
       prober.warnOfTimeouts(
           "the query of the database server '" + server.name() + "'", "primacy.database.timeout");
     }

@@ -99,6 +99,9 @@ public final class HealthMonitor implements AutoCloseable {
               environment.time(),
               thread,
               answer -> onResult(answer.value().orElseGet(() -> failed(answer.failure()))));
+      if (named.check() instanceof DescribedCheck described) {
+        prober.lookUpFirst(described.servers(), environment);
+      }
       prober.warnOfTimeouts(
           "the health check '" + named.name() + "'",
           "primacy.health.checks." + named.name() + ".timeout or the timeout of its Schedule");

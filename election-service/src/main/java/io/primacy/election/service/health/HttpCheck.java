@@ -50,6 +50,11 @@ final class HttpCheck implements DescribedCheck {
   }
 
   @Override
+  public List<String> servers() {
+    return List.of(url.getScheme() + "://" + url.getAuthority());
+  }
+
+  @Override
   public HealthCheck.Result check(Duration limit) throws IOException, InterruptedException {
     HttpRequest request = HttpRequest.newBuilder(url).timeout(limit).GET().build();
     int status = client.send(request, HttpResponse.BodyHandlers.discarding()).statusCode();

@@ -15,6 +15,8 @@ import java.util.Optional;
 import java.util.Properties;
 import java.util.logging.Level;
 import java.util.logging.Logger;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * Connects to a database with a JDBC driver of the class path. Each use opens a new connection: a
@@ -42,6 +44,13 @@ public record JdbcAccess(
       Setting.text("password", "the user's password").optional().secret();
   private static final Setting<String> PROPERTIES =
       Setting.passThrough("properties", "properties of the driver");
+
+  /** Only the hosts of a URL are shown, because its other parts can contain a password. */
+  private static final Pattern HOSTS = Pattern.compile("^[a-z0-9:]+//([^/?;@]+)(?:[/?;][^@]*)?$");
+
+  /** Also finds the servers in Oracle's forms, {@code @db:1521} and {@code (HOST=db)}. */
+  private static final Pattern SERVERS =
+      Pattern.compile("(?i)(?://|@|\\(host ?= ?)([\\w.:,-]++)(?!.*@|//)");
 
   /** The settings in a configuration. */
   public static final List<Setting<?>> SETTINGS = List.of(URL, USER, PASSWORD, PROPERTIES);
@@ -96,6 +105,24 @@ public record JdbcAccess(
     static void turnOff() {
       LOG.setLevel(Level.OFF);
     }
+  }
+
+  Optional<String> hosts() {
+    return HOSTS.matcher(url).results().map(found -> found.group(1)).findFirst();
+  }
+
+  /** The servers for a {@link NameLookup}. */
+  List<String> servers() {
+    String beforeOptions = url.split("[;?]", 2)[0];
+    if (url.indexOf('@', beforeOptions.length()) >= 0) {
+      return List.of(); // What looks like a host could be part of a password.
+    }
+    return SERVERS
+        .matcher(beforeOptions)
+        .results()
+        .flatMap(found -> Stream.of(found.group(1).split(",")))
+        .map(server -> "socket://" + server.replaceFirst(":.*", ""))
+        .toList();
   }
 
   private Properties properties(int seconds) {

@@ -5,8 +5,6 @@ import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 
 /** Checks that a database accepts a new connection and runs a statement on it. */
 final class JdbcCheck implements DescribedCheck {
@@ -21,15 +19,17 @@ final class JdbcCheck implements DescribedCheck {
           Schedule.DEFAULT,
           settings -> new JdbcCheck(JdbcAccess.of(settings), settings.get(QUERY)));
 
-  /** Only the hosts of a URL are shown, because its other parts can contain a password. */
-  private static final Pattern HOSTS = Pattern.compile("^[a-z0-9:]+//([^/?;@]+)(?:[/?;][^@]*)?$");
-
   private final JdbcAccess access;
   private final String query;
 
   JdbcCheck(JdbcAccess access, String query) {
     this.access = access;
     this.query = query;
+  }
+
+  @Override
+  public List<String> servers() {
+    return access.servers();
   }
 
   @Override
@@ -44,8 +44,7 @@ final class JdbcCheck implements DescribedCheck {
 
   @Override
   public String attempt() {
-    Matcher hosts = HOSTS.matcher(access.url());
-    return "run '" + query + "'" + (hosts.find() ? " on " + hosts.group(1) : "");
+    return "run '" + query + "'" + access.hosts().map(hosts -> " on " + hosts).orElse("");
   }
 
   private static List<Setting<?>> settings() {

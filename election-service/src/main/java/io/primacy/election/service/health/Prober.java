@@ -2,12 +2,14 @@ package io.primacy.election.service.health;
 
 import io.primacy.election.internal.LogWriter;
 import io.primacy.election.internal.LowMemory;
+import io.primacy.election.spi.Environment;
 import io.primacy.election.spi.EventLoop;
 import io.primacy.election.spi.Registration;
 import io.primacy.election.spi.TimeSource;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
@@ -43,6 +45,7 @@ public final class Prober<T> {
   private final Consumer<Answer<T>> listener;
 
   private @Nullable Run run; // The call in progress.
+  private Optional<NameLookup> lookup = Optional.empty();
   private Registration timer = () -> {};
   private Runnable timeoutWarning = () -> {};
   private boolean hasWarned; // Until a call answers in time.
@@ -78,10 +81,30 @@ public final class Prober<T> {
     timeoutWarning = () -> log.write(() -> LOG.log(Level.WARNING, warning));
   }
 
+  /**
+   * Adds a {@link NameLookup} for these URLs, if the schedule needs one. Call this before {@link
+   * #start}.
+   */
+  void lookUpFirst(List<String> servers, Environment environment) {
+    if (!servers.isEmpty() && !NameLookup.limit(schedule).isZero()) {
+      lookup =
+          Optional.of(
+              new NameLookup(
+                  () -> NameLookup.resolve(servers),
+                  schedule,
+                  loop,
+                  environment.newCallbacks("health-lookup")));
+    }
+  }
+
   /** Starts the calls. Call this on the loop. */
   public void start() {
     if (!closed) {
-      timer = LowMemory.repeat(loop, schedule.every(), this::probe);
+      timer =
+          LowMemory.repeat(
+              loop,
+              schedule.every(),
+              () -> lookup.ifPresentOrElse(names -> names.before(this::probe), this::probe));
     }
   }
 
@@ -98,6 +121,7 @@ public final class Prober<T> {
   public void close() {
     closed = true;
     timer.close();
+    lookup.ifPresent(NameLookup::close);
     if (run != null) {
       run.interrupt();
     }

@@ -28,6 +28,11 @@ final class TcpCheck implements DescribedCheck {
   }
 
   @Override
+  public List<String> servers() {
+    return List.of("socket://" + Addresses.text(address));
+  }
+
+  @Override
   public HealthCheck.Result check(Duration limit) throws IOException {
     try (Socket socket = new Socket()) {
       InetSocketAddress now = new InetSocketAddress(address.getHostString(), address.getPort());
