@@ -16,27 +16,39 @@ import java.io.StringReader;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Properties;
 import java.util.TreeMap;
+import java.util.function.Function;
 import java.util.regex.Pattern;
 
-/** Reads a file for a command, which may be an application's own: HOCON or Java properties. */
+/**
+ * Reads a file as HOCON or as Java properties. A command also accepts an application's own file. A
+ * node accepts fewer files, but never reads one in another way than its commands do.
+ */
 final class ApplicationFile {
 
   /** Not in a comment, and not after the = of a setting, whose value can begin with a brace. */
   private static final Pattern HOCON_OBJECT =
       Pattern.compile("(?m)^[^\\w#!\\n]*primacy((\\.\\w+)?[ =:\\[]*|[\\w.-]* *)\\{");
 
+  /** A substitution, a quoted value, a list or an include, outside a comment. */
+  private static final Pattern HOCON_VALUE =
+      Pattern.compile("(?m)^(\\s*+include\\s|[^#!\\n]*?(\\$\\{|[=:] *+[\"\\[{]))");
+
+  private static final Pattern LOOKS_INTERPRETED = Pattern.compile("\\$\\{|^\".*\"$");
+
+  /** What follows the first sentence of a warning, if that advises HOCON's quotes. */
+  private static final Pattern QUOTING_ADVICE = Pattern.compile("(?<=\\.) [A-Z].*(\"|quotes).*");
+
   private static final Pattern OF_STARTER =
       Pattern.compile("(?i)primacy\\.(candidate|lock[-_]?registry|test\\.isolated)");
 
   /** Nothing in a file that is valid in both formats says whose it is. */
   private static final String IF_PROPERTIES =
-      " That applies to a standalone node, which reads this file as HOCON. If it is an application's"
-          + " file, this command has used the wrong name: add no quotes, but add the comment line"
-          + " '! properties'.";
+      " This file is also valid HOCON, so standalone nodes and commands read it as such, unlike an"
+          + " application. If you mean properties, add no quotes, but add the comment line '! properties'."
+          + " If that changes a name for standalone nodes, stop all of them first.";
 
   /** The keys that only a standalone node has, except those that applications often have too. */
   private static final Pattern OF_NODE =
@@ -51,29 +63,68 @@ final class ApplicationFile {
   }
 
   CommandConfig read() {
-    if (!isNamedProperties() || !Files.isRegularFile(file)) {
-      return read(false, this::hocon);
+    if (!mayBeProperties()) {
+      return read(reader(this::hocon), NodeConfigReader::readForCommands);
     }
     try {
       // A node reads HOCON whatever the file is called, and its commands must agree with it.
-      return read(false, NodeConfigReader::wholeFile);
+      return read(reader(NodeConfigReader::wholeFile), NodeConfigReader::readForCommands);
     } catch (ConfigurationException notOfNode) {
       String text = SourceFiles.of(file).propertiesText();
-      return HOCON_OBJECT.matcher(text).find() ? read(false, this::hocon) : properties(text);
+      return read(
+          HOCON_OBJECT.matcher(text).find() ? reader(this::hocon) : properties(text),
+          NodeConfigReader::readForCommands);
     }
   }
 
-  private boolean isNamedProperties() {
-    return file.toString().toLowerCase(Locale.ROOT).endsWith(".properties");
+  /** Reads the file of a node or a witness, which has no other keys than ours. */
+  <T> T readOwn(Function<NodeConfigReader, T> role) {
+    try {
+      return read(reader(NodeConfigReader::wholeFile), role);
+    } catch (ConfigurationException asHocon) {
+      if (!mayBeProperties()) {
+        throw asHocon;
+      }
+      String text = SourceFiles.of(file).propertiesText();
+      if (isHocon(text) || commandsAccept(reader(NodeConfigReader::wholeFile))) {
+        throw asHocon;
+      }
+      checkOwnProperties(text);
+      return read(properties(text), role);
+    }
   }
 
-  private CommandConfig read(boolean isFlat, NodeConfigReader.Format format) {
-    NodeConfigReader reader =
-        new NodeConfigReader(file, SourceFiles.of(file), () -> providers, format, isFlat);
-    CommandConfig config = reader.readForCommands();
-    for (ConfigProblems.Warning warning : reader.warningDetails()) {
-      boolean isAmbiguous = isNamedProperties() && warning.isNumericName();
-      NodeConfig.warn(warning.text() + (isAmbiguous ? IF_PROPERTIES : ""));
+  private boolean mayBeProperties() {
+    return SourceFiles.isNamedProperties(file) && Files.isRegularFile(file);
+  }
+
+  /* Otherwise a node that lacks a variable would take ${NAME} literally, and could lead elsewhere. */
+  private boolean isHocon(String text) {
+    return HOCON_OBJECT.matcher(text).find()
+        || (HOCON_VALUE.matcher(text).find()
+            && new ConfigFile(SourceFiles.of(file)).isWellFormed());
+  }
+
+  private static boolean commandsAccept(NodeConfigReader reader) {
+    try {
+      reader.readForCommands();
+      return true;
+    } catch (ConfigurationException e) {
+      return false;
+    }
+  }
+
+  private NodeConfigReader reader(NodeConfigReader.Format hocon) {
+    return new NodeConfigReader(file, SourceFiles.of(file), () -> providers, hocon, false);
+  }
+
+  private <T> T read(NodeConfigReader reader, Function<NodeConfigReader, T> role) {
+    T config = role.apply(reader);
+    for (String warning : reader.warnings()) {
+      boolean isAmbiguous =
+          !reader.isFlat() && mayBeProperties() && !isHocon(SourceFiles.of(file).propertiesText());
+      NodeConfig.warn(
+          isAmbiguous ? QUOTING_ADVICE.matcher(warning).replaceFirst(IF_PROPERTIES) : warning);
     }
     return config;
   }
@@ -102,7 +153,42 @@ final class ApplicationFile {
     return root;
   }
 
-  private CommandConfig properties(String text) {
+  private void checkOwnProperties(String text) {
+    Map<String, ConfigOrigin> origins = origins(text);
+    ConfigProblems problems = new ConfigProblems(SourceFiles.of(file), true);
+    load(ByteOrderMark.strip(text))
+        .forEach(
+            (name, value) -> {
+              String key = name.toString();
+              if (!FlatSettings.isIn(FlatSettings.ROOT, key) || OF_STARTER.matcher(key).matches()) {
+                problems.add(
+                    key,
+                    origins.get(key),
+                    Excerpt.of(key) + " is not a setting." + NodeConfigReader.ONLY_OWN_KEYS);
+              } else if (LOOKS_INTERPRETED.matcher(value.toString()).find()
+                  && !key.contains("command[") // A shell may interpret it.
+                  && FlatSettings.misreadDirectory(key, value.toString()).isEmpty()) {
+                problems.warn(
+                    key,
+                    origins.get(key),
+                    key
+                        + ": Java properties take \" and ${...} literally. For variables, use a HOCON file.");
+              }
+            });
+    problems.throwIfAny();
+    problems.warnings().forEach(NodeConfig::warn);
+  }
+
+  private Map<String, ConfigOrigin> origins(String text) {
+    ConfigOrigin whole = ConfigOriginFactory.newSimple(String.valueOf(file.getFileName()));
+    Map<String, ConfigOrigin> origins = new HashMap<>();
+    WrittenText.ofProperties(ByteOrderMark.strip(text))
+        .values()
+        .forEach(value -> origins.put(value.key(), whole.withLineNumber(value.line())));
+    return origins;
+  }
+
+  private Properties load(String text) {
     Properties properties = new Properties();
     try {
       properties.load(new StringReader(text));
@@ -111,6 +197,11 @@ final class ApplicationFile {
           file.getFileName()
               + ": \\u must be followed by four hexadecimal digits. For a backslash, write two.");
     }
+    return properties;
+  }
+
+  private NodeConfigReader properties(String text) {
+    Properties properties = load(text);
     Map<String, Object> all = new ByteOrderMark(properties).all();
     if (all.get("spring.application.name") instanceof String name) {
       properties.putAll(all); // Spring sees past a byte-order mark.
@@ -121,21 +212,27 @@ final class ApplicationFile {
     properties
         .keySet()
         .removeIf(key -> OF_STARTER.matcher(ByteOrderMark.strip(key.toString())).matches());
-    ConfigOrigin whole = ConfigOriginFactory.newSimple(String.valueOf(file.getFileName()));
-    Map<String, ConfigOrigin> origins = new HashMap<>();
-    WrittenText.ofProperties(ByteOrderMark.strip(text))
-        .values()
-        .forEach(value -> origins.put(value.key(), whole.withLineNumber(value.line())));
-    return new ByteOrderMark(properties)
-        .read(
-            values ->
-                read(
-                    true,
-                    (files, problems) -> {
-                      reportMisplaced(values, origins, problems);
-                      return new FlatSettings(values, origins).root();
-                    }),
-            warning -> NodeConfig.warn(file.getFileName() + ":1: " + warning));
+    Map<String, ConfigOrigin> origins = origins(text);
+    // For a node too, it depends on the commands whether the line after a byte-order mark counts.
+    ByteOrderMark marked = new ByteOrderMark(properties);
+    return marked.read(
+        values -> {
+          if (!values.equals(marked.all())) {
+            flatReader(values, origins).readForCommands();
+          }
+          return flatReader(values, origins);
+        },
+        warning -> NodeConfig.warn(file.getFileName() + ":1: " + warning));
+  }
+
+  private NodeConfigReader flatReader(
+      Map<String, Object> values, Map<String, ConfigOrigin> origins) {
+    NodeConfigReader.Format format =
+        (files, problems) -> {
+          reportMisplaced(values, origins, problems);
+          return new FlatSettings(values, origins).root();
+        };
+    return new NodeConfigReader(file, SourceFiles.of(file), () -> providers, format, true);
   }
 
   /* It is an error if the command could act on other elections than the author meant. */

@@ -164,9 +164,11 @@ public final class CommandConfig {
 
   /** Whether the file is that of a voter without elections. */
   public boolean isWitness() {
-    if (!elections().isEmpty()
-        || node().isEmpty()
-        || !store.provider().settings().contains(VoterSettings.ID)) {
+    return elections().isEmpty() && node().isPresent() && isVoter(store);
+  }
+
+  static boolean isVoter(ElectionsConfig store) {
+    if (!store.provider().settings().contains(VoterSettings.ID)) {
       return false;
     }
     Settings settings = store.settings();

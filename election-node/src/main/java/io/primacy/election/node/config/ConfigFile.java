@@ -34,6 +34,16 @@ record ConfigFile(SourceFiles files) {
 
   private static final int MAX_DEPTH = ExpandedSize.MAX_DEPTH;
 
+  /** Whether the syntax is that of HOCON, whatever the values and variables are. */
+  boolean isWellFormed() {
+    try {
+      files.parse();
+      return true;
+    } catch (ConfigException | ConfigurationException | StackOverflowError e) {
+      return false;
+    }
+  }
+
   /** The whole file. */
   SettingTree parse() {
     return parse(Config::resolve);

@@ -19,17 +19,8 @@ import org.jspecify.annotations.Nullable;
 /** Collects the errors and warnings for a configuration file and the files that it includes. */
 final class ConfigProblems implements Section.Problems {
 
-  /**
-   * @param isNumericName whether it is about a name that HOCON has read as a number
-   */
-  record Warning(String text, boolean isNumericName) {}
-
   /** What is wrong with one key, and where it is. */
-  private record Located(String key, Place place, String sentence, boolean isNumericName) {
-
-    Located(String key, Place place, String sentence) {
-      this(key, place, sentence, false);
-    }
+  private record Located(String key, Place place, String sentence) {
 
     Problem problem() {
       String readable = LONG.matcher(sentence).replaceAll(Located::shortened);
@@ -69,11 +60,6 @@ final class ConfigProblems implements Section.Problems {
     warnAt(key, place(key, origin), sentence);
   }
 
-  @Override
-  public void warnNumericName(String key, @Nullable Object origin, String sentence) {
-    warnings.add(new Located(key, place(key, origin), sentence, true));
-  }
-
   private Place place(String key, @Nullable Object origin) {
     return files.place(INDEXES.matcher(key).replaceAll(""), (ConfigOrigin) origin);
   }
@@ -93,10 +79,10 @@ final class ConfigProblems implements Section.Problems {
   }
 
   /** The warnings, in file order. */
-  List<Warning> warnings() {
+  List<String> warnings() {
     return warnings.stream()
         .sorted(IN_ORDER)
-        .map(warning -> new Warning(warning.problem().sentence(), warning.isNumericName()))
+        .map(warning -> warning.problem().sentence())
         .distinct()
         .toList();
   }

@@ -45,6 +45,7 @@ public final class ConfigSnapshot {
   static ConfigSnapshot of(
       Path file,
       Section primacy,
+      Map<String, String> asRead,
       Set<String> changeable,
       ElectionProvider provider,
       Optional<String> nodeAsWritten) {
@@ -59,7 +60,8 @@ public final class ConfigSnapshot {
                 return;
               }
               String key = primacy.key() + "." + name;
-              values.put(key, value);
+              // The same text can be another name after an edit has turned HOCON into properties.
+              values.put(key, asRead.getOrDefault(name, value));
               if (PLAIN.contains(section) || isPlain(name, provider)) {
                 shown.add(key);
               }

@@ -71,27 +71,21 @@ public record NodeConfig(
   }
 
   /**
-   * Reads a HOCON file.
+   * Reads a file of HOCON or Java properties.
    *
    * @throws ConfigurationException listing all problems
    */
   public static NodeConfig read(Path file) {
-    NodeConfigReader reader = new NodeConfigReader(file);
-    NodeConfig config = reader.read(false);
-    reader.warnings().forEach(NodeConfig::warn);
-    return config;
+    return new ApplicationFile(file).readOwn(reader -> reader.read(false));
   }
 
   /**
-   * Reads the HOCON file of a node or a witness. A witness has no candidacies.
+   * Reads the file of a node or a witness. A witness has no candidacies.
    *
    * @throws ConfigurationException listing all problems
    */
   public static NodeConfig readNodeOrWitness(Path file) {
-    NodeConfigReader reader = new NodeConfigReader(file);
-    NodeConfig config = reader.read(true);
-    reader.warnings().forEach(NodeConfig::warn);
-    return config;
+    return new ApplicationFile(file).readOwn(reader -> reader.read(true));
   }
 
   /* Uses its own logger, because operator commands show only errors from the others. */
@@ -108,15 +102,12 @@ public record NodeConfig(
   public record WitnessConfig(ElectionsConfig elections, Optional<HttpConfig> http) {
 
     /**
-     * Reads a HOCON file.
+     * Reads a file of HOCON or Java properties.
      *
      * @throws ConfigurationException listing all problems
      */
     public static WitnessConfig read(Path file) {
-      NodeConfigReader reader = new NodeConfigReader(file);
-      WitnessConfig config = reader.readAsWitness();
-      reader.warnings().forEach(NodeConfig::warn);
-      return config;
+      return new ApplicationFile(file).readOwn(NodeConfigReader::readAsWitness);
     }
   }
 }

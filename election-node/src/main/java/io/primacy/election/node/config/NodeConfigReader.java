@@ -28,6 +28,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Reads the configuration file of a node or a witness, one section after the other. */
@@ -43,6 +44,10 @@ final class NodeConfigReader {
   private static final String HTTP = "http";
   private static final String STATISTICS = "statistics";
   private static final String EXEC = "exec";
+
+  static final String ONLY_OWN_KEYS =
+      " A standalone node or witness refuses an application's file, because it would take the"
+          + " application's place without doing its work. Correct the key, or use a separate file.";
 
   /** Sections that a witness cannot have. */
   private static final List<String> NODE_SECTIONS =
@@ -88,11 +93,11 @@ final class NodeConfigReader {
 
   /** Warnings about values that are valid but probably mistakes. */
   List<String> warnings() {
-    return warningDetails().stream().map(ConfigProblems.Warning::text).toList();
+    return problems.warnings();
   }
 
-  List<ConfigProblems.Warning> warningDetails() {
-    return problems.warnings();
+  boolean isFlat() {
+    return problems.isFlat();
   }
 
   /**
@@ -121,7 +126,7 @@ final class NodeConfigReader {
     ElectionsConfig read = elections.orElseThrow();
     requireReleasedNames(SharedNames.of(read, candidacies), alsoWitness);
     ConfigSnapshot snapshot =
-        ConfigSnapshot.of(file, primacy, CHANGEABLE, read.provider(), nodeAsWritten);
+        ConfigSnapshot.of(file, primacy, keys, CHANGEABLE, read.provider(), nodeAsWritten);
     return new NodeConfig(
         read, candidacies, checks, database, lifecycle, watchdog, http, statistics, exec, snapshot);
   }
@@ -131,11 +136,14 @@ final class NodeConfigReader {
     Map<String, Candidacy> listed = CandidacyReader.read(primacy);
     if (listed.isEmpty() && !areOptional && problems.count() == before) {
       String key = "primacy.elections";
+      String form =
+          SourceFiles.isNamedProperties(file)
+              ? "write, for example, primacy.elections = ledger."
+              : CandidacyReader.FORM;
       if (primacy.has(ELECTIONS)) {
-        primacy.problem(ELECTIONS, key + ": " + CandidacyReader.FORM);
+        primacy.problem(ELECTIONS, key + ": " + form);
       } else {
-        primacy.report(
-            key, key + " is missing (the elections of this node): " + CandidacyReader.FORM);
+        primacy.report(key, key + " is missing (the elections of this node): " + form);
       }
     }
     return listed;
@@ -219,18 +227,38 @@ final class NodeConfigReader {
                 + " 'primacy run --config FILE'.");
       }
     }
-    if (elections.flatMap(ElectionsConfig::moveFrom).isPresent()) {
-      primacy.problem(
-          ELECTION,
-          "primacy.election.move-from: a witness votes in one store and takes no part in a move. Leave it"
-              + " out. Keep the witness of the old store as it is, and start another one if the new"
-              + " store needs it.");
-    }
+    Optional<ElectionsConfig> store = elections.flatMap(both -> storeOfWitness(primacy, both));
     Optional<HttpConfig> http = HttpConfig.read(primacy);
     problems.throwIfAny();
     ElectionsConfig read = elections.orElseThrow();
     requireReleasedNames(SharedNames.of(read, List.of()), true);
-    return new WitnessConfig(read, http);
+    return new WitnessConfig(store.orElseThrow(), http);
+  }
+
+  /* A witness takes no part in a move, but it may share a file with the nodes, which do. */
+  private Optional<ElectionsConfig> storeOfWitness(Section primacy, ElectionsConfig config) {
+    if (config.moveFrom().isEmpty()) {
+      return Optional.of(config);
+    }
+    Map<String, String> ofNewStore = new TreeMap<>(keys);
+    ofNewStore.keySet().removeIf(key -> key.startsWith(ELECTION + "." + SharedNames.MOVE_FROM));
+    List<ElectionsConfig> stores =
+        Stream.of(config.moveFrom().get(), ElectionsConfig.parse(ofNewStore, providers()))
+            .filter(CommandConfig::isVoter)
+            .toList();
+    if (stores.size() == 1) {
+      return Optional.of(stores.get(0));
+    }
+    primacy
+        .section(ELECTION, "")
+        .problem(
+            "move-from",
+            "primacy.election.move-from: a witness votes in one store, but "
+                + config.node()
+                + (stores.isEmpty()
+                    ? " is a member of neither. Correct its name or the members."
+                    : " is a member of both. Start one witness for each store, with a file that has only that store."));
+    return Optional.empty();
   }
 
   /** The format of a node's own file: HOCON, with no other keys than ours. */
@@ -242,7 +270,7 @@ final class NodeConfigReader {
 
   private Section primacy() {
     Section root = Section.root(format.parse(files, problems), problems);
-    root.refuseUnknownKeys(List.of(ROOT));
+    root.refuseUnknownKeys(List.of(ROOT), ONLY_OWN_KEYS);
     if (!root.has(ROOT)) {
       root.report(
           ROOT, "primacy is missing (the configuration file: primacy { election { ... } }).");

@@ -29,6 +29,7 @@ import java.util.Deque;
 import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Matcher;
@@ -109,6 +110,10 @@ final class SourceFiles implements ConfigIncluder, ConfigIncluderFile {
     this.main = main;
     this.asReleased = asReleased;
     names.add(String.valueOf(main.getFileName()));
+  }
+
+  static boolean isNamedProperties(Path file) {
+    return file.toString().toLowerCase(Locale.ROOT).endsWith(".properties");
   }
 
   static SourceFiles of(Path main) {

@@ -18,6 +18,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.slf4j.LoggerFactory;
 
@@ -36,6 +37,13 @@ class ApplicationFileTest {
       primacy.elections[0].name = ledger
       """;
 
+  private static final String BOTH_FORMATS =
+      """
+      primacy.election.node = big
+      primacy.election.namespace = 2024.10
+      primacy.election.provider = zookeeper
+      primacy.election.zookeeper.connect = 127.0.0.1
+      """;
   private static final String VOTERS =
       """
       primacy.election.node = a
@@ -231,6 +239,79 @@ class ApplicationFileTest {
         read("a.properties", "\uFEFFprimacy.election.raft.allow-two-voters=true\n" + VOTERS);
 
     assertThat(config.store().settings().get(VoterSettings.ALLOW_TWO_VOTERS)).isTrue();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"primacy.elections[0].name = ledger, 2024.10", "primacy.elections = ledger, 2024.1"})
+  void aNodeAndItsCommandsReadTheSameNames(String line, String namespace) throws IOException {
+    Path file = properties(BOTH_FORMATS + line);
+
+    assertThat(NodeConfig.read(file).elections().namespace()).isEqualTo(namespace);
+    assertThat(CommandConfig.read(file).store().namespace()).isEqualTo(namespace);
+    assertThat(warnings()).noneMatch(warning -> warning.contains("\""));
+  }
+
+  @Test
+  void aWitnessReadsProperties() throws IOException {
+    assertThat(NodeConfig.WitnessConfig.read(properties(VOTERS)).elections().node()).isEqualTo("a");
+  }
+
+  @Test
+  void aReloadReadsProperties() throws IOException {
+    NodeConfig before = NodeConfig.read(properties("\uFEFF" + PROPERTIES));
+    properties(PROPERTIES + "primacy.elections[0].priority = 7");
+
+    assertThat(ConfigChange.between(before, before.again()).phrases())
+        .containsExactly("ledger.priority was 0 and is 7");
+  }
+
+  @Test
+  void aReloadNoticesThatAnotherFormatChangesAName() throws IOException {
+    NodeConfig before = NodeConfig.read(properties(BOTH_FORMATS + "primacy.elections = ledger"));
+    properties(BOTH_FORMATS + "primacy.elections[0].name = ledger");
+
+    assertThatThrownBy(() -> ConfigChange.between(before, before.again()))
+        .hasMessageContaining("namespace was 2024.1 and is 2024.10");
+  }
+
+  @Test
+  void aMissingVariableDoesNotTurnHoconIntoProperties() throws IOException {
+    Path file =
+        properties(
+            BOTH_FORMATS
+                + "primacy.elections = ledger\nprimacy.election.zookeeper.root = /${NOT_SET_ANYWHERE}");
+
+    assertThatThrownBy(() -> NodeConfig.read(file)).hasMessageContaining("has no value");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "ledger.url = http://db, an application's file",
+    "spring.application.name = pay, an application's file",
+    "primacy.candidate = false, an application's file",
+    "primacy.elections[0].priority = a:b, priority",
+    "primacy.exec.command = sleep 5, primacy.exec.command[0] = "
+  })
+  void aNodeExplainsWrongPropertiesWithoutAdvisingQuotes(String line, String message) {
+    assertThatThrownBy(() -> NodeConfig.read(properties(PROPERTIES + line)))
+        .hasMessageStartingWith("a.properties:5: ")
+        .hasMessageContaining(message)
+        .hasMessageNotContainingAny("quotes", "HOCON");
+  }
+
+  @Test
+  void aNodeWarnsThatPropertiesHaveNoVariables() throws IOException {
+    NodeConfig.read(properties(PROPERTIES + "primacy.election.zookeeper.auth = a:${hidden}"));
+
+    assertThat(warnings())
+        .singleElement()
+        .asString()
+        .contains("a.properties:5", "literally")
+        .doesNotContain("hidden");
+  }
+
+  private Path properties(String text) throws IOException {
+    return Files.writeString(directory.resolve("a.properties"), text);
   }
 
   private List<String> warnings() {

@@ -50,11 +50,6 @@ public final class Section {
     /** Reports a value that is valid but probably a mistake. */
     void warn(String key, @Nullable Object origin, String sentence);
 
-    /** Reports a name that HOCON has changed by reading it as a number. */
-    default void warnNumericName(String key, @Nullable Object origin, String sentence) {
-      warn(key, origin, sentence);
-    }
-
     /** The number of errors so far. */
     int count();
 
@@ -181,10 +176,16 @@ public final class Section {
 
   /** Reports every key that is not known. */
   public void refuseUnknownKeys(Collection<String> known) {
+    refuseUnknownKeys(known, "");
+  }
+
+  /** The same, with an explanation for keys that do not look like a typo. */
+  public void refuseUnknownKeys(Collection<String> known, String explanation) {
     for (String name : names()) {
       if (!known.contains(name)) {
         String unknown = full(Excerpt.of(name)) + " is not a setting.";
-        problem(name, unknown + nearest(name, known, full("")));
+        String why = Nearest.to(name, known).isPresent() ? "" : explanation;
+        problem(name, unknown + nearest(name, known, full("")) + why);
       }
     }
   }
@@ -311,7 +312,11 @@ public final class Section {
     }
     Collection<SettingTree> list = value.elements.values();
     if (list.isEmpty() || !list.stream().allMatch(SettingTree::isText)) {
-      problem(name, full(name) + ": write a list, for example [java, -jar, node.jar].");
+      String example =
+          isFlat()
+              ? "%1$s[0] = java and %1$s[1] = -jar".formatted(full(name))
+              : "[java, -jar, node.jar]";
+      problem(name, full(name) + ": write a list, for example " + example + ".");
       return List.of();
     }
     return list.stream().map(SettingTree::asText).toList();
@@ -370,7 +375,9 @@ public final class Section {
    */
   public void report(String fullKey, String sentence) {
     String name = fullKey.startsWith(full("")) ? fullKey.substring(full("").length()) : fullKey;
-    problems.add(fullKey, origins.getOrDefault(name, entry ? object.origin : null), sentence);
+    SettingTree value = object.fields.get(name); // An object may be in an included file.
+    Object fallback = entry ? object.origin : value == null ? null : value.origin;
+    problems.add(fullKey, origins.getOrDefault(name, fallback), sentence);
   }
 
   private String full(String name) {
@@ -436,7 +443,7 @@ public final class Section {
       return written;
     }
     retyped.put(name, written);
-    problems.warnNumericName(full(name), value.origin, retyping(full(name), written, number));
+    problems.warn(full(name), value.origin, retyping(full(name), written, number));
     return number;
   }
 
