@@ -21,7 +21,16 @@ public final class FailureText {
       Pattern.compile(
           "(?i)((?:passw(?:or)?d|passphrase|pwd|secret|token|credentials?|signature"
               + "|(?:api|access|account|private|secret)[-_ ]?key)[\"']? ?[=:] ?"
-              + "|authorization[\"']? ?[=:] ?(?:\\w+ )?|\\bbearer |jdbc:oracle:\\w+:\\w+/)(?:\"[^\"]*\"|'[^']*'|\\S)\\S*");
+              + "|authorization[\"']? ?[=:] ?(?:\\w+ )?|\\bbearer )(?:\"[^\"]*\"|'[^']*'|\\S)\\S*");
+
+  /*
+   * USER/PASSWORD@ takes any character in both parts, and spaces between quotes. So everything goes,
+   * through the word with the last @. A message may also have been cut off before that.
+   */
+  private static final Pattern ORACLE_LOGIN =
+      Pattern.compile(
+          "(?i)(jdbc:(?:[\\w-]++:)?oracle:\\w++:(?!@)(?:\"[^\"]*+\"|[^\\s/\"]++){0,8}+/)"
+              + "(?:.*@\\S*|(?:\"[^\"]*+|'[^']*+)?\\S*)");
 
   private FailureText() {}
 
@@ -59,8 +68,10 @@ public final class FailureText {
   }
 
   public static String redact(String text) {
+    String withoutLogins =
+        UrlRedaction.withoutLogins(ORACLE_LOGIN.matcher(text).replaceAll("$1***"));
     // Credentials come before the rest of a URL, because a quoted one can continue past its end.
-    String hidden = CREDENTIAL.matcher(UrlRedaction.withoutLogins(text)).replaceAll("$1***");
+    String hidden = CREDENTIAL.matcher(withoutLogins).replaceAll("$1***");
     return Secrets.redact(UrlRedaction.reduce(hidden));
   }
 

@@ -29,6 +29,12 @@ class FailureTextTest {
         "sent Bearer hunter2",
         "{\"password\": \"a hunter2\"}",
         "jdbc:oracle:thin:clerk/hunter2@db:1521/x",
+        "jdbc:oracle:thin:first.last/hunter2@db:1521/x",
+        "jdbc:oracle:oci8:C##OPS$clerk[proxy-1]/hunter2@//db/x",
+        "jdbc:oracle:thin:\"first last\"/\"a@b hunter2\"@tcps://db",
+        "jdbc:oracle:thin:müller@bank.example/a hunter2@(DESCRIPTION=(HOST=db))",
+        "jdbc:p6spy:oracle:thin:clerk/a://hunter2@db",
+        "jdbc:oracle:thin:first.last/\"cut off hunter2",
         "duplicate key\n  Detail: Key (iban)=(hunter2)"
       })
   void secretsStayOut(String message) {
@@ -61,6 +67,8 @@ class FailureTextTest {
           https://a/?next=https://b/S                        | https://a
           https:\\/\\/host\\/S                               | https:\\/\\/host
           no such file: https:/host/S                        | no such file: https:/host
+          jdbc:oracle:thin:a.b/S@db is down                  | jdbc:oracle:thin:a.b/*** is down
+          jdbc:oracle:thin:@db:1521/x is down                | jdbc:oracle:thin:@db:1521/x is down
           file:///S                                          | file://
           cannot read C:/data or /var/data: why?             | cannot read C:/data or /var/data: why?
           """)
