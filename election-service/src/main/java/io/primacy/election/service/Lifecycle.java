@@ -12,6 +12,7 @@ import io.primacy.election.internal.Advice;
 import io.primacy.election.internal.FailureText;
 import io.primacy.election.internal.Internals;
 import io.primacy.election.internal.LogWriter;
+import io.primacy.election.internal.ReportingContender;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
@@ -44,6 +45,7 @@ final class Lifecycle implements Contender, ElectionObserver {
   private record Term(Activation activation, LeaderWork.Reports reports) {}
 
   private volatile @Nullable Term term; // Written by granted.
+  private volatile @Nullable Throwable logged; // Likewise.
 
   Lifecycle(Elections elections, String election, LeaderWork work, InstantSource clock) {
     this.elections = requireNonNull(elections, "elections");
@@ -128,6 +130,7 @@ final class Lifecycle implements Contender, ElectionObserver {
 
   @Override
   public void granted(Leadership leadership) throws Exception {
+    logged = null;
     long token = leadership.token().value();
     Activation begun = new Activation(leadership, this::died);
     LeaderWork.Reports reports = board.reports(token);
@@ -143,17 +146,37 @@ final class Lifecycle implements Contender, ElectionObserver {
       }
     } catch (StartFailedException e) {
       String why = String.valueOf(e.getMessage());
-      board.post(new LifecycleStateMachine.Input.StartFailed(token, FailureText.redact(why)));
+      logged = board.fail(token, FailureText.redact(why), e) ? e : null;
       // Operators should read the component's exception, not the name of this wrapper.
       Internals.election(elections, election)
           .ifPresent(own -> own.noteFailure(begun.token(), FailureText.of(why, e)));
       throw e;
     } catch (Exception | Error e) {
-      board.post(
-          new LifecycleStateMachine.Input.StartFailed(
-              token, FailureText.redact("the contender threw " + e)));
+      logged = board.fail(token, FailureText.redact("the contender threw " + e), e) ? e : null;
       throw e;
     }
+  }
+
+  /**
+   * Lets the election see, through the wrappers of extensions, which failure has been logged here.
+   */
+  Contender reporting(Contender wrapped) {
+    return new ReportingContender() {
+      @Override
+      public void granted(Leadership leadership) throws Exception {
+        wrapped.granted(leadership);
+      }
+
+      @Override
+      public void revoked(Leadership leadership, EndReason reason) throws Exception {
+        wrapped.revoked(leadership, reason);
+      }
+
+      @Override
+      public boolean hasLogged(Throwable thrown) {
+        return thrown.equals(logged);
+      }
+    };
   }
 
   private void died(Activation dead, Throwable cause) {
@@ -164,10 +187,9 @@ final class Lifecycle implements Contender, ElectionObserver {
               LOG.log(Level.INFO, "A component failed after " + dead + " was cancelled: " + error));
       return;
     }
-    log.write(() -> LOG.log(Level.WARNING, "A component has died in " + dead, cause));
-    board.post(
-        new LifecycleStateMachine.Input.StartFailed(
-            dead.token().value(), "a component died: " + error));
+    if (!board.fail(dead.token().value(), "a component died: " + error, cause)) {
+      log.write(() -> LOG.log(Level.WARNING, "A component has died in " + dead, cause));
+    }
     Internals.election(elections, election)
         .ifPresentOrElse(
             own -> own.fail(dead.token(), error),

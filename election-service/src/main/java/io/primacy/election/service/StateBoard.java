@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class StateBoard {
 
-  private record Change(LifecycleState before, LifecycleState now) {}
+  private record Change(LifecycleState before, LifecycleState now, @Nullable Throwable cause) {}
 
   private record Shown(LifecycleState state, @Nullable Leadership leadership) {}
 
@@ -73,22 +73,36 @@ final class StateBoard {
     }
   }
 
+  /** Posts a failure of the work, and returns whether its transition puts the cause in the log. */
+  boolean fail(long token, String reason, Throwable cause) {
+    return post(new LifecycleStateMachine.Input.StartFailed(token, reason), cause)
+        && listeners.stream()
+            .anyMatch(each -> each instanceof TransitionLog lines && lines.showsFailures());
+  }
+
   void post(LifecycleStateMachine.Input input) {
+    post(input, null);
+  }
+
+  /* Returns whether the phase has become FAILED. */
+  private boolean post(LifecycleStateMachine.Input input, @Nullable Throwable cause) {
+    boolean hasFailed;
     synchronized (lock) {
       LifecycleStateMachine next = machine.on(input);
       boolean changed = next.phase() != machine.phase();
+      hasFailed = changed && next.phase() == LifecycleState.Phase.FAILED;
       boolean resting =
           input instanceof LifecycleStateMachine.Input.Seen && !next.held() && !next.ending();
       LifecycleState before = shown.state();
       if (changed) {
         show(of(next, advice.complete(input.reason())));
-        pending.add(new Change(before, shown.state()));
+        pending.add(new Change(before, shown.state(), cause));
       } else if (resting && next.phase() != LifecycleState.Phase.FAILED) {
         show(withDetail(before, advice.complete(input.reason())));
       }
       machine = next; // Last, so that the input can be repeated if memory runs out.
       if (notifying) {
-        return;
+        return hasFailed;
       }
       notifying = true;
     }
@@ -100,6 +114,7 @@ final class StateBoard {
       }
       throw e;
     }
+    return hasFailed;
   }
 
   /** Receives the reports of the work of one leadership. */
@@ -140,8 +155,16 @@ final class StateBoard {
         }
       }
       for (LifecycleListener listener : listeners) {
-        Callbacks.runSafely(log, () -> listener.changed(election, change.before(), change.now()));
+        Callbacks.runSafely(log, () -> tell(listener, change));
       }
+    }
+  }
+
+  private void tell(LifecycleListener listener, Change change) {
+    if (listener instanceof TransitionLog lines) {
+      lines.changed(election, change.before(), change.now(), change.cause());
+    } else {
+      listener.changed(election, change.before(), change.now());
     }
   }
 

@@ -5,11 +5,12 @@ import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.util.OptionalLong;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Logs one line per transition, for log parsers: {@code election=ledger node=n1 token=7
  * from=ACTIVATING to=ACTIVE reason="3 started"}. It uses the logger {@value #NAME}, at INFO, or at
- * WARNING for a transition to FAILED.
+ * WARNING for a transition to FAILED, with the exception that caused it.
  */
 final class TransitionLog implements LifecycleListener {
 
@@ -28,14 +29,23 @@ final class TransitionLog implements LifecycleListener {
 
   @Override
   public void changed(String election, LifecycleState before, LifecycleState now) {
+    changed(election, before, now, null);
+  }
+
+  void changed(
+      String election, LifecycleState before, LifecycleState now, @Nullable Throwable cause) {
     Level level =
         switch (now.phase()) {
           case FAILED -> Level.WARNING;
           case PASSIVE, STANDBY, ACTIVATING, ACTIVE, DRAINING -> Level.INFO;
         };
     if (log.isLoggable(level)) {
-      writer.write(() -> log.log(level, () -> line(election, before, now)));
+      writer.write(() -> log.log(level, () -> line(election, before, now), cause));
     }
+  }
+
+  boolean showsFailures() {
+    return log.isLoggable(Level.WARNING);
   }
 
   private String line(String election, LifecycleState before, LifecycleState now) {

@@ -4,6 +4,7 @@ import io.primacy.election.EndReason;
 import io.primacy.election.core.loop.Serial;
 import io.primacy.election.internal.FailureText;
 import io.primacy.election.internal.LogWriter;
+import io.primacy.election.internal.ReportingContender;
 import io.primacy.election.threads.Threads;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
@@ -96,7 +97,11 @@ final class ContenderCalls {
       return true;
     } catch (Exception | Error e) {
       noteFailure(leadership, e);
-      logFailure("granted", leadership, e);
+      if (!(leadership.contender() instanceof ReportingContender own && own.hasLogged(e))) {
+        logFailure("granted", leadership, e);
+      } else if (e instanceof InterruptedException) {
+        Thread.currentThread().interrupt();
+      }
       return false;
     }
   }
