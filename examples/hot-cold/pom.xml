@@ -60,7 +60,7 @@
       <scope>runtime</scope>
     </dependency>
 
-    <!-- ServiceLoader finds the backends at run time. Keep the ones that you use. -->
+    <!-- ServiceLoader finds the stores at run time. Keep the ones that you use. -->
     <dependency>
       <groupId>io.primacy</groupId>
       <artifactId>primacy-election-zookeeper</artifactId>

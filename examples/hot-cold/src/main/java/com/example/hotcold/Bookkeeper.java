@@ -13,7 +13,7 @@ import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Books one entry per second. Primacy starts it on the master, and stops it before a handover. */
+/** Books one entry per second. Primacy starts it on the leader, and stops it before a handover. */
 final class Bookkeeper implements Component {
 
   private static final Logger LOG = LoggerFactory.getLogger(Bookkeeper.class);
@@ -42,9 +42,9 @@ final class Bookkeeper implements Component {
   @Override
   public void stop(Activation activation, EndReason reason) throws InterruptedException {
     if (reason.isOrderly()) {
-      worker.shutdown(); // The next master waits, so finish the current entry.
+      worker.shutdown(); // The next leader waits, so finish the current entry.
     } else {
-      worker.shutdownNow(); // The other node may be the master already.
+      worker.shutdownNow(); // The other node may be the leader already.
     }
     try {
       // Primacy interrupts this wait at the stop limit.
@@ -66,9 +66,9 @@ final class Bookkeeper implements Component {
       LOG.warn(
           "The ledger refused token {}, because it has seen {}", activation.token(), e.highest);
       election.reportRefusedWrite();
-      election.raiseAbove(e.highest); // Matters with a new backend, whose tokens start low again.
+      election.raiseAbove(e.highest); // Matters with a new store, whose tokens start low again.
     } catch (IOException | RuntimeException | Error e) {
-      // An exception that escaped would end the schedule, and leave a master that does nothing.
+      // An exception that escaped would end the schedule, and leave a leader that does nothing.
       LOG.error("Cannot book. Handing over, if the other node is ready");
       activation.fail(e); // Logs the cause, and shows it to operators.
     }

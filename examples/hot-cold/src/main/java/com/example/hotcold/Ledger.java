@@ -8,7 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 
 /**
- * Stands in for your database: a shared file that counts entries, and refuses a former master's
+ * Stands in for your database: a shared file that counts entries, and refuses a former leader's
  * writes. For a real database, {@code primacy-fence-jdbc} does this check.
  */
 final class Ledger {
@@ -23,7 +23,7 @@ final class Ledger {
   synchronized long book(FencingToken token) throws IOException, StaleTokenException {
     Files.createDirectories(path.getParent());
     try (RandomAccessFile file = new RandomAccessFile(path.toFile(), "rwd")) {
-      // Held until the file closes, so the check and the write are one step. A master that freezes
+      // Held until the file closes, so the check and the write are one step. A leader that freezes
       // here blocks its successor; Primacy's JDBC fence would end its transaction instead.
       file.getChannel().lock();
       long entry = 1;

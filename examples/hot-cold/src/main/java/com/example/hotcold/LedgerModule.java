@@ -4,7 +4,7 @@ import com.google.inject.AbstractModule;
 import io.primacy.guice.PrimacyBinder;
 import java.nio.file.Path;
 
-/** Binds what runs on the master. */
+/** Binds what runs on the leader. */
 final class LedgerModule extends AbstractModule {
 
   static final String ELECTION = "ledger";

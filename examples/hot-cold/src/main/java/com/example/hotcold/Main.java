@@ -17,7 +17,7 @@ import java.nio.file.Path;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** One node of a hot/cold pair. Its configuration chooses the backend and the preferred master. */
+/** One node of a hot/cold pair. Its configuration chooses the store and the preferred leader. */
 public final class Main {
 
   private static final Logger LOG = LoggerFactory.getLogger(Main.class);
@@ -26,12 +26,14 @@ public final class Main {
 
   public static void main(String[] args) {
     if (args.length != 2) {
-      System.err.println("Usage: java -jar hot-cold.jar BACKEND.conf NODE.conf");
+      System.err.println("Usage: java -jar hot-cold.jar STORE.conf NODE.conf");
       System.exit(2);
     }
     Config config = read(args[1]).withFallback(read(args[0])).resolve();
+    // In seconds. By default, a client that goes silent keeps a thread of the HTTP server forever.
+    System.getProperties().putIfAbsent("sun.net.httpserver.maxReqTime", "10");
 
-    // A witness is in no election. It only helps an embedded backend to reach a majority.
+    // A witness is in no election. It only helps an embedded store to reach a majority.
     Module work = config.hasPath("primacy.elections") ? ledger(config) : Modules.EMPTY_MODULE;
     Injector injector = Guice.createInjector(new PrimacyModule(config.root().unwrapped()), work);
 

@@ -15,7 +15,7 @@ import java.util.concurrent.Executors;
 final class Probe implements NodeExtension {
 
   private final URI address;
-  // Several threads, so that one slow client cannot make the master look dead.
+  // Several threads, so that one slow client cannot make the leader look dead.
   private final ExecutorService threads = Executors.newFixedThreadPool(8);
   private volatile HttpServer server;
 

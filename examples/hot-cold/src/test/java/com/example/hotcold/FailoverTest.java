@@ -24,7 +24,7 @@ class FailoverTest {
 
   @Test
   @Timeout(120)
-  void theStandbyTakesOverWhenTheMasterCannotBook() throws Exception {
+  void theStandbyTakesOverWhenTheLeaderCannotBook() throws Exception {
     Path ledger = directory.resolve("ledger");
     try (SimulatedStore store = SimulatedStore.in(Environment.system());
         PrimacyService big = node(store, "big", directory); // A directory is not a writable file.

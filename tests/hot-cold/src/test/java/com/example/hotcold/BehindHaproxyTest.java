@@ -61,6 +61,7 @@ final class BehindHaproxyTest {
       Path away = Files.move(disk, directory.resolve("away")); // Fails the configured check.
       awaitAnswer(example, 8440, "200 small");
       Files.move(away, disk);
+      master.awaitOutput("passes again");
       awaitAnswer(example, 8440, "200 big");
 
       master.kill();

@@ -46,6 +46,7 @@ final class HotColdTest {
       Terminal big = example.run(startBig).awaitNextEntry();
       small.awaitOutput("to=STANDBY");
       assertThat(big.output()).containsOnlyOnce("INFO Starting Primacy preview");
+      big.awaitOutput("INFO big leads ledger"); // The level of every all-clear.
 
       // A crash.
       big.kill();
