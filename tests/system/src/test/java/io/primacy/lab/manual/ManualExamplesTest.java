@@ -22,6 +22,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runs the text of the manual's and the Javadoc's examples through a {@link Scenario}. */
 class ManualExamplesTest {
@@ -60,17 +62,20 @@ class ManualExamplesTest {
         .isEmpty();
   }
 
-  @Test
-  void theChecklistsSettingsFitTheHotColdExample() throws Exception {
+  @ParameterizedTest
+  @ValueSource(strings = {"raft", "zookeeper"})
+  void theChecklistsSettingsFitTheHotColdExample(String store) throws Exception {
     String page = Snippet.read(Snippet.ROOT.resolve("docs/operate/production.md"));
     String settings =
         Pattern.compile("(?s)```hocon\n(primacy.*?)```")
             .matcher(page)
             .results()
             .map(block -> block.group(1))
+            .filter(block -> !block.contains("provider =") || block.contains("provider = " + store))
             .collect(Collectors.joining());
     String variables =
-        "PRIMACY_KEYSTORE = big.p12, PRIMACY_KEYSTORE_PASSWORD = a, LEDGER_PASSWORD = b";
+        "PRIMACY_KEYSTORE = big.p12, PRIMACY_KEYSTORE_PASSWORD = a, LEDGER_PASSWORD = b,"
+            + " PRIMACY_ZOOKEEPER_AUTH = \"hot-cold:c\"";
     String node = Snippet.read(Snippet.ROOT.resolve("examples/hot-cold/conf/big.conf"));
 
     String whole =
@@ -82,7 +87,7 @@ class ManualExamplesTest {
 
     NodeConfig config = NodeConfig.read(Files.writeString(directory.resolve("big.conf"), whole));
 
-    assertThat(config.elections().provider().name()).isEqualTo("raft");
+    assertThat(config.elections().provider().name()).isEqualTo(store);
     assertThat(config.candidacies().get(0).candidacy().priority()).isEqualTo(10);
   }
 
