@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.sun.net.httpserver.HttpServer;
 import io.primacy.election.spi.Environment;
 import io.primacy.election.spi.Settings;
+import io.primacy.mysql.MysqlServer;
+import io.primacy.mysql.NeedsMysql;
 import io.primacy.postgres.PostgresServer;
 import io.primacy.testing.JavaCommand;
 import io.primacy.testing.NeedsLinux;
@@ -31,6 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
  * is silent.
  */
 @Tag("soak")
+@NeedsMysql
 @NeedsLinux(value = "network and mount namespaces", root = true)
 class DeadNameServerTest {
 
@@ -74,12 +77,15 @@ class DeadNameServerTest {
     try (DatagramSocket silent = new DatagramSocket(new InetSocketAddress("127.0.0.1", 53));
         DatagramSocket names = new DatagramSocket(new InetSocketAddress("127.0.0.2", 53));
         PostgresServer database = PostgresServer.start();
+        MysqlServer mysql = MysqlServer.start();
         TimeServer clock = new TimeServer(TimeServer.Manner.wrongBy(Duration.ZERO))) {
       new Thread(() -> answerWithLoopback(names)).start();
       List<NamedCheck> checks = new ArrayList<>();
       add(checks, TcpCheck.TYPE, "address", "127.0.0.1:80");
       add(checks, HttpCheck.TYPE, "url", "http://127.0.0.1/");
       add(checks, JdbcCheck.TYPE, "url", database.url());
+      add(checks, JdbcCheck.TYPE, "url", mysql.url());
+      add(checks, JdbcCheck.TYPE, "url", mysql.mysqlUrl());
       add(checks, NtpCheck.TYPE, "server", clock.address());
       try (HealthMonitor monitor = new HealthMonitor(checks, Environment.system(), new Heard())) {
         monitor.start();
@@ -99,7 +105,7 @@ class DeadNameServerTest {
   private static void add(List<NamedCheck> checks, CheckType type, String key, String value) {
     for (Schedule schedule :
         List.of(type.schedule(), type.schedule().withEvery(Duration.ofSeconds(40)))) {
-      String name = type.name() + "-" + schedule.every().toSeconds();
+      String name = type.name() + "-" + checks.size();
       Settings settings =
           Settings.check(
               "",
