@@ -7,10 +7,13 @@ import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.net.InetSocketAddress;
 import java.time.Duration;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import org.apache.zookeeper.KeeperException.Code;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Keeps a node away from servers outside its ensemble, where it would elect a second leader.
@@ -35,8 +38,10 @@ final class EnsembleCheck {
   private final Duration lease;
   private final Duration patience;
   private final Runnable dataMayDiffer;
-  private final AtomicBoolean warnedOfStandalone = new AtomicBoolean();
+  private final Set<String> warned = ConcurrentHashMap.newKeySet();
   private volatile boolean usedDoubtfulServer;
+  private volatile boolean usedStandalone; // Since the last member of an ensemble.
+  private volatile boolean returnedFromStandalone;
 
   /**
    * @param dataMayDiffer called before a connection is used, unless the previous one is known to
@@ -55,6 +60,11 @@ final class EnsembleCheck {
     // Leaves the first call some time, even if a listed address is silent.
     this.patience = context.callTimeout().multipliedBy(3).dividedBy(4);
     this.dataMayDiffer = dataMayDiffer;
+  }
+
+  /** Whether this process has used a standalone server, and a member of an ensemble after that. */
+  boolean hasReturnedFromStandalone() {
+    return returnedFromStandalone;
   }
 
   /**
@@ -81,8 +91,9 @@ final class EnsembleCheck {
     private final Runnable use;
     private final Consumer<String> leave;
     private final CompletableFuture<Void> surveyed = new CompletableFuture<>();
-    private final CompletableFuture<Void> confirmed = new CompletableFuture<>();
+    private final CompletableFuture<Void> accepted = new CompletableFuture<>();
     private final AtomicBoolean ended = new AtomicBoolean();
+    private volatile @Nullable Membership role; // The latest answer.
 
     private Visit(
         ZookeeperSession session,
@@ -126,13 +137,20 @@ final class EnsembleCheck {
       if (isOver()) {
         return;
       }
+      if (found == Membership.UNKNOWN && role == Membership.UNKNOWN) {
+        warnOnce(
+            " does not answer srvr, so this process cannot tell whether it belongs to the ensemble."
+                + " Check its maxClientCnxns, and any proxy in front of it.");
+      }
+      role = found;
+      accepted.thenRun(() -> noteUseOf(found));
       switch (found) {
-        case MEMBER -> confirmed.complete(null);
-        case UNKNOWN -> loop.schedule(lease, this::askForRole);
-        case ALONE -> {
-          warnOfStandalone();
-          loop.schedule(lease, this::askForRole);
+        case MEMBER -> {
+          if (usedStandalone && !accepted.isDone()) {
+            namespace.forgetUnconfirmed();
+          }
         }
+        case UNKNOWN, ALONE -> loop.schedule(lease, this::askForRole);
         case OUTSIDER -> {
           namespace.forgetUnconfirmed();
           refuse(
@@ -145,15 +163,30 @@ final class EnsembleCheck {
       surveyed.complete(null);
     }
 
-    private void warnOfStandalone() {
-      if (!warnedOfStandalone.getAndSet(true)) {
-        LOG.log(
-            Level.WARNING,
-            ServerSurvey.name(server)
-                + " runs standalone, although primacy.election.zookeeper.connect lists several"
+    private void noteUseOf(Membership found) {
+      if (found == Membership.MEMBER) {
+        if (usedStandalone) {
+          returnedFromStandalone = true;
+        }
+        usedStandalone = false;
+        usedDoubtfulServer = false;
+        namespace.confirm();
+      } else if (found != Membership.UNKNOWN) {
+        usedStandalone = true;
+      }
+      if (found == Membership.ALONE) {
+        warnOnce(
+            " runs standalone, although primacy.election.zookeeper.connect lists several"
                 + " servers. This process uses it until one of them answers as part of an ensemble."
                 + " Meanwhile there can be two leaders, unless all nodes use this server. Correct"
                 + " its zoo.cfg, or list only this server.");
+      }
+    }
+
+    private void warnOnce(String aboutServer) {
+      String warning = ServerSurvey.name(server) + aboutServer;
+      if (warned.add(warning)) {
+        LOG.log(Level.WARNING, warning);
       }
     }
 
@@ -168,14 +201,22 @@ final class EnsembleCheck {
             if (namespace.matches(found)) {
               accept();
             } else {
-              refuse(
-                  ("%s does not have the znode %s that this process has used. The ensemble has lost"
-                          + " data or was replaced, the znode was deleted, or the address leads to"
-                          + " another ensemble. If the data is gone for good, restart this process.")
-                      .formatted(ServerSurvey.name(server), namespace.path()));
+              refuse(missingNamespace());
             }
           },
           this::cannotCompare);
+    }
+
+    /* A restart would make the node accept the server, which is wrong for a rebuilt member. */
+    private String missingNamespace() {
+      String advice =
+          role == Membership.ALONE
+              ? "It runs standalone. If it should be part of an ensemble, stop it, and start the"
+                  + " other servers. Only if it is the sole server and its data is gone for good,"
+              : "The ensemble has lost data or was replaced, the znode was deleted, or the address"
+                  + " leads to another ensemble. If the data is gone for good,";
+      return "%s does not have the znode %s that this process has used. %s restart this process."
+          .formatted(ServerSurvey.name(server), namespace.path(), advice);
     }
 
     private void cannotCompare(Code code) {
@@ -198,11 +239,7 @@ final class EnsembleCheck {
       usedDoubtfulServer = true;
       use.run();
       namespace.follow(session);
-      confirmed.thenRun(
-          () -> {
-            usedDoubtfulServer = false;
-            namespace.confirm();
-          });
+      accepted.complete(null);
     }
 
     private void refuse(String problem) {

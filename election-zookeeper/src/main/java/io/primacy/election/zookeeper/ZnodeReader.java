@@ -248,8 +248,12 @@ final class ZnodeReader {
       long version = stat.getMzxid();
       CachedVersion found =
           new CachedVersion(version, stat.getVersion(), content.markId(), readable);
-      long latest = remember(path, found).version();
+      CachedVersion newest = remember(path, found);
+      long latest = newest.version();
       if (latest > version) {
+        if (newest.dataVersion() == NO_DATA_VERSION) {
+          connection.foundOlderRecord(path);
+        }
         failed.accept(
             new BackendException(
                 ("Request 'read %s' failed: the record has version %d, but this process has seen"

@@ -8,6 +8,10 @@ import static io.primacy.election.zookeeper.Nodes.write;
 import static io.primacy.testing.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.primacy.election.Candidacy;
+import io.primacy.election.Contender;
+import io.primacy.election.Elections;
+import io.primacy.election.ElectionsConfig;
 import io.primacy.election.spi.ElectionBackend.WriteOutcome;
 import io.primacy.testing.LogCapture;
 import java.io.IOException;
@@ -66,7 +70,7 @@ final class OwnEnsembleTest {
     first.leadTo(standalone);
     try (var backend = openBoth()) {
       commit(backend, "ledger", 0, "astray");
-      assertThat(log.messages()).anyMatch(text -> text.contains("two leaders"));
+      await().until(() -> log.contains("two leaders"));
 
       second.leadTo(ensemble);
 
@@ -74,6 +78,65 @@ final class OwnEnsembleTest {
       commit(backend, "ledger", 0, "at home");
       assertThat(hasNamespace(ensemble)).isTrue();
       assertThat(hasLeft(first)).isTrue();
+    }
+  }
+
+  @Test
+  void itAlsoMovesIfTheStandaloneServerStopsBeforeTheEnsembleReturns() throws Exception {
+    first.leadTo(standalone);
+    try (var backend = openBoth()) {
+      settle(backend);
+
+      moveWithoutSession(backend, ensemble);
+
+      assertThat(read(backend, "ledger")).isEmpty();
+    }
+  }
+
+  @Test
+  void aRunningNodeThatFindsOnlyAnEmptyStandaloneServerDoesNotAdviseARestart() throws Exception {
+    first.leadTo(ensemble);
+    try (var backend = openBoth()) {
+      settle(backend);
+
+      moveWithoutSession(backend, standalone);
+
+      await().until(() -> log.contains(first + " does not have"));
+      assertThat(log.messages())
+          .anyMatch(text -> text.contains("It runs standalone"))
+          .noneMatch(text -> text.contains("This process uses it"));
+      first.leadTo(ensemble);
+      assertThat(read(backend, "ledger")).isPresent();
+    }
+  }
+
+  @Test
+  @Tag("soak")
+  void aNodeThatIsAheadOfItsEnsembleAfterAStandaloneCopyFailsSoThatItIsRestarted()
+      throws Exception {
+    first.leadTo(ensemble);
+    ElectionsConfig config =
+        ElectionsConfig.builder()
+            .node("n1")
+            .namespace(namespace)
+            .provider(new ZookeeperProvider())
+            .set("election.zookeeper.connect", first + "," + second)
+            .build();
+    try (Elections elections = Elections.open(config)) {
+      Nodes.get(elections.election("ledger").campaign(Candidacy.plain(), Contender.withoutWork()));
+      first.leadNowhere();
+      try (TestEnsemble copy = ensemble.standaloneCopy();
+          Operator operator = new Operator(copy.connect())) {
+        String session = space + "/sessions/n1";
+        long shared = operator.zooKeeper().exists(session, false).getVersion();
+        first.leadTo(copy);
+        await().until(() -> operator.zooKeeper().exists(session, false).getVersion() > shared + 1);
+        await().until(() -> log.contains("This process uses it"));
+
+        first.leadTo(ensemble);
+
+        assertThat(Nodes.get(elections.failed())).hasMessageContaining("standalone");
+      }
     }
   }
 
@@ -187,6 +250,7 @@ final class OwnEnsembleTest {
     first.ignoreSurveys(true);
     try (var backend = Nodes.open(first + "," + second, namespace, Duration.ofSeconds(1))) {
       commit(backend, "ledger", 0, "one");
+      await().until(() -> log.contains(first + " does not answer srvr"));
 
       second.leadTo(ensemble);
       first.ignoreSurveys(false);
