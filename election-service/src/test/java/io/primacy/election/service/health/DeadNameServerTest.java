@@ -15,6 +15,7 @@ import io.primacy.testing.Processes;
 import java.io.IOException;
 import java.net.DatagramPacket;
 import java.net.DatagramSocket;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -66,7 +67,8 @@ class DeadNameServerTest {
   }
 
   public static void main(String[] args) throws Exception {
-    HttpServer web = HttpServer.create(new InetSocketAddress("127.0.0.1", 80), 0);
+    HttpServer web =
+        HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 80), 0);
     web.createContext(
         "/",
         exchange -> {
@@ -74,7 +76,8 @@ class DeadNameServerTest {
           exchange.close();
         });
     web.start();
-    try (DatagramSocket silent = new DatagramSocket(new InetSocketAddress("127.0.0.1", 53));
+    try (DatagramSocket silent =
+            new DatagramSocket(new InetSocketAddress(InetAddress.getLoopbackAddress(), 53));
         DatagramSocket names = new DatagramSocket(new InetSocketAddress("127.0.0.2", 53));
         PostgresServer database = PostgresServer.start();
         MysqlServer mysql = MysqlServer.start();
