@@ -63,6 +63,7 @@ final class OperatorSession implements AutoCloseable {
   private Duration wait;
   private Optional<StoreContents> contents;
   private @Nullable StoreListing listing;
+  private @Nullable Snapshots reportReader;
   private @Nullable List<String> names;
 
   /**
@@ -324,7 +325,15 @@ final class OperatorSession implements AutoCloseable {
     if (isWitness()) {
       requireAnswer();
     }
-    return snapshots().everything(isWitness() ? List.of() : names(), target.elections());
+    return snapshotOf(isWitness() ? List.of() : names(), target.elections());
+  }
+
+  /** Uses one reader for the whole report, so that it waits only once to see who is alive. */
+  ClusterSnapshot snapshotOf(List<String> wanted, List<String> named) {
+    if (reportReader == null) {
+      reportReader = snapshots();
+    }
+    return reportReader.everything(wanted, named);
   }
 
   /** A reader that knows nothing about the nodes' clocks yet. */

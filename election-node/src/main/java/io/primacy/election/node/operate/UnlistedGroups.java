@@ -31,7 +31,7 @@ record UnlistedGroups(OperatorSession operator) {
     operator.target().node().ifPresent(nodes::add);
     ClusterSnapshot snapshot;
     try {
-      snapshot = operator.snapshots().everything(groupsOf(nodes), List.of());
+      snapshot = operator.snapshotOf(groupsOf(nodes), List.of());
     } catch (CommandException e) {
       return List.of(Finding.note("shards", notChecked(e)));
     }
