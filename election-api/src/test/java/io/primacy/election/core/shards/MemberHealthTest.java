@@ -59,6 +59,17 @@ class MemberHealthTest {
   }
 
   @Test
+  void recoveringFirstFromAFailureThatBeganWithoutShardsAppliesNoBrake() {
+    assertThat(avoidedAfter(20, "n1")).containsExactly("n1");
+    avoidedAfter(10);
+    avoidedAfter(60, "n1", "n2");
+    avoidedAfter(10, "n2");
+    assertThat(avoidedAfter(60)).isEmpty();
+
+    assertThat(avoidedAfter(20, "n2")).containsExactly("n2");
+  }
+
+  @Test
   void aMemberReturnsEarlyIfNoOtherIsLeft() {
     assertThat(avoidedAfter(20, "n1")).containsExactly("n1");
     assertThat(avoidedAfter(20, "n2")).as("n2 may only be overloaded").isEmpty();
