@@ -17,7 +17,6 @@ class NameLookupTest {
   private final VirtualTime time = VirtualTime.seeded(1);
   private final List<Runnable> pending = new ArrayList<>();
   private final List<String> calls = new ArrayList<>();
-  private final Runnable check = () -> calls.add("check");
   private final NameLookup lookup =
       new NameLookup(
           () -> calls.add("lookup"),
@@ -27,7 +26,7 @@ class NameLookupTest {
 
   @Test
   void theCheckRunsOnceAfterASlowLookup() {
-    lookup.before(check);
+    lookup.before(this::check);
     time.advance(Duration.ofSeconds(5));
     pending.get(0).run();
     time.advance(Duration.ofSeconds(1));
@@ -39,9 +38,9 @@ class NameLookupTest {
 
   @Test
   void aLookupThatHangsDelaysOnlyOneCheck() {
-    lookup.before(check);
+    lookup.before(this::check);
     time.advance(Duration.ofSeconds(31));
-    lookup.before(check);
+    lookup.before(this::check);
 
     assertThat(calls).containsExactly("check", "check");
     assertThat(pending).hasSize(1);
@@ -49,7 +48,7 @@ class NameLookupTest {
 
   @Test
   void noCheckRunsAfterClosing() {
-    lookup.before(check);
+    lookup.before(this::check);
     lookup.close();
     pending.get(0).run();
     time.advance(Duration.ofMinutes(1));
@@ -79,5 +78,9 @@ class NameLookupTest {
   void onlyTheHostsOfADatabaseAreLookedUp(String url, String hosts) {
     JdbcAccess access = new JdbcAccess(url, Optional.empty(), Optional.empty(), Map.of());
     assertThat(String.join(" ", access.servers()).replace("socket://", "")).isEqualTo(hosts);
+  }
+
+  private void check() {
+    calls.add("check");
   }
 }
