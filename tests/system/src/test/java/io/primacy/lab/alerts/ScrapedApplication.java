@@ -15,6 +15,7 @@ import io.primacy.election.service.ServiceConfig;
 import io.primacy.election.service.metrics.ElectionMetrics;
 import io.primacy.lab.cluster.Pause;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -51,7 +52,8 @@ public final class ScrapedApplication implements Component {
   }
 
   private static void serve(PrometheusMeterRegistry registry, int port) throws IOException {
-    HttpServer server = HttpServer.create(new InetSocketAddress("127.0.0.1", port), 0);
+    HttpServer server =
+        HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), port), 0);
     server.createContext(
         "/metrics",
         exchange -> {
