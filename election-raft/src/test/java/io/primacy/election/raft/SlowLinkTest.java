@@ -88,6 +88,7 @@ final class SlowLinkTest {
 
   private long largeMessages() {
     return leader.sent(RaftHeader.class).stream()
+        .filter(message -> follower.equals(message.getDest())) // The third may need one too.
         .filter(message -> message.size() > 1_000_000)
         .count();
   }

@@ -116,8 +116,8 @@ class CallbacksTest {
     lead(two.election("ledger"));
     get(one.election("ledger").campaign(Candidacy.plain().withPriority(9), failing));
     get(two.election("ledger").eligible(false));
-    get(two.election("ledger").eligible(true));
     await().atMost(PATIENCE).until(() -> failing.told, told -> told.size() >= 2);
+    get(two.election("ledger").eligible(true));
     assertThat(failing.told.get(1)).as(failing.told.toString()).endsWith(" CONTENDER_FAILED");
     Leadership after = lead(two.election("ledger"));
     assertTrue(after.isHeld());
