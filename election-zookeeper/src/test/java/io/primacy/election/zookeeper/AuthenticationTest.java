@@ -29,8 +29,10 @@ import javax.security.auth.login.LoginException;
 import javax.security.auth.spi.LoginModule;
 import org.apache.zookeeper.ZooKeeper;
 import org.apache.zookeeper.ZooKeeper.States;
+import org.apache.zookeeper.client.ZKClientConfig;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -56,6 +58,11 @@ final class AuthenticationTest {
     try (Operator operator = new Operator(ensemble.connect())) {
       operator.create("/primacy", ""); // Otherwise it would belong to the first test's identity.
     }
+  }
+
+  @AfterEach
+  void restartKeyServer() {
+    KeyServer.start();
   }
 
   @AfterAll
@@ -111,8 +118,6 @@ final class AuthenticationTest {
       String refusal = await().until(() -> failure(backend), why -> why.contains("(InvalidACL)"));
 
       assertThat(refusal).contains("SASL login has failed").doesNotContain("acl = open");
-    } finally {
-      KeyServer.start();
     }
   }
 
@@ -152,6 +157,10 @@ final class AuthenticationTest {
             Nodes.SHORT_TIMEOUT,
             "client.zookeeper.sasl.clientconfig",
             SECTION)) {
+      if (!ClientVersion.isInFipsMode(new ZKClientConfig())) { // As with the 3.8 client.
+        await("a write").until(() -> isStored(backend, "one"));
+        return;
+      }
       String refusal =
           await("the refusal").until(() -> failure(backend), why -> why.contains("(AuthFailed)"));
       assertThat(refusal)
