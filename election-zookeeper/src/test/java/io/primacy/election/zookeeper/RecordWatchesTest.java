@@ -16,6 +16,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
+import org.apache.zookeeper.Version;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
@@ -75,6 +76,11 @@ final class RecordWatchesTest {
     a.watch(key("ledger"), named::add);
     await("the watch").until(() -> !named.isEmpty());
     long one = committed(write(b, "ledger", 0, "one"));
+    if (Version.getVersion().matches("3\\.[5-8]\\..*")) { // Its events have no version.
+      await("a hint").until(() -> named.size() > 1);
+      assertEquals(Hint.UNKNOWN, named.get(1));
+      return;
+    }
     await("a hint that names " + one).until(() -> named.contains(one));
     long two = committed(write(a, "ledger", one, "two"));
     await("a hint that names " + two).until(() -> named.contains(two));
