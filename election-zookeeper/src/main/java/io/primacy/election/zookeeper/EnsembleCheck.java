@@ -127,9 +127,12 @@ final class EnsembleCheck {
       return ended.get() || !session.zooKeeper().getState().isAlive();
     }
 
+    /* A standalone server cannot join an ensemble without a restart, which ends this connection. */
     private void askForRole() {
       if (!isOver()) {
-        survey.membership(server).thenAccept(found -> loop.execute(() -> judge(found)));
+        CompletableFuture<Membership> answer =
+            role == Membership.ALONE ? survey.lookForEnsemble(server) : survey.membership(server);
+        answer.thenAccept(found -> loop.execute(() -> judge(found)));
       }
     }
 

@@ -91,12 +91,15 @@ record ServerSurvey(String connect, ZKClientConfig config, Duration limit, Event
         .thenCompose(
             own ->
                 own.isStandalone()
-                    ? lookForEnsemble()
+                    ? lookForEnsemble(server)
                     : completedFuture(own.isInQuorum() ? Membership.MEMBER : Membership.UNKNOWN));
   }
 
-  /* The first member decides, so that a silent server does not delay the result. */
-  private CompletableFuture<Membership> lookForEnsemble() {
+  /**
+   * The membership of a server that runs standalone. The first member to answer decides, so that a
+   * silent server does not delay the result.
+   */
+  CompletableFuture<Membership> lookForEnsemble(InetSocketAddress standalone) {
     CompletableFuture<Membership> result = new CompletableFuture<>();
     Consumer<Answer> note =
         answer -> {
@@ -106,6 +109,8 @@ record ServerSurvey(String connect, ZKClientConfig config, Duration limit, Event
         };
     CompletableFuture.allOf(
             servers().stream()
+                // By name, because a TLS proxy can have one address for different servers.
+                .filter(server -> !name(server).equals(name(standalone)))
                 .map(server -> ask(server).thenAccept(note))
                 .toArray(CompletableFuture<?>[]::new))
         .thenRun(() -> result.complete(Membership.ALONE));

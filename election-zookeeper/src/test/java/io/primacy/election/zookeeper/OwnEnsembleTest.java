@@ -244,6 +244,19 @@ final class OwnEnsembleTest {
     }
   }
 
+  /* With TLS, each request costs the server a handshake, which delays its other clients. */
+  @Test
+  void aStandaloneServerIsAskedOncePerConnection() throws Exception {
+    first.leadTo(standalone);
+    try (var backend = openBoth()) {
+      settle(backend);
+
+      await().until(() -> second.surveys() >= 2);
+
+      assertThat(first.surveys()).isOne();
+    }
+  }
+
   @Test
   void aServerThatDoesNotStateItsRoleIsUsedAndAskedAgain() throws Exception {
     first.leadTo(standalone);
