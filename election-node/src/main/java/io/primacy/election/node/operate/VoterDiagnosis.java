@@ -15,7 +15,7 @@ import java.util.regex.Pattern;
 /**
  * The checks of {@code doctor} for the voters or servers of a store.
  *
- * @param hasWritten whether the store has just answered a write, which takes a majority
+ * @param hasWritten whether the store has just answered a write, which normally takes a majority
  */
 record VoterDiagnosis(OperatorSession operator, boolean hasWritten) {
 
@@ -114,19 +114,24 @@ record VoterDiagnosis(OperatorSession operator, boolean hasWritten) {
 
   private static Finding ofStates(String what, VoterGroup group, boolean hasWritten) {
     if (hasWritten && group.inUse() && group.isKnown() && group.spare() < 0) {
-      return Finding.uncheckedVoters(
-          what,
-          ("the store has just answered a write, so a majority works, but this command could"
-                  + " confirm only %d of %d%s. Repeat it on a machine that is not overloaded, and can reach them all")
-              .formatted(
-                  group.count(State.UP_TO_DATE),
-                  group.voters().size(),
-                  VoterTexts.problems(group)));
+      return ofUnconfirmedMajority(what, group);
     }
     String found = VoterTexts.summary(group);
     if (group.unavailable() > 0) {
       return Finding.bad(what, found + ". " + VoterTexts.ADVICE);
     }
     return group.isKnown() ? Finding.good(what, found) : Finding.note(what, found);
+  }
+
+  /* Silence may be this command's own fault, but a voter's report that it is not ready is not. */
+  private static Finding ofUnconfirmedMajority(String what, VoterGroup group) {
+    String found =
+        "the store has just answered a write, but this command could confirm only %d of %d%s. "
+            .formatted(
+                group.count(State.UP_TO_DATE), group.voters().size(), VoterTexts.problems(group));
+    return group.count(State.NOT_READY) > 0
+        ? Finding.bad(what, found + VoterTexts.ADVICE)
+        : Finding.uncheckedVoters(
+            what, found + "Repeat it on a machine that is not overloaded, and can reach them all");
   }
 }

@@ -60,7 +60,15 @@ class DoctorCommandTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"a+ b- c-, NOTE", "a- b- c-, NOTE", "a+ b+ c-, BAD", "a+ b+ c+, GOOD"})
+  @CsvSource({
+    "a+ b- c-, NOTE",
+    "a- b- c-, NOTE",
+    "a+ b+ c-, BAD",
+    "a+ b+ c+, GOOD",
+    "a~ b~ c~, BAD",
+    "a~ b- c-, BAD",
+    "a+ b~ c-, BAD"
+  })
   void aStoreThatHasJustAnsweredAWriteHasAMajority(String voters, Verdict expected) {
     VoterGroup group = MajorityCheckTest.group(voters);
     for (Finding found :
