@@ -7,6 +7,7 @@ import io.primacy.election.node.console.CommandException;
 import io.primacy.election.node.console.Json;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.function.Supplier;
 
 /**
  * The phase of a move to another store and its next step, for {@code status} and {@code doctor}.
@@ -18,7 +19,7 @@ import java.util.Optional;
 record MoveReport(String text, ObjectNode json, Verdict verdict, Optional<StoreMove.Phase> phase) {
 
   /** Empty if the command is not configured for a move. */
-  static Optional<MoveReport> read(OperatorSession operator) {
+  static Optional<MoveReport> read(OperatorSession operator, Supplier<VoterReport> voters) {
     try {
       return operator.pendingMove().map(MoveReport::of);
     } catch (CommandException e) {
@@ -26,8 +27,7 @@ record MoveReport(String text, ObjectNode json, Verdict verdict, Optional<StoreM
       String why = String.valueOf(e.getMessage());
       ObjectNode json = Json.object().put("phase", "blocked").put("next_step", why);
       // A new embedded store has no majority until enough nodes have been restarted with it.
-      boolean isUnused =
-          VoterReport.readIfPossible(operator).groups().stream().anyMatch(group -> !group.inUse());
+      boolean isUnused = voters.get().groups().stream().anyMatch(group -> !group.inUse());
       Optional<StoreMove.Phase> phase =
           isUnused ? Optional.of(StoreMove.Phase.PREPARING) : Optional.empty();
       return Optional.of(new MoveReport("blocked. " + why, json, Verdict.BAD, phase));

@@ -131,10 +131,11 @@ public final class StatusCommand implements Callable<Integer> {
         // Only a warning, because scripts rely on what the document and the exit code cover.
         new UnlistedGroups(operator).problems(snapshot).forEach(options::warn);
       }
+      VoterReport voters = VoterReport.readIfPossible(operator);
       return new StatusReport(
           operator.config(),
-          snapshot.withVoters(VoterReport.readIfPossible(operator).groups()),
-          MoveReport.read(operator),
+          snapshot.withVoters(voters.groups()),
+          MoveReport.read(operator, () -> voters),
           operator.isWitness() && operator.hasSession(operator.config().node()));
     }
   }
