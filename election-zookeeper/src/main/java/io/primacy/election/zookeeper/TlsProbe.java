@@ -1,12 +1,15 @@
 package io.primacy.election.zookeeper;
 
-import io.primacy.election.spi.Settings;
+import io.primacy.election.spi.BackendContext;
+import io.primacy.election.spi.TimeSource;
 import io.primacy.election.spi.embedded.TlsFiles;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.SocketTimeoutException;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import javax.net.ssl.SSLException;
@@ -20,8 +23,10 @@ import org.apache.zookeeper.common.X509Exception;
 /**
  * Finds out whether a TLS problem is preventing connections. The ZooKeeper client only reports that
  * it is not connected, even if the cause is an expired certificate.
+ *
+ * @param onSlow is told about a handshake that succeeds, but too late for the ZooKeeper client
  */
-record TlsProbe(Settings settings, ZKClientConfig config, Duration limit) {
+record TlsProbe(BackendContext context, ZKClientConfig config, Consumer<String> onSlow) {
 
   private static final Pattern REFUSED = Pattern.compile("Received fatal alert: (\\w+)");
 
@@ -34,8 +39,7 @@ record TlsProbe(Settings settings, ZKClientConfig config, Duration limit) {
   Optional<String> run() {
     try (ClientX509Util util = new ClientX509Util()) {
       SSLContextAndOptions tls = util.createSSLContextAndOptions(config);
-      String servers = settings.get(ZookeeperSettings.CONNECT);
-      for (InetSocketAddress server : new ConnectStringParser(servers).getServerAddresses()) {
+      for (InetSocketAddress server : servers()) {
         Optional<String> problem = handshake(server, tls);
         if (problem.isPresent()) {
           return problem.map(why -> ServerSurvey.name(server) + " " + why);
@@ -48,13 +52,16 @@ record TlsProbe(Settings settings, ZKClientConfig config, Duration limit) {
   }
 
   private Optional<String> handshake(InetSocketAddress server, SSLContextAndOptions tls) {
-    int millis = Math.toIntExact(Math.max(1, limit.toMillis()));
+    int millis = Math.toIntExact(Math.max(1, context.callTimeout().toMillis()));
     boolean connected = false;
     try (SSLSocket socket = tls.createSSLSocket()) {
       socket.connect(new InetSocketAddress(server.getHostString(), server.getPort()), millis);
       connected = true;
       socket.setSoTimeout(millis);
+      TimeSource time = context.environment().time();
+      long begun = time.nanoTime();
       socket.startHandshake();
+      reportIfSlow(server, Duration.ofNanos(time.nanoTime() - begun));
       // With TLS 1.3, a server rejects a client certificate only after the handshake.
       socket.getInputStream().read();
       return Optional.empty();
@@ -68,6 +75,22 @@ record TlsProbe(Settings settings, ZKClientConfig config, Duration limit) {
           ? Optional.of("closes TLS connections. It may refuse the " + ownCertificate())
           : Optional.empty();
     }
+  }
+
+  private void reportIfSlow(InetSocketAddress server, Duration handshake) {
+    Duration attempt = ZookeeperSettings.sessionTimeout(context).dividedBy(servers().size());
+    if (handshake.compareTo(attempt) > 0) {
+      onSlow.accept(
+          ("A TLS handshake with %s takes more than the %s ms that ZooKeeper's client allows for"
+                  + " connecting. Reduce the load on that server and on this machine, or raise"
+                  + " primacy.election.zookeeper.session-timeout.")
+              .formatted(ServerSurvey.name(server), attempt.toMillis()));
+    }
+  }
+
+  private List<InetSocketAddress> servers() {
+    return new ConnectStringParser(context.settings().get(ZookeeperSettings.CONNECT))
+        .getServerAddresses();
   }
 
   private String reason(SSLException failure) {

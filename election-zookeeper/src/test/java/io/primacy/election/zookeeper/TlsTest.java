@@ -14,6 +14,7 @@ import io.primacy.election.VoterStatus;
 import io.primacy.election.VoterStatus.State;
 import io.primacy.election.spi.BackendContext;
 import io.primacy.election.tck.wire.FreePorts;
+import io.primacy.election.tck.wire.TcpProxy;
 import io.primacy.testing.Certificates;
 import io.primacy.testing.LogCapture;
 import io.primacy.testing.ThreadShortage;
@@ -58,6 +59,7 @@ final class TlsTest {
   private static String stranger;
   private static String mail;
   private static String brief;
+  private static int port;
   private static String secure;
   private static TestEnsemble ensemble;
 
@@ -69,7 +71,7 @@ final class TlsTest {
     mail = keys("mail", "CN=n1,EMAILADDRESS=ops@example.com");
     brief = keys("short", "CN=x", "-validity", "20");
     certificates.trustStore("trusted-trust", "trusted", "mail", "short");
-    int port = FreePorts.one();
+    port = FreePorts.one();
     secure = "127.0.0.1:" + port;
     ensemble = TestEnsemble.withTls(port, trusted, trustOf(trusted));
   }
@@ -98,6 +100,25 @@ final class TlsTest {
                   why(backend).contains("refuse the certificate of this process")
                       || why(backend)
                           .contains(secure + " refuses the certificate of this process"));
+    }
+  }
+
+  @Test
+  void aHandshakeThatOutlastsEachAttemptToConnectIsNamed() throws Exception {
+    try (TcpProxy slow = new TcpProxy(port);
+        var log = Nodes.captureWarnings()) {
+      slow.delay(Duration.ofMillis(1100));
+      String[] settings = {
+        "connect", slow.connect(), "session-timeout", "1s", "connection-timeout", "10ms"
+      };
+      var backend = open(trusted, Nodes.CALL_TIMEOUT, settings);
+      try (backend) {
+        await()
+            .until(
+                () ->
+                    log.contains(
+                        "A TLS handshake with " + slow.connect() + " takes more than the 1000 ms"));
+      }
     }
   }
 
@@ -163,8 +184,7 @@ final class TlsTest {
               "tls-truststore-password",
               PASSWORD);
       try {
-        return new TlsProbe(
-                context.settings(), ZookeeperSettings.clientConfig(context), Nodes.CALL_TIMEOUT)
+        return new TlsProbe(context, ZookeeperSettings.clientConfig(context), slow -> {})
             .run()
             .orElse("no problem");
       } finally {
