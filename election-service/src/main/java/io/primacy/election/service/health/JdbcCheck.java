@@ -38,12 +38,22 @@ final class JdbcCheck implements DescribedCheck {
       access.with(limit, statement -> statement.execute(query));
       return HealthCheck.Result.healthy("ran '" + query + "'");
     } catch (SQLException e) {
-      return HealthCheck.Result.unhealthy(FailureReason.of(e) + " (tried to " + attempt() + ")");
+      return HealthCheck.Result.unhealthy(FailureReason.of(e) + " (tried to " + action() + ")");
     }
   }
 
+  /*
+   * Asking the servers in parallel would avoid that timeout. But the check would then pass on a node
+   * whose application, with the same driver and URL, cannot connect.
+   */
   @Override
   public String attempt() {
+    return access.hosts().filter(hosts -> hosts.contains(",")).isPresent()
+        ? action() + "; a silent server leaves no time for the next, so list the nearest first"
+        : action();
+  }
+
+  private String action() {
     return "run '" + query + "'" + access.hosts().map(hosts -> " on " + hosts).orElse("");
   }
 

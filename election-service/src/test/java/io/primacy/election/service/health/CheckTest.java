@@ -158,6 +158,15 @@ class CheckTest {
     assertEquals("run 'select 1'" + shown, new JdbcCheck(access, "select 1").attempt());
   }
 
+  @Test
+  void aJdbcTimeoutWithSeveralServersAdvisesOnTheirOrder() {
+    JdbcAccess access =
+        new JdbcAccess(
+            "jdbc:postgresql://db1,db2/app", Optional.empty(), Optional.empty(), Map.of());
+    assertThat(new JdbcCheck(access, "select 1").attempt())
+        .contains("on db1,db2", "list the nearest first");
+  }
+
   private static HttpCheck http(String place, Integer... status) {
     return new HttpCheck(URI.create("http://" + place), Set.of(status));
   }
