@@ -20,7 +20,8 @@ import org.jspecify.annotations.Nullable;
  * ZooKeeper's client accepts any server for a new session, so this refuses one that
  *
  * <ol>
- *   <li>runs standalone, while another listed server belongs to an ensemble, or
+ *   <li>runs standalone, while this process has used an ensemble or another listed server belongs
+ *       to one, or
  *   <li>lacks the {@linkplain NamespaceIdentity namespace} that earlier sessions have used.
  * </ol>
  *
@@ -40,8 +41,8 @@ final class EnsembleCheck {
   private final Runnable dataMayDiffer;
   private final Set<String> warned = ConcurrentHashMap.newKeySet();
   private volatile boolean usedDoubtfulServer;
-  private volatile boolean usedStandalone; // Since the last member of an ensemble.
-  private volatile boolean returnedFromStandalone;
+  private volatile boolean usedStandalone;
+  private volatile boolean usedMember;
 
   /**
    * @param dataMayDiffer called before a connection is used, unless the previous one is known to
@@ -62,9 +63,9 @@ final class EnsembleCheck {
     this.dataMayDiffer = dataMayDiffer;
   }
 
-  /** Whether this process has used a standalone server, and a member of an ensemble after that. */
+  /** Whether this process has used both a standalone server and a member of an ensemble. */
   boolean hasReturnedFromStandalone() {
-    return returnedFromStandalone;
+    return usedStandalone && usedMember;
   }
 
   /**
@@ -131,7 +132,9 @@ final class EnsembleCheck {
     private void askForRole() {
       if (!isOver()) {
         CompletableFuture<Membership> answer =
-            role == Membership.ALONE ? survey.lookForEnsemble(server) : survey.membership(server);
+            role == Membership.ALONE
+                ? survey.lookForEnsemble(server)
+                : survey.membership(server, usedMember);
         answer.thenAccept(found -> loop.execute(() -> judge(found)));
       }
     }
@@ -149,7 +152,7 @@ final class EnsembleCheck {
       accepted.thenRun(() -> noteUseOf(found));
       switch (found) {
         case MEMBER -> {
-          if (usedStandalone && !accepted.isDone()) {
+          if (usedStandalone && !usedMember && !accepted.isDone()) {
             namespace.forgetUnconfirmed();
           }
         }
@@ -159,8 +162,9 @@ final class EnsembleCheck {
           refuse(
               ServerSurvey.name(server)
                   + " runs standalone, and shares no data with the ensemble of the other listed"
-                  + " servers, so this process does not use it. Stop it, delete its version-2"
-                  + " folders, and add the server lines to its zoo.cfg.");
+                  + " servers, so this process does not use it. If they have the current data,"
+                  + " have this server rebuilt. If only this server has it, stop the others, list only"
+                  + " this one in primacy.election.zookeeper.connect, and restart this process.");
         }
       }
       surveyed.complete(null);
@@ -168,10 +172,7 @@ final class EnsembleCheck {
 
     private void noteUseOf(Membership found) {
       if (found == Membership.MEMBER) {
-        if (usedStandalone) {
-          returnedFromStandalone = true;
-        }
-        usedStandalone = false;
+        usedMember = true;
         usedDoubtfulServer = false;
         namespace.confirm();
       } else if (found != Membership.UNKNOWN) {
@@ -210,16 +211,11 @@ final class EnsembleCheck {
           this::cannotCompare);
     }
 
-    /* A restart would make the node accept the server, which is wrong for a rebuilt member. */
     private String missingNamespace() {
-      String advice =
-          role == Membership.ALONE
-              ? "It runs standalone. If it should be part of an ensemble, stop it, and start the"
-                  + " other servers. Only if it is the sole server and its data is gone for good,"
-              : "The ensemble has lost data or was replaced, the znode was deleted, or the address"
-                  + " leads to another ensemble. If the data is gone for good,";
-      return "%s does not have the znode %s that this process has used. %s restart this process."
-          .formatted(ServerSurvey.name(server), namespace.path(), advice);
+      return ("%s does not have the znode %s that this process has used. The ensemble has lost data"
+              + " or was replaced, the znode was deleted or is a copy, or the address leads to"
+              + " another ensemble. If the original znode is gone for good, restart this process.")
+          .formatted(ServerSurvey.name(server), namespace.path());
     }
 
     private void cannotCompare(Code code) {

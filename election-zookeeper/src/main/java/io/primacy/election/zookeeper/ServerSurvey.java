@@ -83,16 +83,20 @@ record ServerSurvey(String connect, ZKClientConfig config, Duration limit, Event
   }
 
   /** Never fails. The limit applies to each step, but not to DNS, which has its own. */
-  CompletableFuture<Membership> membership(InetSocketAddress server) {
+  CompletableFuture<Membership> membership(InetSocketAddress server, boolean ensembleExists) {
     if (!listsSeveral()) {
       return completedFuture(Membership.MEMBER);
     }
     return ask(server)
         .thenCompose(
-            own ->
-                own.isStandalone()
-                    ? lookForEnsemble(server)
-                    : completedFuture(own.isInQuorum() ? Membership.MEMBER : Membership.UNKNOWN));
+            own -> {
+              if (!own.isStandalone()) {
+                return completedFuture(own.isInQuorum() ? Membership.MEMBER : Membership.UNKNOWN);
+              }
+              return ensembleExists
+                  ? completedFuture(Membership.OUTSIDER)
+                  : lookForEnsemble(server);
+            });
   }
 
   /**

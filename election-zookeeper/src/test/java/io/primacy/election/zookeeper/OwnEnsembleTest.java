@@ -28,6 +28,8 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A node uses the servers of its own ensemble, and no others. */
 @Tag("service")
@@ -78,6 +80,10 @@ final class OwnEnsembleTest {
       commit(backend, "ledger", 0, "at home");
       assertThat(hasNamespace(ensemble)).isTrue();
       assertThat(hasLeft(first)).isTrue();
+      assertThat(log.messages())
+          .as("The standalone server may have the only copy of the data")
+          .anyMatch(text -> text.contains("If only this server has it"))
+          .noneMatch(text -> text.contains("delete"));
     }
   }
 
@@ -94,19 +100,46 @@ final class OwnEnsembleTest {
   }
 
   @Test
-  void aRunningNodeThatFindsOnlyAnEmptyStandaloneServerDoesNotAdviseARestart() throws Exception {
+  void aNodeThatHasUsedTheEnsembleWaitsForItBesideAnEmptyStandaloneServer() throws Exception {
     first.leadTo(ensemble);
     try (var backend = openBoth()) {
       settle(backend);
 
       moveWithoutSession(backend, standalone);
 
-      await().until(() -> log.contains(first + " does not have"));
-      assertThat(log.messages())
-          .anyMatch(text -> text.contains("It runs standalone"))
-          .noneMatch(text -> text.contains("This process uses it"));
+      await().until(() -> hasLeft(first));
+      assertThat(log.messages()).noneMatch(text -> text.contains("This process uses it"));
       first.leadTo(ensemble);
       assertThat(read(backend, "ledger")).isPresent();
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void itAlsoRefusesAStandaloneCopyWhileNoMemberAnswers(boolean keepsSession) throws Exception {
+    first.leadTo(ensemble);
+    try (var backend = openBoth()) {
+      settle(backend);
+      ZookeeperSession before = session(backend);
+      try (TestEnsemble copy = ensemble.standaloneCopy()) {
+        if (keepsSession) {
+          first.leadTo(copy);
+        } else {
+          moveWithoutSession(backend, copy);
+        }
+
+        await().until(() -> log.contains(first + " runs standalone"));
+        assertThat(hasLeft(first)).isTrue();
+        await().until(() -> !backend.connection().isLatest(before));
+        CompletionStage<WriteOutcome> waiting =
+            backend.write(Nodes.key("new"), 0, Nodes.bytes("x"));
+        int surveys = first.surveys();
+        await().until(() -> first.surveys() > surveys);
+        second.leadTo(ensemble);
+
+        Nodes.committed(Nodes.get(waiting));
+        assertThat(exists(copy, space + "/elections/new")).isFalse();
+      }
     }
   }
 
@@ -122,15 +155,14 @@ final class OwnEnsembleTest {
             .provider(new ZookeeperProvider())
             .set("election.zookeeper.connect", first + "," + second)
             .build();
-    try (Elections elections = Elections.open(config)) {
-      Nodes.get(elections.election("ledger").campaign(Candidacy.plain(), Contender.withoutWork()));
-      first.leadNowhere();
-      try (TestEnsemble copy = ensemble.standaloneCopy();
-          Operator operator = new Operator(copy.connect())) {
-        String session = space + "/sessions/n1";
-        long shared = operator.zooKeeper().exists(session, false).getVersion();
-        first.leadTo(copy);
-        await().until(() -> operator.zooKeeper().exists(session, false).getVersion() > shared + 1);
+    try (Elections earlier = Elections.open(config)) {
+      Nodes.get(earlier.election("ledger").campaign(Candidacy.plain(), Contender.withoutWork()));
+    }
+    try (TestEnsemble copy = ensemble.standaloneCopy()) {
+      first.leadTo(copy);
+      try (Elections elections = Elections.open(config)) {
+        Nodes.get(
+            elections.election("ledger").campaign(Candidacy.plain(), Contender.withoutWork()));
         await().until(() -> log.contains("This process uses it"));
 
         first.leadTo(ensemble);
@@ -142,13 +174,12 @@ final class OwnEnsembleTest {
 
   /* Both copies have the same mark and count the same number of writes. */
   @Test
-  void aSessionThatMovedToAStandaloneCopyLeavesItAndOverwritesNothingAtHome() throws Exception {
-    first.leadTo(ensemble);
-    try (var backend = openBoth();
-        var rival = open(ensemble.connect())) {
-      long shared = commit(backend, "ledger", 0, "shared");
+  void aNodeThatStartedOnAStandaloneCopyLeavesItAndOverwritesNothingAtHome() throws Exception {
+    try (var rival = open(ensemble.connect())) {
+      long shared = commit(rival, "ledger", 0, "shared");
       try (TestEnsemble copy = ensemble.standaloneCopy();
-          Operator operator = new Operator(ensemble.connect())) {
+          Operator operator = new Operator(ensemble.connect());
+          var backend = openBoth()) {
         first.leadTo(copy);
         long astray = commit(backend, "ledger", shared, "astray");
         operator.writeOften("/busy", 50);
@@ -326,8 +357,12 @@ final class OwnEnsembleTest {
   }
 
   private boolean hasNamespace(TestEnsemble servers) throws Exception {
+    return exists(servers, space);
+  }
+
+  private static boolean exists(TestEnsemble servers, String path) throws Exception {
     try (Operator operator = new Operator(servers.connect())) {
-      return operator.zooKeeper().exists(space, false) != null;
+      return operator.zooKeeper().exists(path, false) != null;
     }
   }
 }

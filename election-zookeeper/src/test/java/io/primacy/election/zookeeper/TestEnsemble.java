@@ -91,7 +91,8 @@ final class TestEnsemble implements AutoCloseable {
     return copy.started();
   }
 
-  private static TestEnsemble configured(int size, String... config) throws IOException {
+  /** Prepares servers without starting them. */
+  static TestEnsemble configured(int size, String... config) throws IOException {
     Path home = Files.createTempDirectory(Files.createDirectories(Path.of("target")), "ensemble");
     TestEnsemble ensemble = new TestEnsemble(home, FreePorts.inRows(3 * size, 1));
     for (int i = 0; i < size; i++) {
@@ -139,11 +140,29 @@ final class TestEnsemble implements AutoCloseable {
   }
 
   void start(int server) throws IOException {
-    Path own = home.resolve("server" + server);
-    Process process =
-        Processes.start(
-            command(own.resolve("zoo.cfg"), jvmOptions.toArray(String[]::new)), own.resolve("log"));
-    running.put(server, process);
+    start(server, configOf(server));
+  }
+
+  private void start(int server, Path config) throws IOException {
+    List<String> command = command(config, jvmOptions.toArray(String[]::new));
+    running.put(server, Processes.start(command, config.resolveSibling("log")));
+  }
+
+  /** Starts a server without the lines of its configuration that match a regular expression. */
+  void startWithout(int server, String lines) throws IOException {
+    Path config = configOf(server);
+    List<String> kept =
+        Files.readAllLines(config).stream().filter(line -> !line.matches(lines)).toList();
+    start(server, Files.write(config.resolveSibling("reduced.cfg"), kept));
+  }
+
+  /** Leaves a stopped server without data. */
+  void moveDataAside(int server) throws IOException {
+    Files.move(data.get(server).resolve("version-2"), data.get(server).resolve("old"));
+  }
+
+  private Path configOf(int server) {
+    return home.resolve("server" + server).resolve("zoo.cfg");
   }
 
   /** The command that runs a server with this configuration. */
