@@ -49,7 +49,9 @@ final class JdbcCheck implements DescribedCheck {
   @Override
   public String attempt() {
     return access.hosts().filter(hosts -> hosts.contains(",")).isPresent()
-        ? action() + "; a silent server leaves no time for the next, so list the nearest first"
+        ? action()
+            + "; a silent server leaves no time for the next, so list the nearest first, or with"
+            + " PostgreSQL use loadBalanceHosts and hostRecheckSeconds"
         : action();
   }
 

@@ -164,7 +164,7 @@ class CheckTest {
         new JdbcAccess(
             "jdbc:postgresql://db1,db2/app", Optional.empty(), Optional.empty(), Map.of());
     assertThat(new JdbcCheck(access, "select 1").attempt())
-        .contains("on db1,db2", "list the nearest first");
+        .contains("on db1,db2", "list the nearest first", "loadBalanceHosts");
   }
 
   private static HttpCheck http(String place, Integer... status) {
