@@ -27,7 +27,7 @@ final class SuspiciousValues {
 
   private static final String TYPOGRAPHIC = "“”„‟‘’‚‛«»‹›＂＇";
   private static final Pattern HEALTH_COMMAND =
-      Pattern.compile("primacy\\.health\\.checks\\..*\\.command");
+      Pattern.compile("primacy\\.(health\\.checks\\..*|exec\\.alive)\\.command");
   /* Non-breaking spaces and zero-width characters, which come from copying a web page or a chat. */
   private static final Pattern INVISIBLE =
       Pattern.compile("[\\u00A0\\u00AD\\u2007\\u200B\\u200E\\u200F\\u202A-\\u202F\\u2060\\uFEFF]");

@@ -62,10 +62,13 @@ record EachSetting(String key, String form, String word) {
           Map.entry("health.checks.script.command", LIST),
           Map.entry("health.checks.tcp.address", "h:1"));
 
-  /** Sections, and what another test covers: the store decides which settings there are. */
+  /**
+   * Sections, and what another test covers: the store decides which settings there are, and {@code
+   * exec.alive} is read as a health check.
+   */
   private static final Pattern NO_VALUE =
       Pattern.compile(
-          "[a-z]+|health.checks|exec.ready|elections\\[].failback|election.provider|election.move-from.\\w+");
+          "[a-z]+|health.checks|exec.ready|exec.alive.*|elections\\[].failback|election.provider|election.move-from.\\w+");
 
   /** The stores that have settings. */
   static List<String> stores() throws IOException {

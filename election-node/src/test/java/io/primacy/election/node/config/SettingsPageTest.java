@@ -21,8 +21,9 @@ class SettingsPageTest {
   private static final Pattern ENTRY =
       Pattern.compile("(?:\\+ )?(?:required )?([a-z][\\w.<>-]*)(?::.*|  # .*)?");
 
-  /** It selects the other settings of a check, so the inventory has it in its headings. */
-  private static final String TYPE_OF_CHECK = "primacy.health.checks.NAME.type";
+  /** They select the other settings of a check, so the inventory does not list them. */
+  private static final Set<String> TYPES_OF_CHECKS =
+      Set.of("primacy.health.checks.NAME.type", "primacy.exec.alive.type");
 
   @Test
   void everySettingHasARow() throws IOException {
@@ -39,7 +40,7 @@ class SettingsPageTest {
     Set<String> documented = documented();
     documented.removeAll(existing());
 
-    assertThat(documented).as("rows in %s without a setting", PAGE).containsExactly(TYPE_OF_CHECK);
+    assertThat(documented).as("rows in %s without a setting", PAGE).isEqualTo(TYPES_OF_CHECKS);
   }
 
   /* The level "primacy.log" is a setting, although others begin with its name. */

@@ -10,12 +10,15 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.primacy.election.Actor;
 import io.primacy.election.Candidacy;
+import io.primacy.election.Directives.Directive;
 import io.primacy.election.Elections;
 import io.primacy.election.EndReason;
 import io.primacy.election.FencingToken;
+import io.primacy.election.LeaderElection;
 import io.primacy.election.Leadership;
 import io.primacy.election.internal.Administration;
 import io.primacy.election.internal.Internals;
+import io.primacy.election.internal.ManagedElection;
 import io.primacy.election.node.config.NodeConfig;
 import io.primacy.election.node.console.NodeEvent;
 import io.primacy.election.node.run.AnsweringSupervisor;
@@ -566,6 +569,79 @@ class ProgramRunnerTest {
       await().until(() -> records.managed("ledger").failure().isEmpty());
       assertTrue(runner.check(Duration.ZERO).healthy());
     }
+  }
+
+  @Test
+  void aProgramThatHangsCountsAsCrashedOnceAPauseIsOver() throws Exception {
+    try (SimulatedStore store = SimulatedStore.in(Environment.system());
+        Elections node = store.elections("n1")) {
+      LeaderElection ledger = node.election("ledger");
+      ledger.campaign(Candidacy.plain());
+      Leadership held = ledger.awaitLeadership(Duration.ofMinutes(2));
+      Actor alice = new Actor("alice", "debugging");
+      Directive pause =
+          Directive.pause(Optional.empty(), Duration.ofHours(1), alice, node.wallMillis());
+      node.operations().set("ledger", pause);
+      await().until(() -> !ledger.view().orElseThrow().directives().all().isEmpty());
+      checkAliveWith("echo >>checks; [ $(wc -l <checks) = 1 ]");
+      ProgramRunner runner = runner(WORK);
+      runner.opened(node);
+      runner.granted(held);
+      awaitChecks(10);
+      assertThat(kinds()).doesNotContain("program-killed");
+
+      node.operations().clear("ledger", Directive.Kind.PAUSE, Optional.empty(), alice);
+
+      await().until(() -> kinds().contains("program-ended"));
+      assertTrue(group.isEmpty());
+      assertThat(runner.check(Duration.ZERO).detail()).startsWith("primacy.exec.alive failed");
+      ManagedElection managed = Internals.administration(node).managed("ledger");
+      await().until(() -> managed.failure().isPresent());
+      assertThat(managed.failure().orElseThrow().error()).startsWith("primacy.exec.alive failed");
+      runner.revoked(held, EndReason.NOT_ELIGIBLE);
+    }
+  }
+
+  @Test
+  void aProgramIsNotCheckedWhileItStartsOrStops() throws Exception {
+    settings = "election.timing.drain-limit = 1m, exec.ready.output = SERVING";
+    checkAliveWith("echo >>checks; [ ! -e stopping ]");
+    ProgramRunner runner =
+        runner(
+            "trap ': >stopping; sleep 0.5; exit 0' TERM; sleep 0.2; [ -e checks ] && exit 1; echo SERVING; "
+                + PAUSE);
+    runner.granted(leadership);
+    awaitChecks(2);
+
+    runner.revoked(leadership, EndReason.CLOSED);
+
+    assertThat(kinds()).doesNotContain("program-killed");
+  }
+
+  @Test
+  void aSingleRunThatHangsFails() throws Exception {
+    checkAliveWith("mkdir only-once");
+    CountDownLatch exit = new CountDownLatch(1);
+    ProgramRunner runner = once(WORK, exit);
+    runner.granted(leadership);
+    exit.await();
+    runner.revoked(leadership, EndReason.CLOSED);
+
+    assertEquals(137, runner.closed());
+  }
+
+  private void checkAliveWith(String script) {
+    settings +=
+        """
+
+        exec.alive { type = script, every = 30ms, timeout = 1m, fall = 1 }
+        exec.alive.command = [sh, -c, "cd %s; %s"]
+        """
+            .formatted(directory, script);
+  }
+
+  private void awaitChecks(int count) {
+    await(count + " checks").until(() -> directory.resolve("checks").toFile().length() >= count);
   }
 
   private ProgramRunner once(String script, CountDownLatch exit) throws IOException {

@@ -52,7 +52,7 @@ final class ConfigurationKeys {
         watchdog.UNKNOWN = 1
         statistics.UNKNOWN = 1
         http.UNKNOWN = 1
-        exec { UNKNOWN = 1, ready.UNKNOWN = 1 }
+        exec { UNKNOWN = 1, ready.UNKNOWN = 1, alive { type = ALIVE, UNKNOWN = 1 } }
       }
       """;
 
@@ -71,12 +71,15 @@ final class ConfigurationKeys {
     Set<Entry> entries = new TreeSet<>();
     for (ElectionProvider provider : InstalledBackends.providers().available()) {
       Path file = directory.resolve(provider.name() + ".conf");
-      Files.writeString(
-          file,
-          FILE.replace("CHECKS", checks)
-              .replace("PROVIDER", provider.name())
-              .replace("UNKNOWN", UNKNOWN));
-      entries.addAll(listed(problems(file)));
+      for (String alive : List.of("http", "script")) {
+        Files.writeString(
+            file,
+            FILE.replace("CHECKS", checks)
+                .replace("ALIVE", alive)
+                .replace("PROVIDER", provider.name())
+                .replace("UNKNOWN", UNKNOWN));
+        entries.addAll(listed(problems(file)));
+      }
     }
     return entries;
   }
