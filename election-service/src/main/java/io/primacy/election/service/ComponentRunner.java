@@ -78,6 +78,11 @@ final class ComponentRunner implements LeaderWork {
   }
 
   @Override
+  public boolean hasStartLimit() {
+    return true;
+  }
+
+  @Override
   public void stop(Activation activation, EndReason reason, Reports reports) {
     while (!started.isEmpty()) {
       Component component = started.element();

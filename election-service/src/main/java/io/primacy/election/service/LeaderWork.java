@@ -1,6 +1,7 @@
 package io.primacy.election.service;
 
 import io.primacy.election.EndReason;
+import io.primacy.election.internal.ReportingContender;
 
 /** The work of a leader. Called by one thread at a time. */
 interface LeaderWork {
@@ -28,4 +29,14 @@ interface LeaderWork {
 
   /** Stops what was started. */
   void stop(Activation activation, EndReason reason, Reports reports) throws Exception;
+
+  /** See {@link ReportingContender#hasStartLimit}. Any thread may call this. */
+  default boolean hasStartLimit() {
+    return false;
+  }
+
+  /** See {@link ReportingContender#exceededDrainLimit}. */
+  default boolean exceededDrainLimit() {
+    return false;
+  }
 }

@@ -158,7 +158,8 @@ final class Lifecycle implements Contender, ElectionObserver {
   }
 
   /**
-   * Lets the election see, through the wrappers of extensions, which failure has been logged here.
+   * Lets the election see, through the wrappers of extensions, which failure has been logged here,
+   * and which limits the work has.
    */
   Contender reporting(Contender wrapped) {
     return new ReportingContender() {
@@ -175,6 +176,16 @@ final class Lifecycle implements Contender, ElectionObserver {
       @Override
       public boolean hasLogged(Throwable thrown) {
         return thrown.equals(logged);
+      }
+
+      @Override
+      public boolean hasStartLimit() {
+        return work.hasStartLimit();
+      }
+
+      @Override
+      public boolean exceededDrainLimit() {
+        return work.exceededDrainLimit();
       }
     };
   }
@@ -248,6 +259,16 @@ final class Lifecycle implements Contender, ElectionObserver {
     @Override
     public void stop(Activation activation, EndReason reason, Reports reports) throws Exception {
       contender.revoked(activation.leadership(), reason);
+    }
+
+    @Override
+    public boolean hasStartLimit() {
+      return contender instanceof ReportingContender own && own.hasStartLimit();
+    }
+
+    @Override
+    public boolean exceededDrainLimit() {
+      return contender instanceof ReportingContender own && own.exceededDrainLimit();
     }
   }
 }

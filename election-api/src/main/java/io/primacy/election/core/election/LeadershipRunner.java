@@ -8,6 +8,7 @@ import io.primacy.election.core.loop.Timer;
 import io.primacy.election.core.session.Decider;
 import io.primacy.election.core.session.Session;
 import io.primacy.election.core.store.CoreContext;
+import io.primacy.election.internal.ReportingContender;
 import io.primacy.election.spi.Registration;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
@@ -92,7 +93,7 @@ public final class LeadershipRunner {
     calls.grant(
         leadership, returned -> context.loop().execute(() -> started(leadership, returned)));
     guarded = session.guard().watch(reason -> tellOfLoss(leadership, reason));
-    slowStart = context.timer(this::warnOfSlowStart);
+    slowStart = context.timer(() -> warnOfSlowStart(contender));
     slowStart.set(context.now() + SLOW_START.toNanos());
     LOG.log(Level.INFO, session.node() + " leads " + election + " with token " + epoch);
   }
@@ -115,7 +116,7 @@ public final class LeadershipRunner {
     }
   }
 
-  private void warnOfSlowStart() {
+  private void warnOfSlowStart(Contender contender) {
     if (slowStart == null) {
       return; // The timer repeats this method if the logger throws.
     }
@@ -123,9 +124,15 @@ public final class LeadershipRunner {
     startHangs = true;
     LOG.log(
         Level.WARNING,
-        ("%s leads %s, but its work is still starting after %d s, and no other node takes over meanwhile."
-                + " If it hangs, take a thread dump, and give the start a timeout.")
-            .formatted(session.node(), election, SLOW_START.toSeconds()));
+        "%s leads %s, but its work is still starting after %d s, and no other node takes over meanwhile. %s"
+            .formatted(
+                session.node(), election, SLOW_START.toSeconds(), slowStartAdvice(contender)));
+  }
+
+  private static String slowStartAdvice(Contender contender) {
+    return contender instanceof ReportingContender own && own.hasStartLimit()
+        ? "It has until its start limit."
+        : "If it hangs, take a thread dump, and give the start a timeout.";
   }
 
   private void cancelSlowStart() {
@@ -142,7 +149,7 @@ public final class LeadershipRunner {
   void stop(EndReason reason) {
     HeldLeadership leadership = requireNonNull(held, "stopped while leading");
     if (isStuck() && leadership.takeGrant()) {
-      reportStopped(leadership); // Its work will never start, so there is nothing to drain.
+      reportStopped(leadership, false); // Its work will never start, so there is nothing to drain.
       return;
     }
     if (reason == EndReason.CONTENDER_FAILED) {
@@ -164,17 +171,22 @@ public final class LeadershipRunner {
     drainLimit = limit;
     EndReason reported = leadership.settleReason(reason);
     calls.publishEnding(leadership, reported);
-    calls.revoke(leadership, reported, () -> reportStopped(leadership));
+    calls.revoke(
+        leadership, reported, () -> reportStopped(leadership, exceededOwnLimit(leadership)));
     isStopping = true;
   }
 
-  private void reportStopped(HeldLeadership leadership) {
+  private static boolean exceededOwnLimit(HeldLeadership leadership) {
+    return leadership.contender() instanceof ReportingContender own && own.exceededDrainLimit();
+  }
+
+  private void reportStopped(HeldLeadership leadership, boolean late) {
     context
         .loop()
         .execute(
             () -> {
               if (holds(leadership)) {
-                listener.stopped(false);
+                listener.stopped(late);
               }
             });
   }

@@ -59,6 +59,8 @@ public final class DrillCommand implements Callable<Integer> {
    * @param withoutLeaderMillis from the end of the old leader's work to the change
    * @param hasOwnLimit whether the old leader publishes its work, so that its own drain limit
    *     counts
+   * @param wasFailback whether failback came before the request. Only the answer to a request says
+   *     how the work stopped.
    */
   private record Change(
       String from,
@@ -68,6 +70,7 @@ public final class DrillCommand implements Callable<Integer> {
       @Nullable Long withoutLeaderMillis,
       long limitMillis,
       boolean hasOwnLimit,
+      boolean wasFailback,
       Optional<WorkStart> start) {
 
     boolean isGood() {
@@ -82,7 +85,15 @@ public final class DrillCommand implements Callable<Integer> {
 
     Change with(Optional<WorkStart> work) {
       return new Change(
-          from, to, outcome, tookMillis, withoutLeaderMillis, limitMillis, hasOwnLimit, work);
+          from,
+          to,
+          outcome,
+          tookMillis,
+          withoutLeaderMillis,
+          limitMillis,
+          hasOwnLimit,
+          wasFailback,
+          work);
     }
 
     boolean isChecked() {
@@ -212,6 +223,7 @@ public final class DrillCommand implements Callable<Integer> {
         gap.isPresent() ? gap.getAsLong() : null,
         timing.drainLimit().plus(timing.lease()).toMillis(),
         hasOwnLimit,
+        outcome.isDone() && !answer.isDone(),
         outcome.isDone()
             ? waiter.await(options, operator, before, Optional.of(to))
             : Optional.empty());
@@ -256,6 +268,12 @@ public final class DrillCommand implements Callable<Integer> {
     StringBuilder text = new StringBuilder();
     for (Change change : changes) {
       text.append(change.sentence()).append(System.lineSeparator());
+      if (change.wasFailback()) {
+        String unchecked =
+            "  Not checked: whether %s stopped within its drain limit, because failback came first. Use a shorter --hold."
+                .formatted(change.from());
+        text.append(Table.wrapped(unchecked, 2)).append(System.lineSeparator());
+      }
       change
           .start()
           .ifPresent(

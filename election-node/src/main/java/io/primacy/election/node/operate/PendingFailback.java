@@ -4,6 +4,7 @@ import io.primacy.election.ElectionView;
 import io.primacy.election.ElectionView.Candidate;
 import io.primacy.election.internal.ElectionDetails.LeadersFailback;
 import io.primacy.election.internal.WorkFailure;
+import io.primacy.election.internal.WorkState;
 import io.primacy.election.service.LeaderState;
 import io.primacy.election.service.internal.ElectionSnapshot;
 import java.util.Optional;
@@ -58,7 +59,10 @@ final class PendingFailback {
           .formatted(Texts.length(failback.limitedFor()), failback.policy().movesPerHour());
     }
     return " until it has been eligible for the failback's hold-off of "
-        + Texts.length(failback.policy().holdOff());
+        + Texts.length(failback.policy().holdOff())
+        + (election.work().equals(Optional.of(WorkState.STARTING))
+            ? ". After an operator's request, that begins when the leader's work is active"
+            : "");
   }
 
   private static int rank(ElectionView view, Candidate candidate) {

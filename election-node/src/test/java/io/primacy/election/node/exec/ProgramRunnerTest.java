@@ -319,6 +319,7 @@ class ProgramRunnerTest {
             "program-killed",
             "program-ended"),
         Set.copyOf(kinds())); // Two threads report the last two.
+    assertTrue(runner.exceededDrainLimit());
     assertEquals(137, runner.closed());
   }
 
@@ -404,6 +405,7 @@ class ProgramRunnerTest {
     awaitStart();
     runner.revoked(leadership, EndReason.CLOSED);
     assertEquals(7, runner.closed());
+    assertFalse(runner.exceededDrainLimit());
 
     ProgramRunner obedient = runner(WORK);
     obedient.granted(leadership);

@@ -7,6 +7,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import com.sun.net.httpserver.HttpServer;
 import io.primacy.election.Timing;
+import io.primacy.election.node.Commands;
+import io.primacy.election.node.Commands.Answer;
 import io.primacy.election.tck.wire.FreePorts;
 import io.primacy.lab.cluster.SupervisedNode.Line;
 import io.primacy.testing.NeedsLinux;
@@ -179,6 +181,71 @@ class ExecTest {
     awaitStatus(200, nodePort, "active");
     node.signal("TERM");
     assertEquals(0, node.awaitExit());
+  }
+
+  @Test
+  @Tag("soak")
+  void aDrillFailsIfAProgramHadToBeKilled() throws Exception {
+    String stubborn = "[sh, -c, \"trap '' TERM; echo started; exec sleep 600\"]";
+    start("n1", stubborn, "ready.output = started").awaitStart(0, "program-ready");
+    start("n2");
+
+    Answer drill = drill("0");
+
+    assertEquals(1, drill.code(), drill.out());
+    assertThat(drill.out()).containsOnlyOnce("did not stop its work within the drain limit");
+  }
+
+  @Test
+  @Tag("soak")
+  void aDrillPassesIfTheStandbyStartsMoreSlowlyThanTheHoldOff() throws Exception {
+    String ready = "ready.output = started";
+    start("n1", program.command(), ready, "primacy.elections = [{ name = ledger, priority = 10 }]")
+        .awaitStart(0, "program-ready");
+    start(
+        "n2",
+        "[sh, -c, \"sleep 8; echo started; exec sleep 600\"]",
+        ready,
+        "primacy.elections = [{ name = ledger, failback.hold-off = 3s }]");
+
+    Answer drill = drill("100");
+
+    assertEquals(0, drill.code(), drill.out());
+    assertThat(drill.out()).contains("The work of n2 is active", "Not checked: whether n2 stopped");
+  }
+
+  @Test
+  @Tag("soak")
+  void theStandbyReplacesAProgramThatHangs() throws Exception {
+    Path answer = cluster.directory().resolve("answer");
+    String alive = "alive { type = script, command = [mkdir, \"%s\"], every = 2s, fall = 2 }";
+    SupervisedNode a = start("n1", program.command(), alive.formatted(answer.resolve("once")));
+    a.awaitStart(0, "program-ready");
+    SupervisedNode b = start("n2");
+    awaitStandby();
+
+    Files.createDirectory(answer); // The check passes once, and never again.
+
+    b.awaitStart(0, "program-ready");
+    assertEquals(List.of(), program.overlaps());
+    assertThat(operate("status").out()).contains("primacy.exec.alive failed");
+  }
+
+  private Answer drill(String hold) {
+    awaitStandby();
+    return operate("drill", "ledger", "--hold", hold, "--reason", "test", "--yes");
+  }
+
+  private void awaitStandby() {
+    await("n2 can take over")
+        .pollInterval(Duration.ofSeconds(1))
+        .until(() -> operate("stop-check", "n1").code() == 0);
+  }
+
+  private Answer operate(String... command) {
+    List<String> words = new ArrayList<>(List.of(command));
+    words.addAll(List.of("--config", cluster.directory().resolve("n1.conf").toString()));
+    return Commands.run(words.toArray(String[]::new));
   }
 
   /** Listens when the first file exists, and can answer requests when the second one exists. */

@@ -5,21 +5,29 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Map.entry;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.primacy.election.Actor;
 import io.primacy.election.Candidacy;
 import io.primacy.election.Candidacy.Failback;
+import io.primacy.election.Elections;
+import io.primacy.election.Operations;
 import io.primacy.election.spi.Environment;
 import io.primacy.election.tck.sim.SimulatedStore;
 import io.primacy.spring.Instance;
+import io.primacy.spring.LeadershipEvent;
 import io.primacy.spring.PrimacyAutoConfiguration;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
 import org.springframework.boot.env.YamlPropertySourceLoader;
+import org.springframework.context.event.EventListener;
 import org.springframework.core.env.PropertySource;
 import org.springframework.core.env.SystemEnvironmentPropertySource;
 import org.springframework.core.io.ByteArrayResource;
@@ -56,6 +64,51 @@ final class CandidacyPropertiesTest {
         await("big leads").until(big::leads);
         assertThat(small.leads()).isFalse();
       }
+    }
+  }
+
+  @ImportAutoConfiguration(PrimacyAutoConfiguration.class)
+  static class SlowToStart {
+    final CompletableFuture<Boolean> wasCutShort = new CompletableFuture<>();
+
+    @EventListener
+    void load(LeadershipEvent.Granted granted) {
+      wasCutShort.complete(
+          granted
+              .leadership()
+              .ending()
+              .thenApply(reason -> true)
+              .toCompletableFuture()
+              .completeOnTimeout(false, 3, TimeUnit.SECONDS)
+              .join());
+    }
+  }
+
+  @Test
+  @Tag("slow")
+  void failbackLetsARequestedStartFinish() throws Exception {
+    String failback = "primacy.elections[0].failback.hold-off=50ms";
+    String lease = "primacy.election.timing.lease=4s";
+    try (SimulatedStore store = SimulatedStore.in(Environment.system());
+        Instance big =
+            Instance.start(
+                    store, "big", Application.class, lease, "primacy.elections[0].priority=10")
+                .onceLeading();
+        Instance small = Instance.start(store, "small", SlowToStart.class, lease, failback)) {
+      String election = big.awaitLeadership().election();
+      Operations operations = big.bean(Elections.class).operations();
+      Actor alice = new Actor("alice", "drill");
+      await("small takes over")
+          .until(
+              () ->
+                  operations
+                      .handOver(election, "small", alice)
+                      .toCompletableFuture()
+                      .join()
+                      .isDone());
+
+      assertThat(small.bean(SlowToStart.class).wasCutShort.get(2, TimeUnit.MINUTES)).isFalse();
+      await("big leads again").until(big::leads);
     }
   }
 

@@ -6,12 +6,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.primacy.election.Actor;
 import io.primacy.election.Candidacy;
 import io.primacy.election.ElectionView;
+import io.primacy.election.EndReason;
 import io.primacy.election.HandoverOutcome;
 import io.primacy.election.LeaderElection;
+import io.primacy.election.Leadership;
 import io.primacy.election.Timing;
 import io.primacy.election.core.record.ElectionRecord;
 import io.primacy.election.internal.ElectionDetails;
 import io.primacy.election.internal.Internals;
+import io.primacy.election.internal.ReportingContender;
 import io.primacy.election.internal.WorkState;
 import io.primacy.election.spi.ElectionBackend.RecordKey;
 import io.primacy.testing.LogCapture;
@@ -137,10 +140,58 @@ class ElectionNotesTest extends ManualNodeFixture {
 
       passWithoutCallbacks(120_000);
       assertThat(text(LEDGER)).contains("state=starting");
-      assertThat(log.messages()).singleElement().asString().contains("still starting");
+      assertThat(log.messages())
+          .singleElement()
+          .asString()
+          .contains("still starting", "give the start a timeout");
     }
     pass(100);
     assertThat(text(LEDGER)).contains("state=active");
+  }
+
+  @Test
+  void aSlowStartWithALimitIsNotAdvisedToGetOne() {
+    try (LogCapture log = LogCapture.of(Level.WARNING, "io.primacy.election.core.election")) {
+      node.election("ledger").campaign(Candidacy.plain(), new LimitedWork());
+      passWithoutCallbacks(40_000);
+
+      assertThat(log.messages())
+          .singleElement()
+          .asString()
+          .contains("until its start limit")
+          .doesNotContain("timeout");
+    }
+  }
+
+  @Test
+  void anOperatorLearnsThatWorkWasEndedAtItsOwnDrainLimit() {
+    node.election("ledger").campaign(Candidacy.plain(), new LimitedWork());
+    pass(100);
+    Node other = open("n2");
+    join(other);
+
+    var outcome = other.operations().handOver("ledger", "n2", ALICE);
+    pass(3_000);
+
+    assertThat(outcome).isCompletedWithValue(HandoverOutcome.DRAIN_TOO_LONG);
+  }
+
+  private static final class LimitedWork implements ReportingContender {
+    @Override
+    public void granted(Leadership leadership) {}
+
+    @Override
+    public void revoked(Leadership leadership, EndReason reason) {}
+
+    @Override
+    public boolean hasStartLimit() {
+      return true;
+    }
+
+    @Override
+    public boolean exceededDrainLimit() {
+      return true;
+    }
   }
 
   @Test

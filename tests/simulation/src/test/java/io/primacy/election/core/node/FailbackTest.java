@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.primacy.election.Actor;
 import io.primacy.election.Candidacy;
 import io.primacy.election.Candidacy.Failback;
 import io.primacy.election.spi.ElectionBackend.RecordKey;
@@ -59,6 +60,61 @@ class FailbackTest extends ManualNodeFixture {
 
     renewForSeconds(60);
     assertTrue(isLeader());
+  }
+
+  @Test
+  void afterAnOperatorsRequestTheHoldOffBeginsWhenTheWorkIsActive() {
+    beginStartOnRequest();
+    startForSeconds(120);
+
+    pass(29_000);
+    assertTrue(isLeader());
+
+    pass(4_000);
+    assertThat(text(LEDGER)).contains("holder node=n2", "cause=failback");
+  }
+
+  @Test
+  void aRequestedStartThatHangsDelaysTheHoldOffByTenMinutes() {
+    beginStartOnRequest();
+
+    startForSeconds(625);
+    assertThat(text(LEDGER)).contains("holder node=n1", "state=starting");
+
+    startForSeconds(60);
+    assertThat(text(LEDGER)).contains("holder node=n2", "cause=failback");
+  }
+
+  @Test
+  void withoutARequestASlowStartIsCutShort() {
+    node.election("ledger").campaign(Candidacy.plain().withFailback(AFTER_30_SECONDS), nobody);
+    startForSeconds(1);
+    open("n2").election("ledger").campaign(Candidacy.plain().withPriority(10), nobody);
+
+    startForSeconds(90);
+
+    assertThat(text(LEDGER)).contains("holder node=n2", "cause=failback");
+  }
+
+  /** The better node n2 hands over. */
+  private void beginStartOnRequest() {
+    open("n2").election("ledger").campaign(Candidacy.plain().withPriority(10), nobody);
+    pass(100);
+    node.election("ledger").campaign(Candidacy.plain().withFailback(AFTER_30_SECONDS), nobody);
+    pass(3_000);
+    node.operations().handOver("ledger", "n1", new Actor("alice", "drill"));
+    for (int step = 0; step < 1_000 && !isLeader(); step++) {
+      threads.pass(10);
+      loop.pass(10);
+    }
+    assertTrue(isLeader());
+  }
+
+  /** While only the event loop runs, no contender returns. */
+  private void startForSeconds(int seconds) {
+    for (int i = 0; i < seconds * 10; i++) {
+      loop.pass(100);
+    }
   }
 
   private void leadWith(Failback failback) {
