@@ -123,6 +123,15 @@ public final class ProgramEvents {
         .with("reason", reason);
   }
 
+  /** Whatever only the stop command undoes can now be active on two machines. */
+  public static NodeEvent stopCommandSkipped() {
+    return NodeEvent.of(
+        "program-stop-command-skipped",
+        "WARNING: the program has ended without primacy.exec.stop-command, which runs only in an"
+            + " orderly stop. A service, container or address that only this command removes is"
+            + " still active here. See docs/start/exec.md");
+  }
+
   /** The output of the program cannot be written. Reported once for each program. */
   public static NodeEvent outputLost(String election, long token, String reason) {
     return NodeEvent.of(

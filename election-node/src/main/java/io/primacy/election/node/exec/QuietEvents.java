@@ -27,6 +27,7 @@ public record QuietEvents(EventSink target, OnceOptions options) implements Even
           "program-pipeline-finishing",
           "program-killed",
           "program-killed-by-supervisor",
+          "program-stop-command-skipped",
           "program-still-exists",
           "program-output-lost",
           "staying",

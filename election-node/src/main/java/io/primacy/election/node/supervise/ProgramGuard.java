@@ -36,6 +36,7 @@ final class ProgramGuard implements AutoCloseable {
   private final ProcessGroup group;
   private final long lease;
   private final long killBefore;
+  private final boolean hasStopCommand;
   private final EventSink events;
   private final TimeSource time = Environment.system().time();
 
@@ -55,6 +56,7 @@ final class ProgramGuard implements AutoCloseable {
     this.group = group;
     this.lease = node.elections().timing().lease().toNanos();
     this.killBefore = node.exec().killBefore().toNanos();
+    this.hasStopCommand = !node.exec().stopCommand().isEmpty();
     this.events = events;
   }
 
@@ -134,12 +136,19 @@ final class ProgramGuard implements AutoCloseable {
     if (!reported) {
       reported = true;
       events.accept(SupervisorEvents.programKilled());
+      if (hasStopCommand) {
+        events.accept(ProgramEvents.stopCommandSkipped());
+      }
     }
   }
 
   /** Begins to end the program of a dead node. */
   void kill() {
+    boolean skipsStopCommand = hasStopCommand && group.isRunning();
     group.kill();
+    if (skipsStopCommand) {
+      events.accept(ProgramEvents.stopCommandSkipped());
+    }
   }
 
   /** Ends the program of a dead node. Returns when all of its processes have ended. */

@@ -632,6 +632,20 @@ class ProgramRunnerTest {
     assertEquals(137, runner.closed());
   }
 
+  @ParameterizedTest
+  @CsvSource({"HANDED_OVER, false, 0", "LEASE_EXPIRED, false, 1", "NOT_ELIGIBLE, true, 1"})
+  void anEndWithoutTheStopCommandIsReported(EndReason reason, boolean crashes, int reports)
+      throws Exception {
+    settings = "exec.stop-command = [sh, -c, \"kill $PRIMACY_PID\"]";
+    ProgramRunner runner = runner(crashes ? "exit 3" : WORK);
+    runner.granted(leadership);
+    await().until(() -> kinds().contains(crashes ? "program-ended" : "program-ready"));
+
+    runner.revoked(leadership, reason);
+
+    assertThat(kinds()).filteredOn("program-stop-command-skipped"::equals).hasSize(reports);
+  }
+
   private void checkAliveWith(String script) {
     settings +=
         """

@@ -1,5 +1,6 @@
 package io.primacy.election.node.supervise;
 
+import static io.primacy.testing.Await.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -49,7 +50,7 @@ class ProgramGuardTest {
               election { node = n1, provider = zookeeper, zookeeper.connect = "127.0.0.1:1" }
               election.timing.lease = %dms
               elections = [ { name = ledger } ]
-              exec.kill-before = 2s
+              exec { kill-before = 2s, stop-command = [stop-ledger] }
             }
             """
                 .formatted(LEASE.toMillis()));
@@ -77,6 +78,21 @@ class ProgramGuardTest {
     assertEquals(1, children.size());
     children.get(0).onExit().get(120, TimeUnit.SECONDS);
     assertEquals("program-killed-by-supervisor", events.get(0).kind());
+    await().until(() -> events.size() > 1);
+    assertEquals("program-stop-command-skipped", events.get(1).kind());
+  }
+
+  @Test
+  void theEndOfANodeSkipsTheStopCommandOnlyIfItsProgramRuns() {
+    lease(LEASE, LEASE);
+    guard.handleMessage("program " + program.pid());
+
+    guard.kill();
+    guard.end();
+    guard.kill();
+
+    assertEquals(
+        List.of("program-stop-command-skipped"), events.stream().map(NodeEvent::kind).toList());
   }
 
   @Test
