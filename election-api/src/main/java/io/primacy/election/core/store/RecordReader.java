@@ -176,6 +176,11 @@ public abstract class RecordReader {
     retry.atLatest(context.now() + nanos);
   }
 
+  /** Whether it is open, and no read or write is about to show the record. */
+  boolean isIdle() {
+    return !closed && !reading && !held;
+  }
+
   boolean isClosed() {
     return closed;
   }

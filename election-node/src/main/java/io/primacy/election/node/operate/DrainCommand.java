@@ -11,7 +11,6 @@ import io.primacy.election.service.internal.ElectionSnapshot;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -98,9 +97,7 @@ public final class DrainCommand extends DirectiveCommand {
           .map(SuccessionPreview::election)
           .filter(election -> election.idle().isEmpty())
           .map(ElectionSnapshot::name)
-          .forEach(
-              election ->
-                  operator.awaitHandover(election, noLongerLeads(operator, election, name)));
+          .forEach(election -> operator.awaitHandoverFrom(election, name));
     } catch (CommandException e) {
       throw new CommandException(
           ExitCode.NO,
@@ -114,7 +111,7 @@ public final class DrainCommand extends DirectiveCommand {
       OperatorSession operator, List<String> withoutSuccessor, String name) {
     List<String> withoutLeader =
         withoutSuccessor.stream()
-            .filter(election -> operator.view(election).leader().isEmpty())
+            .filter(election -> operator.current(election).leader().isEmpty())
             .toList();
     if (!withoutLeader.isEmpty()) {
       throw new CommandException(
@@ -246,20 +243,5 @@ public final class DrainCommand extends DirectiveCommand {
         .distinct()
         .map(sentence -> sentence + " ")
         .collect(Collectors.joining());
-  }
-
-  private static CompletableFuture<ElectionView> noLongerLeads(
-      OperatorSession operator, String election, String name) {
-    CompletableFuture<ElectionView> changed = new CompletableFuture<>();
-    operator
-        .elections()
-        .election(election)
-        .observe(
-            view -> {
-              if (view.leader().filter(leader -> leader.node().equals(name)).isEmpty()) {
-                changed.complete(view);
-              }
-            });
-    return changed;
   }
 }

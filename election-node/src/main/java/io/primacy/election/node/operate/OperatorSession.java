@@ -581,6 +581,11 @@ final class OperatorSession implements AutoCloseable {
 
   /** Waits for a handover, and starts again whenever it finds a live leader that is stopping. */
   <T> T awaitHandover(String election, CompletionStage<T> stage) {
+    return awaitHandover(election, stage, view -> {});
+  }
+
+  private <T> T awaitHandover(
+      String election, CompletionStage<T> stage, Consumer<ElectionView> polled) {
     Timing timing = config().timing();
     CompletableFuture<Boolean> done = stage.toCompletableFuture().handle((result, failure) -> true);
     Snapshots snapshots = snapshots();
@@ -590,6 +595,7 @@ final class OperatorSession implements AutoCloseable {
         LONGEST_WALK,
         done.copy().completeOnTimeout(false, timing.lease().toNanos(), TimeUnit.NANOSECONDS))) {
       Optional<ElectionSnapshot> found = snapshots.electionIfPossible(election);
+      found.map(ElectionSnapshot::view).ifPresent(polled);
       Duration lease =
           found.stream()
               .flatMap(each -> each.sessions().values().stream())
@@ -606,6 +612,19 @@ final class OperatorSession implements AutoCloseable {
       }
     }
     return await("change the leader", stage);
+  }
+
+  /** Waits until a node no longer leads, even if the hint about that is lost. */
+  void awaitHandoverFrom(String election, String node) {
+    CompletableFuture<ElectionView> changed = new CompletableFuture<>();
+    Consumer<ElectionView> check =
+        view -> {
+          if (view.leader().filter(leader -> leader.node().equals(node)).isEmpty()) {
+            changed.complete(view);
+          }
+        };
+    elections.election(election).observe(check::accept);
+    awaitHandover(election, changed, check);
   }
 
   /** Returns when another node leads, or when the limit is over. */

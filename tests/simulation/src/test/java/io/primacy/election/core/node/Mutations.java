@@ -44,7 +44,7 @@ public record Mutations(Safety safety, Defect defect) {
   FaultyStore newStore(SeededScheduler scheduler) {
     FaultyStore store = new FaultyStore(scheduler);
     store.faults.ignoresVersions = defect == Defect.STORE_IGNORES_VERSIONS;
-    store.faults.losesHints = defect == Defect.STORE_LOSES_HINTS;
+    store.faults.hintLoss = defect == Defect.STORE_LOSES_HINTS ? 0.3 : 0;
     return store;
   }
 

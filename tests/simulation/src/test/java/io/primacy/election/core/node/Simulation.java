@@ -4,6 +4,8 @@ import io.primacy.election.ElectionView;
 import io.primacy.election.Leadership;
 import io.primacy.election.SessionView;
 import io.primacy.election.Timing;
+import io.primacy.election.spi.ElectionBackend.RecordKey;
+import io.primacy.election.spi.ElectionBackend.StoredRecord;
 import io.primacy.election.tck.sim.FaultyStore;
 import io.primacy.election.tck.sim.SeededScheduler;
 import java.time.Duration;
@@ -30,7 +32,9 @@ final class Simulation {
     /** Writes take up to half a lease during the faults, and a third of a lease afterwards. */
     SLOW_WRITES,
     /** Nodes write in batches, as on an SQL store. Batches or rows are slow during the faults. */
-    BATCHED_WRITES
+    BATCHED_WRITES,
+    /** The store loses some or all hints during the faults. */
+    LOST_HINTS
   }
 
   static final long LEASE = 200_000_000; // 200 ms, in true nanoseconds.
@@ -39,6 +43,9 @@ final class Simulation {
   /* Long enough for the slowest recovery: the expiry of a lease, the backoff of a failed contender, and a call that was in progress when the faults ended. */
   private static final long HEALING = 10 * LEASE;
   private static final long CLEARING = 4 * LEASE;
+
+  /** The promised limit for a lost hint, which a shorter lease does not lower. */
+  private static final long REREADING = Duration.ofSeconds(30).toNanos();
 
   private final SeededScheduler scheduler;
   private final FaultyStore store;
@@ -50,6 +57,7 @@ final class Simulation {
   private final List<String> elections;
   private final RandomFaults faults;
   private final boolean slowWrites;
+  private final boolean losesHints;
 
   Simulation(long seed, Mutations mutations, boolean keepNotes) {
     this(seed, Scenario.PLAIN, mutations, keepNotes);
@@ -64,6 +72,7 @@ final class Simulation {
     cluster.batchesWrites = scenario == Scenario.BATCHED_WRITES;
     store.onCommit(new CommitChecker(cluster));
     this.slowWrites = scenario == Scenario.SLOW_WRITES;
+    this.losesHints = scenario == Scenario.LOST_HINTS;
     this.elections = scheduler.chance(0.3) ? List.of("ledger", "orders") : List.of("ledger");
     int size = 2 + scheduler.random.nextInt(2);
     for (int i = 1; i <= size; i++) {
@@ -99,9 +108,16 @@ final class Simulation {
     for (long at = 0; cluster.batchesWrites && at < faultsEnd; at += 2 * LEASE) {
       scheduler.schedule(at, this::slowDownBatches);
     }
+    if (losesHints) {
+      store.faults.hintLoss = scheduler.chance(0.3) ? 1 : scheduler.random.nextDouble();
+      scheduler.schedule(faultsEnd, () -> store.faults.hintLoss = 0);
+    }
     runUntil(faultsEnd);
     heal();
     runFor(CLEARING + HEALING);
+    if (losesHints) {
+      awaitRereads(faultsEnd + REREADING);
+    }
     requireLeaders();
     requireNoOpenRequest();
     requireFailback();
@@ -156,6 +172,25 @@ final class Simulation {
     }
     // By then, every operator command from the time of the faults has completed or failed.
     scheduler.schedule(CLEARING, faults::clear);
+  }
+
+  /* Most runs heal through a later hint, and the whole limit is 150 leases. */
+  private void awaitRereads(long limit) {
+    while (checker.violation() == null
+        && scheduler.now() + HEALING < limit
+        && elections.stream().anyMatch(this::hasOutdatedView)) {
+      runFor(LEASE);
+    }
+    runFor(HEALING);
+  }
+
+  private boolean hasOutdatedView(String election) {
+    long stored =
+        store.current(new RecordKey("elections", election)).map(StoredRecord::version).orElse(0L);
+    return nodes.stream()
+        .filter(SimulatedNode::isUp)
+        .flatMap(node -> node.election(election).view().stream())
+        .anyMatch(view -> view.version() != stored);
   }
 
   private void requireLeaders() {

@@ -68,6 +68,15 @@ class SimulationTest {
   }
 
   @Test
+  @Tag("slow")
+  void noSeedBreaksAPropertyIfHintsAreLost() {
+    requireSound(
+        Scenario.LOST_HINTS,
+        Long.getLong("simulation.first", 1),
+        Long.getLong("simulation.seeds", FEW / 10));
+  }
+
+  @Test
   @Tag("soak")
   void noSeedBreaksAPropertyIfWritesAreBatched() {
     requireSound(
@@ -84,6 +93,7 @@ class SimulationTest {
     requireSound(Scenario.CHANGING_LEASES, FEW + 1, MANY - FEW);
     requireSound(Scenario.OLD_RECORDS, FEW + 1, MANY - FEW);
     requireSound(Scenario.SLOW_WRITES, FEW / 4 + 1, MANY - FEW);
+    requireSound(Scenario.LOST_HINTS, FEW / 10 + 1, FEW);
   }
 
   private static void requireSound(Scenario scenario, long first, long seeds) {

@@ -55,6 +55,7 @@ final class FaultyConnection implements ElectionBackend {
     if (isExempt(key)) {
       return CompletableFuture.completedFuture(store.current(key));
     }
+    link.reads++;
     CompletableFuture<Optional<StoredRecord>> answer = new CompletableFuture<>();
     machine.schedule(callTimeout, () -> answer.completeExceptionally(timeout));
     if (!losesRequest()) {
@@ -130,8 +131,8 @@ final class FaultyConnection implements ElectionBackend {
 
   /** Sends a hint. A cut or a stall delays it, but does not lose it. */
   void hintLater(RecordKey key, Change change) {
-    if (watches.containsKey(key) && !(faults.losesHints && scheduler.chance(0.3))) {
-      machine.schedule(scheduler.delay(faults.latency * 2), () -> deliverHint(key, change));
+    if (watches.containsKey(key) && !losesHint()) {
+      machine.schedule(travelTime(faults.latency * 2), () -> deliverHint(key, change));
     }
   }
 
@@ -164,6 +165,11 @@ final class FaultyConnection implements ElectionBackend {
     return !faults.affectsStoreState && key.equals(StoreState.KEY);
   }
 
+  /* Draws no random number unless it must, so that known seeds stay valid. */
+  private boolean losesHint() {
+    return link.losesHints || (faults.hintLoss > 0 && scheduler.chance(faults.hintLoss));
+  }
+
   private boolean losesRequest() {
     return closed || link.cutOff || scheduler.chance(faults.loss);
   }
@@ -175,12 +181,18 @@ final class FaultyConnection implements ElectionBackend {
             request.run();
           }
         };
-    scheduler.schedule(scheduler.delay(faults.latency), () -> store.receive(unlessWiped));
+    scheduler.schedule(travelTime(faults.latency), () -> store.receive(unlessWiped));
   }
 
   private void reply(Runnable answer) {
     if (!link.cutOff && !scheduler.chance(faults.loss)) {
-      machine.schedule(scheduler.delay(faults.latency), answer);
+      machine.schedule(travelTime(faults.latency), answer);
     }
+  }
+
+  private long travelTime(long mean) {
+    return faults.hasSteadyLatency
+        ? (long) (mean * scheduler.random.nextDouble(0.75, 1.25))
+        : scheduler.delay(mean);
   }
 }

@@ -31,6 +31,9 @@ public final class FaultyStore {
     /** The mean delay of a message. */
     public long latency = 500_000;
 
+    /** Keeps each message within a quarter of its mean. Otherwise its delay has no upper limit. */
+    public boolean hasSteadyLatency;
+
     /** How long a write takes in addition to the latency. */
     public long writeTime;
 
@@ -52,13 +55,15 @@ public final class FaultyStore {
     /** A defect for mutants: some writes ignore the expected version. */
     public boolean ignoresVersions;
 
-    /** A defect for mutants: some hints are never delivered. */
-    public boolean losesHints;
+    /** The share of hints that are never delivered. No correct store loses any. */
+    public double hintLoss;
   }
 
   /** The network between one host and the store. It outlives the processes of that host. */
   public static final class Link {
     public boolean cutOff;
+    public boolean losesHints;
+    public int reads;
   }
 
   /** Is told of each write that replaces a record. */
