@@ -323,17 +323,34 @@ class ShardsSimulationTest {
   /**
    * The shards of each node go to the one before it, which has just started. On a slow network, the
    * standbys must not be faster, because then each shard would move twice.
+   *
+   * <p>The latency is steady, because a node that leaves waits only a quarter of the lease for a
+   * plan, and little longer for the next owner's renewal. If one message can take any time, some
+   * seeds exceed those limits, and the standbys rightly take over.
    */
   @Test
   void aSlowNetworkCausesNoMoreMovesInARollingRestart() {
-    int moves = movesInARollingRestart(Duration.ofNanos(500_000));
-    assertThat(moves).as(moves + " moves").isLessThanOrEqualTo(45);
-    assertEquals(moves, movesInARollingRestart(Duration.ofMillis(50)));
+    requireSameMovesOnASlowNetwork(Long.getLong("simulation.first", 1));
+  }
+
+  @Test
+  @Tag("soak")
+  void noSeedCausesMoreMovesInARollingRestartOnASlowNetwork() {
+    LongStream.rangeClosed(1, 100).forEach(ShardsSimulationTest::requireSameMovesOnASlowNetwork);
+  }
+
+  private static void requireSameMovesOnASlowNetwork(long seed) {
+    int moves = movesInARollingRestart(seed, Duration.ofNanos(500_000));
+    assertThat(moves).as("moves with seed " + seed).isLessThanOrEqualTo(45);
+    assertEquals(moves, movesInARollingRestart(seed, Duration.ofMillis(50)), "seed " + seed);
+  }
+
+  private static ShardCluster settledCluster(int shards) {
+    return settledCluster(Long.getLong("simulation.first", 1), shards);
   }
 
   /** Five nodes own the shards, and nothing moves any more. */
-  private static ShardCluster settledCluster(int shards) {
-    long seed = Long.getLong("simulation.first", 1);
+  private static ShardCluster settledCluster(long seed, int shards) {
     Duration lease = Duration.ofSeconds(4);
     ShardCluster cluster = new ShardCluster(seed, shards, lease, ShardRules.RULES, Mutations.NONE);
     IntStream.rangeClosed(1, 5).forEach(i -> cluster.join("n" + i));
@@ -344,8 +361,9 @@ class ShardsSimulationTest {
     return cluster;
   }
 
-  private static int movesInARollingRestart(Duration latency) {
-    ShardCluster cluster = settledCluster(30);
+  private static int movesInARollingRestart(long seed, Duration latency) {
+    ShardCluster cluster = settledCluster(seed, 30);
+    cluster.store.faults.hasSteadyLatency = true;
     long patience = 20 * cluster.lease;
     cluster.store.faults.latency = latency.toNanos();
     int before = cluster.grants;
