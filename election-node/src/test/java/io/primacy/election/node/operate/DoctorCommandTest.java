@@ -61,8 +61,8 @@ class DoctorCommandTest {
 
   @ParameterizedTest
   @CsvSource({
-    "a+ b- c-, NOTE",
-    "a- b- c-, NOTE",
+    "a+ b- c-, BAD",
+    "a- b- c-, BAD",
     "a+ b+ c-, BAD",
     "a+ b+ c+, GOOD",
     "a~ b~ c~, BAD",
