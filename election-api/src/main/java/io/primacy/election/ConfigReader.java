@@ -20,6 +20,7 @@ import io.primacy.election.ConfigurationException.Problem;
 import io.primacy.election.ElectionsConfig.OldStore;
 import io.primacy.election.internal.GeneralSettings;
 import io.primacy.election.internal.ProviderNames;
+import io.primacy.election.internal.TrailingComment;
 import io.primacy.election.internal.UnlistedSettings;
 import io.primacy.election.spi.ElectionProvider;
 import io.primacy.election.spi.Nearest;
@@ -145,6 +146,13 @@ final class ConfigReader {
             prefix + setting.name());
       }
     }
+  }
+
+  static void reportComments(Map<String, String> given) {
+    given.forEach(
+        (key, value) ->
+            TrailingComment.warning(GeneralSettings.fullKey(key), String.valueOf(value))
+                .ifPresent(warning -> LOG.log(Level.WARNING, "{0}", warning)));
   }
 
   private Optional<String> identity(Settings general) {

@@ -84,6 +84,7 @@ public final class ElectionsConfig {
    *     durations that contradict each other, an unknown provider
    */
   public static ElectionsConfig parse(Map<String, String> keysAndValues) {
+    ConfigReader.reportComments(keysAndValues);
     return parse(keysAndValues, Providers.onClassPath());
   }
 

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import io.primacy.testing.LogCapture;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.logging.Level;
 import org.junit.jupiter.api.Test;
@@ -149,6 +150,21 @@ class ElectionsConfigTest extends LakeConfigurations {
       assertThat(log.records())
           .extracting(line -> line.getParameters()[0])
           .containsExactly("primacy.election.namespace");
+    }
+  }
+
+  @Test
+  void aCommentInAValueGetsAWarningEvenIfTheConfigurationIsRefused() {
+    try (LogCapture log = LogCapture.of(Level.WARNING, ConfigReader.class)) {
+      assertThrows(
+          ConfigurationException.class,
+          () -> ElectionsConfig.parse(Map.of("election.lake.password", "hunter2 # old")));
+      assertThat(log.records())
+          .extracting(line -> line.getParameters()[0])
+          .singleElement()
+          .asString()
+          .contains("primacy.election.lake.password", "comment")
+          .doesNotContain("hunter2");
     }
   }
 

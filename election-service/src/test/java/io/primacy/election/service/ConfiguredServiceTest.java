@@ -173,6 +173,17 @@ final class ConfiguredServiceTest {
   }
 
   @Test
+  void aCommentAfterAPasswordGetsAWarningWithoutIt() throws IOException {
+    parse(NODE + SECTIONS + "primacy.database.servers.a.password = hidden # old");
+
+    assertThat(log.messages())
+        .singleElement()
+        .asString()
+        .contains("a.password", "comment")
+        .doesNotContain("hidden");
+  }
+
+  @Test
   void numbersGetAWarningOnlyAsArguments() {
     Map<String, ?> checks =
         Map.of(

@@ -5,6 +5,7 @@ import com.typesafe.config.ConfigOriginFactory;
 import com.typesafe.config.ConfigValue;
 import io.primacy.election.ConfigurationException;
 import io.primacy.election.Providers;
+import io.primacy.election.internal.TrailingComment;
 import io.primacy.election.node.backends.InstalledBackends;
 import io.primacy.election.service.internal.config.ByteOrderMark;
 import io.primacy.election.service.internal.config.FlatSettings;
@@ -204,6 +205,7 @@ final class ApplicationFile {
     Properties properties = load(text);
     Map<String, Object> all = new ByteOrderMark(properties).all();
     if (all.get("spring.application.name") instanceof String name) {
+      TrailingComment.warning("spring.application.name", name).ifPresent(NodeConfig::warn);
       properties.putAll(all); // Spring sees past a byte-order mark.
       // The starter's default. In "default", a command would miss the nodes.
       properties.putIfAbsent(

@@ -299,6 +299,52 @@ class ApplicationFileTest {
         .hasMessageNotContainingAny("quotes", "HOCON");
   }
 
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "primacy.election.zookeeper.root = /hidden   # from the administrator",
+        "primacy.election.zookeeper.auth = a:hidden ! old",
+        "primacy.elections[0].attributes.site = hidden // north",
+        "primacy.exec.command[0] = hidden # the server"
+      })
+  void aNodeAndItsCommandsWarnAboutACommentInAValue(String line) throws IOException {
+    NodeConfig.read(properties(PROPERTIES + line));
+    read("a.properties", PROPERTIES + line);
+
+    assertThat(warnings())
+        .hasSize(2)
+        .allSatisfy(
+            warning ->
+                assertThat(warning)
+                    .contains("a.properties:5", line.split(" ", 2)[0], "comment")
+                    .doesNotContain("hidden"));
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "primacy.election.zookeeper.auth = a:sec#ret!",
+        "primacy.elections[0].attributes.url = http://a/#top",
+        "primacy.elections[0].attributes.rule = a != b",
+        "primacy.exec.command[0] = sh\nprimacy.exec.command[1] = while ! true; do :; done"
+      })
+  void otherUsesOfTheseCharactersGetNoWarning(String line) throws IOException {
+    NodeConfig.read(properties(PROPERTIES + line));
+
+    assertThat(warnings()).isEmpty();
+  }
+
+  @Test
+  void aNodeWarnsAboutSpacesAfterAnArgument() throws IOException {
+    NodeConfig.read(
+        properties(PROPERTIES + "primacy.exec.command[0] = sleep\nprimacy.exec.command[1] = 5 "));
+
+    assertThat(warnings())
+        .singleElement()
+        .asString()
+        .contains("a.properties:6", "primacy.exec.command[1]", "spaces at the end");
+  }
+
   @Test
   void aNodeWarnsThatPropertiesHaveNoVariables() throws IOException {
     NodeConfig.read(properties(PROPERTIES + "primacy.election.zookeeper.auth = a:${hidden}"));

@@ -2,6 +2,7 @@ package io.primacy.election.service.internal.config;
 
 import io.primacy.election.ConfigurationException;
 import io.primacy.election.ConfigurationException.Problem;
+import io.primacy.election.internal.TrailingComment;
 import io.primacy.election.spi.Excerpt;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -140,6 +141,11 @@ public final class FlatSettings {
           key
               + ": the spaces at the end belong to this value. Remove them if you did not mean them.");
     }
+  }
+
+  /** A warning about syntax that Java properties leave in a value. */
+  public static Optional<String> misread(String key, String value) {
+    return misreadDirectory(key, value).or(() -> TrailingComment.warning(key, value));
   }
 
   /** A warning about syntax that Java properties leave in the name of a directory. */

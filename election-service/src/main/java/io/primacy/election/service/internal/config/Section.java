@@ -412,13 +412,11 @@ public final class Section {
       problems.add(fullKey, value.origin, fullKey + " is null. Give it a value or leave it out.");
     }
     origins.put(name, value.origin);
-    if (isFlat()) {
-      FlatSettings.misreadDirectory(full(name), value.asText())
-          .ifPresent(sentence -> problems.warn(full(name), value.origin, sentence));
-    }
+    warnIfMisread(name, value);
     value.elements.forEach(
         (index, element) -> {
           values.put(name + "[" + index + "]", read(name, element));
+          warnIfMisread(name + "[" + index + "]", element);
           if (!element.isText()) {
             nested.add(name);
           }
@@ -429,6 +427,16 @@ public final class Section {
       String sentence =
           " is set both as one value and as a list, which wins. Remove one of the two.";
       problems.warn(full(name), value.origin, full(name) + sentence);
+    }
+  }
+
+  private void warnIfMisread(String name, SettingTree value) {
+    if (isFlat() && value.written != null) {
+      FlatSettings.misread(full(name), value.written)
+          .ifPresent(sentence -> problems.warn(full(name), value.origin, sentence));
+      if (name.contains("command[")) { // A program gets its arguments unchanged.
+        FlatSettings.checkVerbatim(full(name), value.written, value.origin, problems);
+      }
     }
   }
 

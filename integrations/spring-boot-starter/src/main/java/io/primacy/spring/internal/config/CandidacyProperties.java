@@ -5,6 +5,7 @@ import static io.primacy.spring.internal.config.ElectionProperties.lettersAndDig
 import io.primacy.election.Candidacy;
 import io.primacy.election.ConfigurationException;
 import io.primacy.election.Names;
+import io.primacy.election.internal.TrailingComment;
 import io.primacy.election.service.ServiceConfig;
 import io.primacy.election.spi.Excerpt;
 import io.primacy.spring.internal.StartupException;
@@ -143,6 +144,7 @@ final class CandidacyProperties {
       String setting = setting(key);
       String value = binder.bind(key, Bindable.of(String.class), numbers).orElse("");
       String yamlText = numbers.written().get(key.toString());
+      TrailingComment.warning(key.toString(), value).ifPresent(warnings::add);
       if (setting.equals(NAME)) {
         PropertyWarnings.misreadNumber(key.toString(), value, yamlText).ifPresent(warnings::add);
       } else if (yamlText != null && !setting.equals("eligible")) {

@@ -5,6 +5,7 @@ import io.primacy.election.ConfigurationException.Problem;
 import io.primacy.election.Elections;
 import io.primacy.election.ElectionsConfig;
 import io.primacy.election.Names;
+import io.primacy.election.internal.TrailingComment;
 import io.primacy.election.spi.ElectionProvider;
 import io.primacy.election.spi.Excerpt;
 import io.primacy.spring.internal.StartupException;
@@ -44,6 +45,9 @@ public final class ElectionsConfigFactory {
   public ElectionsConfig create() {
     PropertyWarnings.withoutEffect(environment).forEach(PropertyWarnings::log);
     new CandidacyProperties(environment).warnings().forEach(PropertyWarnings::log);
+    // The name is the default namespace.
+    TrailingComment.warning("spring.application.name", PrimacyProperties.originalName(environment))
+        .ifPresent(PropertyWarnings::log);
     String name = PrimacyProperties.applicationName(environment);
     ElectionsConfig.Builder builder =
         ElectionsConfig.builder()

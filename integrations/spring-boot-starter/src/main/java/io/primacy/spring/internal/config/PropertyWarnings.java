@@ -1,6 +1,7 @@
 package io.primacy.spring.internal.config;
 
 import io.primacy.election.Elections;
+import io.primacy.election.internal.TrailingComment;
 import io.primacy.election.service.internal.config.ByteOrderMark;
 import io.primacy.election.service.internal.config.FlatSettings;
 import io.primacy.election.service.internal.config.MisplacedKeys;
@@ -123,6 +124,9 @@ final class PropertyWarnings {
     if (UNRESOLVED.matcher(value).find()) {
       return Optional.of(
           key + ": a placeholder ${...} in this value has no value. Set its variable or property.");
+    }
+    if (TrailingComment.warning(key, value).isPresent()) {
+      return FlatSettings.misread(key, value);
     }
     if (isMisread(value)) {
       return Optional.of(

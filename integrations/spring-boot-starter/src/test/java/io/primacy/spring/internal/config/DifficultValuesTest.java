@@ -37,6 +37,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.beans.factory.support.DefaultListableBeanFactory;
 import org.springframework.boot.env.PropertiesPropertySourceLoader;
 import org.springframework.boot.env.PropertySourceLoader;
@@ -224,6 +225,25 @@ final class DifficultValuesTest {
             () -> way + " " + key + " = " + value + " arrives as " + found + ". " + warning);
       }
     }
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "spring.application.name",
+        "primacy.election.zookeeper.root",
+        "primacy.elections[0].attributes.site"
+      })
+  void aCommentInAValueGetsAWarningWithoutTheValue(String key) {
+    read(
+        stores.get("zookeeper"),
+        new MapPropertySource("application", Map.of(key, "hidden # old ")));
+
+    assertThat(warnings)
+        .singleElement()
+        .asString()
+        .contains(key, "comment")
+        .doesNotContain("hidden");
   }
 
   /* Numbers, times and names. */
