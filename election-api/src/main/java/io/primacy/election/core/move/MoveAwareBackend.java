@@ -4,6 +4,7 @@ import io.primacy.election.ElectionsConfig;
 import io.primacy.election.VoterGroup;
 import io.primacy.election.core.record.StoreState;
 import io.primacy.election.core.safety.MoveSafety;
+import io.primacy.election.internal.RawBackends;
 import io.primacy.election.spi.BackendContext;
 import io.primacy.election.spi.ElectionBackend;
 import io.primacy.election.spi.ElectionBackend.RecordKey;
@@ -63,6 +64,8 @@ public sealed interface MoveAwareBackend extends ElectionBackend
   @Override
   CompletionStage<WriteOutcome> write(
       RecordKey key, long expectedVersion, byte[] value, WritePurpose purpose);
+
+  RawBackends rawBackends();
 
   /** See {@link io.primacy.election.Elections#originalNamespace}. */
   String originalNamespace();

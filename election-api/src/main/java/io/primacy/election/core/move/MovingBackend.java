@@ -10,6 +10,7 @@ import io.primacy.election.core.move.MoveRules.Stage;
 import io.primacy.election.core.record.KeyList;
 import io.primacy.election.core.record.MoveMark;
 import io.primacy.election.core.record.StoreState;
+import io.primacy.election.internal.RawBackends;
 import io.primacy.election.spi.BackendException;
 import io.primacy.election.spi.ElectionBackend;
 import io.primacy.election.spi.ElectionBackend.Hint;
@@ -362,6 +363,11 @@ final class MovingBackend implements MoveAwareBackend {
       inNext.close();
       inOld.close();
     };
+  }
+
+  @Override
+  public RawBackends rawBackends() {
+    return new RawBackends(backendOf(next), Optional.of(backendOf(old)));
   }
 
   @Override

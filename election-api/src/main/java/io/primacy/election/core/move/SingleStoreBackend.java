@@ -5,6 +5,7 @@ import io.primacy.election.VoterGroup;
 import io.primacy.election.VoterStatus;
 import io.primacy.election.core.record.StoreState;
 import io.primacy.election.core.record.StoreState.Phase;
+import io.primacy.election.internal.RawBackends;
 import io.primacy.election.spi.BackendException;
 import io.primacy.election.spi.ElectionBackend;
 import io.primacy.election.spi.ElectionBackend.Hint;
@@ -87,6 +88,11 @@ final class SingleStoreBackend implements MoveAwareBackend {
   @Override
   public Registration watch(RecordKey key, Hint hint) {
     return backend.watch(key, version -> hint.mayHaveChanged(store.translateHint(version)));
+  }
+
+  @Override
+  public RawBackends rawBackends() {
+    return new RawBackends(backend, Optional.empty());
   }
 
   @Override

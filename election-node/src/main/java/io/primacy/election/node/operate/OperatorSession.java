@@ -12,6 +12,7 @@ import io.primacy.election.StoreMove;
 import io.primacy.election.Timing;
 import io.primacy.election.internal.Administration;
 import io.primacy.election.internal.Internals;
+import io.primacy.election.internal.RawBackends;
 import io.primacy.election.internal.ShardPlan;
 import io.primacy.election.internal.WorkState;
 import io.primacy.election.node.config.CommandConfig;
@@ -62,7 +63,6 @@ final class OperatorSession implements AutoCloseable {
   private final Elections elections;
   private Duration wait;
   private Optional<StoreContents> contents;
-  private @Nullable StoreListing listing;
   private @Nullable Snapshots reportReader;
   private @Nullable List<String> names;
 
@@ -210,8 +210,7 @@ final class OperatorSession implements AutoCloseable {
     if (!target.elections().isEmpty()) {
       return CompletableFuture.completedFuture(target.elections());
     }
-    return listing()
-        .ask()
+    return list()
         .thenCompose(
             listed ->
                 listed
@@ -228,16 +227,13 @@ final class OperatorSession implements AutoCloseable {
    */
   private Optional<StoreContents> contents() {
     if (contents.isEmpty()) {
-      contents = listing().ask().exceptionally(failure -> Optional.empty()).join();
+      contents = list().exceptionally(failure -> Optional.empty()).join();
     }
     return contents;
   }
 
-  private synchronized StoreListing listing() {
-    if (listing == null) {
-      listing = new StoreListing(target);
-    }
-    return listing;
+  private CompletableFuture<Optional<StoreContents>> list() {
+    return StoreListing.askOn(backends(), target);
   }
 
   /** The number of node names in each namespace; empty if the store does not list its records. */
@@ -371,6 +367,10 @@ final class OperatorSession implements AutoCloseable {
 
   SuccessionPreview preview(String election) {
     return previews(List.of(election)).get(0);
+  }
+
+  RawBackends backends() {
+    return administration().rawBackends();
   }
 
   Administration administration() {
@@ -697,10 +697,7 @@ final class OperatorSession implements AutoCloseable {
   }
 
   @Override
-  public synchronized void close() {
-    if (listing != null) {
-      listing.close();
-    }
+  public void close() {
     elections.close();
   }
 }

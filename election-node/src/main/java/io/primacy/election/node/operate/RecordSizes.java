@@ -2,14 +2,12 @@ package io.primacy.election.node.operate;
 
 import io.primacy.election.ElectionException;
 import io.primacy.election.ElectionView;
-import io.primacy.election.ElectionsConfig;
 import io.primacy.election.internal.Plural;
 import io.primacy.election.internal.RecordKinds;
 import io.primacy.election.node.console.CommandException;
 import io.primacy.election.spi.ElectionBackend;
 import io.primacy.election.spi.ElectionBackend.RecordKey;
 import io.primacy.election.spi.ElectionBackend.StoredRecord;
-import io.primacy.election.spi.Environment;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -30,12 +28,8 @@ final class RecordSizes {
    */
   static List<Finding> check(OperatorSession operator, List<ElectionView> views) {
     List<Finding> findings = new ArrayList<>();
-    if (views.isEmpty()) {
-      return findings;
-    }
-    ElectionsConfig config = operator.config();
-    try (ElectionBackend store =
-        config.provider().open(config.backendContext(Environment.system()))) {
+    ElectionBackend store = operator.backends().store();
+    try {
       for (ElectionView view : views) {
         RecordKey key = new RecordKey(RecordKinds.ELECTIONS, view.election());
         operator

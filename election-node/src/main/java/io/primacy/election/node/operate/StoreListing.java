@@ -1,14 +1,14 @@
 package io.primacy.election.node.operate;
 
-import io.primacy.election.ElectionsConfig;
 import io.primacy.election.internal.NamespaceListing;
+import io.primacy.election.internal.RawBackends;
 import io.primacy.election.node.config.CommandConfig;
 import io.primacy.election.node.console.CommandException;
 import io.primacy.election.node.console.ExitCode;
 import io.primacy.election.node.console.NodeThreads;
+import io.primacy.election.node.run.StoreProbe;
 import io.primacy.election.spi.BackendException;
 import io.primacy.election.spi.ElectionBackend;
-import io.primacy.election.spi.Environment;
 import io.primacy.election.spi.StoreRecovery;
 import java.time.Duration;
 import java.util.HashSet;
@@ -21,7 +21,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 
-/** Asks a store what it contains, on a connection of its own. */
+/** Asks a store what it contains. */
 final class StoreListing implements AutoCloseable {
 
   private static final int MAX_RECORDS = 200_000;
@@ -31,19 +31,28 @@ final class StoreListing implements AutoCloseable {
   private final ElectionBackend backend;
   private final Optional<ElectionBackend> oldStore;
 
+  private StoreListing(CommandConfig config, RawBackends backends) {
+    this.config = config;
+    this.backend = backends.store();
+    this.oldStore = backends.oldStore();
+  }
+
+  /** Opens connections of its own, for a command that has none yet. */
   StoreListing(CommandConfig config) {
     this.config = config;
-    this.backend = open(config.store());
+    this.backend = StoreProbe.open(config.store());
     try {
-      this.oldStore = config.store().moveFrom().map(StoreListing::open);
+      this.oldStore = config.store().moveFrom().map(StoreProbe::open);
     } catch (RuntimeException e) {
       backend.close();
       throw e;
     }
   }
 
-  private static ElectionBackend open(ElectionsConfig store) {
-    return store.provider().open(store.backendContext(Environment.system()));
+  /** Like {@link #ask}, on connections that stay open. */
+  static CompletableFuture<Optional<StoreContents>> askOn(
+      RawBackends backends, CommandConfig config) {
+    return new StoreListing(config, backends).ask();
   }
 
   /**

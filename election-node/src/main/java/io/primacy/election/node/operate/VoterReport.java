@@ -9,6 +9,7 @@ import io.primacy.election.internal.VoterTexts;
 import io.primacy.election.node.console.CommandException;
 import io.primacy.election.node.console.ExitCode;
 import io.primacy.election.node.run.StoreProbe;
+import io.primacy.election.spi.ElectionBackend;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -68,9 +69,16 @@ record VoterReport(List<VoterGroup> groups) {
     if (store.provider().servers(store.settings()).isEmpty()) {
       return NONE;
     }
+    try (ElectionBackend backend = StoreProbe.open(store)) {
+      return probe(backend, store);
+    }
+  }
+
+  static VoterReport probe(ElectionBackend backend, ElectionsConfig store) {
     try {
       return new VoterReport(
-          List.of(new VoterGroup(store.provider().name(), true, StoreProbe.voters(store))));
+          List.of(
+              new VoterGroup(store.provider().name(), true, StoreProbe.voters(backend, store))));
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       return NONE;

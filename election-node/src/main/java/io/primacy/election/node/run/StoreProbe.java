@@ -3,6 +3,7 @@ package io.primacy.election.node.run;
 import io.primacy.election.ElectionsConfig;
 import io.primacy.election.VoterStatus;
 import io.primacy.election.VoterStatus.State;
+import io.primacy.election.internal.RawBackends;
 import io.primacy.election.internal.RecordKinds;
 import io.primacy.election.spi.ElectionBackend;
 import io.primacy.election.spi.ElectionBackend.RecordKey;
@@ -82,20 +83,22 @@ public final class StoreProbe {
    * @return {@link WriteOutcome.Conflict} if it may write all records; {@link WriteOutcome.Unknown}
    *     with the reason if not; empty if none of the records exists
    */
-  public static Optional<WriteOutcome> tryToWrite(ElectionsConfig config, List<RecordKey> records)
+  public static Optional<WriteOutcome> tryToWrite(
+      RawBackends backends, ElectionsConfig config, List<RecordKey> records)
       throws InterruptedException {
-    Optional<WriteOutcome> inOld = inOldStore(config, old -> tryToWrite(old, records));
+    Optional<WriteOutcome> inOld =
+        inOldStore(
+            config, old -> tryToWrite(backends.oldStore().orElseThrow(), records, limit(old)));
     if (inOld.filter(WriteOutcome.Unknown.class::isInstance).isPresent()) {
       return inOld;
     }
-    try (ElectionBackend backend = open(config)) {
-      return tryToWrite(backend, records, limit(config)).or(() -> inOld);
-    }
+    return tryToWrite(backends.store(), records, limit(config)).or(() -> inOld);
   }
 
-  /** Opens a store, and asks for its voters. Empty if it does not report them. */
-  public static List<VoterStatus> voters(ElectionsConfig config) throws InterruptedException {
-    try (ElectionBackend backend = open(config)) {
+  /** Asks a store for its voters. Empty if it does not report them. */
+  public static List<VoterStatus> voters(ElectionBackend backend, ElectionsConfig config)
+      throws InterruptedException {
+    try {
       List<VoterStatus> found = await(backend.voters(), limit(config));
       // The first connections of a process are slow, especially with TLS.
       return found.stream().anyMatch(voter -> voter.state() == State.UNREACHABLE)
@@ -143,7 +146,7 @@ public final class StoreProbe {
     }
   }
 
-  static ElectionBackend open(ElectionsConfig config) {
+  public static ElectionBackend open(ElectionsConfig config) {
     return config.provider().open(config.backendContext(Environment.system()));
   }
 

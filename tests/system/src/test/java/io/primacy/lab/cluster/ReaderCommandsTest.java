@@ -27,11 +27,12 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
+import org.apache.zookeeper.ZooKeeper;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Commands with an identity that can only read the records in ZooKeeper. */
+/** How commands log in to ZooKeeper, also with an identity that can only read the records. */
 @Tag("service")
 class ReaderCommandsTest {
 
@@ -129,6 +130,37 @@ class ReaderCommandsTest {
         assertEquals(69, unnamed.code(), unnamed::toString);
         assertThat(unnamed.err()).contains("--namespace");
       }
+    }
+  }
+
+  /** Each session costs a handshake with TLS, and a login with Kerberos. */
+  @Test
+  void aCommandWithANodesFileOpensOneSession() throws Exception {
+    try (Cluster cluster = Cluster.in(directory)) {
+      ZooKeeperStore store = new ZooKeeperStore(1);
+      store.start(cluster, NODE_TIMING, LIMIT);
+      Path node = config("node", store, NODE_TIMING, "");
+      try (Elections n1 = campaign(node)) {
+        for (String command :
+            List.of(
+                "status", "doctor", "drain --reason test --yes", "undrain --reason test --yes")) {
+          long before = nextSessionId(store);
+          Answer answer = run(node, command.split(" "));
+          assertThat(answer.out()).as(answer::toString).contains(n1.node());
+          assertEquals(1, nextSessionId(store) - before - 1, command);
+        }
+      }
+    }
+  }
+
+  /* A server numbers its sessions consecutively. */
+  private static long nextSessionId(ZooKeeperStore store) throws Exception {
+    ZooKeeper client = new ZooKeeper(store.connect(), (int) LIMIT.toMillis(), event -> {});
+    try {
+      await("a session").until(() -> client.getState().isConnected());
+      return client.getSessionId();
+    } finally {
+      client.close();
     }
   }
 
