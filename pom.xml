@@ -803,6 +803,7 @@
               <include>src/main/java/**/*.java</include>
               <include>src/test/java/**/*.java</include>
               <!-- These do not inherit from this POM, because users copy them. -->
+              <include>examples/corda/src/**/*.java</include>
               <include>examples/hot-cold/src/**/*.java</include>
               <include>examples/spring-boot/src/**/*.java</include>
             </includes>
