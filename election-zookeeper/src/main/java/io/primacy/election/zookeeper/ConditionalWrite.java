@@ -4,7 +4,7 @@ import io.primacy.election.spi.BackendException;
 import io.primacy.election.spi.ElectionBackend.StoredRecord;
 import io.primacy.election.spi.ElectionBackend.WriteOutcome;
 import io.primacy.election.spi.WritePurpose;
-import io.primacy.election.zookeeper.ZnodeReader.CachedVersion;
+import io.primacy.election.zookeeper.VersionCache.CachedVersion;
 import io.primacy.election.zookeeper.ZnodeReader.Found;
 import java.util.List;
 import java.util.Optional;
@@ -31,8 +31,12 @@ final class ConditionalWrite {
 
   private static final byte[] EMPTY = new byte[0];
 
+  /** No znode has this version: ZooKeeper counts from 0, and -1 would match any version. */
+  private static final int NO_DATA_VERSION = Integer.MIN_VALUE;
+
   private final ZookeeperConnection connection;
   private final ZnodeReader reader;
+  private final VersionCache versions;
   private final ZookeeperErrors errors;
   private final String root;
   private final LongSupplier nonces;
@@ -52,6 +56,7 @@ final class ConditionalWrite {
       CompletableFuture<WriteOutcome> call) {
     this.connection = context.connection();
     this.reader = context.reader();
+    this.versions = context.versions();
     this.errors = context.errors();
     this.root = context.root();
     this.nonces = context.nonces();
@@ -71,7 +76,7 @@ final class ConditionalWrite {
     connection.whenConnected(
         call,
         session ->
-            reader
+            versions
                 .cached(path, expected)
                 .ifPresentOrElse(
                     seen -> update(session, seen),
@@ -100,7 +105,7 @@ final class ConditionalWrite {
             replace(
                 session,
                 found.orElseThrow().version().markId(),
-                ZnodeReader.NO_DATA_VERSION,
+                NO_DATA_VERSION,
                 () -> conflict(found)));
   }
 
@@ -249,7 +254,7 @@ final class ConditionalWrite {
 
   private void committed(long version, int dataVersion, long markId) {
     connection.committed();
-    reader.remember(path, new CachedVersion(version, dataVersion, markId, true));
+    versions.remember(path, new CachedVersion(version, dataVersion, markId, true));
     call.complete(new WriteOutcome.Committed(version));
   }
 
@@ -274,6 +279,7 @@ final class ConditionalWrite {
   record Context(
       ZookeeperConnection connection,
       ZnodeReader reader,
+      VersionCache versions,
       ZookeeperErrors errors,
       String root,
       LongSupplier nonces) {}

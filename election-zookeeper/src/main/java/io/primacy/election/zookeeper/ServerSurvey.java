@@ -5,6 +5,7 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import io.primacy.election.VoterStatus;
 import io.primacy.election.VoterStatus.State;
 import io.primacy.election.spi.EventLoop;
+import io.primacy.election.zookeeper.ServerAnswer.Role;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
@@ -41,6 +42,13 @@ record ServerSurvey(String connect, ZKClientConfig config, Duration limit, Event
    */
   record Answer(String server, boolean reached, String text) {
 
+    private Role role() {
+      if (isStandalone()) {
+        return Role.STANDALONE;
+      }
+      return isInQuorum() ? Role.MEMBER : Role.UNKNOWN;
+    }
+
     private boolean isStandalone() {
       return mode().equals("standalone");
     }
@@ -59,18 +67,6 @@ record ServerSurvey(String connect, ZKClientConfig config, Duration limit, Event
     }
   }
 
-  /** How a server relates to the others in the connect string. */
-  enum Membership {
-    /** It is part of an ensemble, or no other server is listed. */
-    MEMBER,
-    /** It has not stated its role. */
-    UNKNOWN,
-    /** It runs standalone, and no other server answers as part of an ensemble. */
-    ALONE,
-    /** It runs standalone, although another server is part of an ensemble. */
-    OUTSIDER
-  }
-
   /** Never fails. */
   CompletableFuture<List<VoterStatus>> run() {
     List<CompletableFuture<Answer>> answers = servers().stream().map(this::askInTime).toList();
@@ -83,32 +79,20 @@ record ServerSurvey(String connect, ZKClientConfig config, Duration limit, Event
   }
 
   /** Never fails. The limit applies to each step, but not to DNS, which has its own. */
-  CompletableFuture<Membership> membership(InetSocketAddress server, boolean ensembleExists) {
-    if (!listsSeveral()) {
-      return completedFuture(Membership.MEMBER);
-    }
-    return ask(server)
-        .thenCompose(
-            own -> {
-              if (!own.isStandalone()) {
-                return completedFuture(own.isInQuorum() ? Membership.MEMBER : Membership.UNKNOWN);
-              }
-              return ensembleExists
-                  ? completedFuture(Membership.OUTSIDER)
-                  : lookForEnsemble(server);
-            });
+  CompletableFuture<Role> roleOf(InetSocketAddress server) {
+    return listsSeveral() ? ask(server).thenApply(Answer::role) : completedFuture(Role.MEMBER);
   }
 
   /**
-   * The membership of a server that runs standalone. The first member to answer decides, so that a
-   * silent server does not delay the result.
+   * The role of a server that runs standalone. The first member to answer decides, so that a silent
+   * server does not delay the result.
    */
-  CompletableFuture<Membership> lookForEnsemble(InetSocketAddress standalone) {
-    CompletableFuture<Membership> result = new CompletableFuture<>();
+  CompletableFuture<Role> lookForEnsemble(InetSocketAddress standalone) {
+    CompletableFuture<Role> result = new CompletableFuture<>();
     Consumer<Answer> note =
         answer -> {
           if (answer.isInQuorum() || answer.lacksQuorum()) {
-            result.complete(Membership.OUTSIDER);
+            result.complete(Role.OUTSIDER);
           }
         };
     CompletableFuture.allOf(
@@ -117,7 +101,7 @@ record ServerSurvey(String connect, ZKClientConfig config, Duration limit, Event
                 .filter(server -> !name(server).equals(name(standalone)))
                 .map(server -> ask(server).thenAccept(note))
                 .toArray(CompletableFuture<?>[]::new))
-        .thenRun(() -> result.complete(Membership.ALONE));
+        .thenRun(() -> result.complete(Role.ALONE));
     return result;
   }
 

@@ -3,28 +3,23 @@ package io.primacy.election.zookeeper;
 import io.primacy.election.spi.BackendException;
 import io.primacy.election.spi.ElectionBackend.StoredRecord;
 import io.primacy.election.spi.EventLoop;
+import io.primacy.election.zookeeper.VersionCache.CachedVersion;
+import io.primacy.election.zookeeper.VersionCache.Size;
 import java.time.Duration;
-import java.util.LinkedHashMap;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.apache.zookeeper.KeeperException.Code;
 import org.apache.zookeeper.data.Stat;
 
 /**
- * Reads records, and remembers the last version of each record that this process has seen.
+ * Reads records, and remembers their versions in the {@link VersionCache}.
  *
  * <p>A read that loses its connection, or that a busy server refuses, is retried until the call
  * that needs it has ended. A read never returns a version older than the remembered one.
  */
 final class ZnodeReader {
-
-  /** Limits the memory for versions. A write of a forgotten record costs one more round trip. */
-  static final int MAX_VERSIONS = 32_768;
-
-  /** No znode has this version: ZooKeeper counts from 0, and -1 would match any version. */
-  static final int NO_DATA_VERSION = Integer.MIN_VALUE;
 
   /** Lets ZooKeeper's client notice that the connection is lost before the next attempt. */
   private static final Duration PAUSE = Duration.ofMillis(20);
@@ -33,16 +28,8 @@ final class ZnodeReader {
   private final ZookeeperErrors errors;
   private final EventLoop loop;
   private final Consumer<String> exists;
-
-  private final Map<String, CachedVersion> versions = // Guarded by itself.
-      new LinkedHashMap<>(16, 0.75f, true) {
-        private static final long serialVersionUID = 1L;
-
-        @Override
-        protected boolean removeEldestEntry(Map.Entry<String, CachedVersion> eldest) {
-          return size() > MAX_VERSIONS;
-        }
-      };
+  private final VersionCache versions;
+  private final Supplier<EnsembleState> ensemble;
 
   /**
    * @param exists receives the path of each record that is found, before the caller gets the record
@@ -51,7 +38,11 @@ final class ZnodeReader {
       ZookeeperConnection connection,
       ZookeeperErrors errors,
       EventLoop loop,
+      VersionCache versions,
+      Supplier<EnsembleState> ensemble,
       Consumer<String> exists) {
+    this.versions = versions;
+    this.ensemble = ensemble;
     this.exists = exists;
     this.connection = connection;
     this.errors = errors;
@@ -75,67 +66,6 @@ final class ZnodeReader {
       Consumer<BackendException> failed) {
     new Read(call, path, true, then, failed).send();
   }
-
-  /*
-   * Returns what is known about a znode's size, and marks it as possibly too large until the read
-   * is answered. The znode may have grown, and an oversized response makes the client close the
-   * connection, so an unanswered read is taken as a sign of that.
-   */
-  private Size beginToRead(String path) {
-    synchronized (versions) {
-      CachedVersion seen = versions.get(path);
-      if (seen == null) {
-        return Size.UNKNOWN;
-      }
-      versions.put(
-          path, new CachedVersion(seen.version(), seen.dataVersion(), seen.markId(), false));
-      return seen.readable() ? Size.FITS : Size.MAY_BE_TOO_LARGE;
-    }
-  }
-
-  /** What is known about the size of a znode. */
-  private enum Size {
-    UNKNOWN,
-    FITS,
-    MAY_BE_TOO_LARGE
-  }
-
-  /** What a write needs to replace this version, if it is the last one seen. */
-  Optional<CachedVersion> cached(String path, long version) {
-    synchronized (versions) {
-      return Optional.ofNullable(versions.get(path))
-          .filter(seen -> seen.version() == version && seen.dataVersion() != NO_DATA_VERSION);
-    }
-  }
-
-  /**
-   * Makes the next write of each record read it first. A server that has left its ensemble has the
-   * same marks, but counts its own writes, so there the same dataVersion means other content.
-   */
-  void distrustVersions() {
-    synchronized (versions) {
-      versions.replaceAll(
-          (path, seen) ->
-              new CachedVersion(seen.version(), NO_DATA_VERSION, seen.markId(), seen.readable()));
-    }
-  }
-
-  /** Remembers a version unless a later one is known. Returns the later one. */
-  CachedVersion remember(String path, CachedVersion version) {
-    synchronized (versions) {
-      return versions.merge(path, version, (a, b) -> a.version() > b.version() ? a : b);
-    }
-  }
-
-  /**
-   * What a conditional write must know about the record that it replaces.
-   *
-   * @param version the zxid of the transaction that wrote it
-   * @param dataVersion the znode's own counter, which restarts at 0 when the znode is created again
-   * @param markId the id of the mark, which is deleted with the znode
-   * @param readable whether the last read or write of its data was answered
-   */
-  record CachedVersion(long version, int dataVersion, long markId, boolean readable) {}
 
   /** A record that was read. */
   record Found(StoredRecord stored, CachedVersion version) {}
@@ -175,7 +105,7 @@ final class ZnodeReader {
     }
 
     private void read(ZookeeperSession session) {
-      Size size = beginToRead(path);
+      Size size = versions.beginToRead(path);
       if (size != Size.MAY_BE_TOO_LARGE
           && session.readShared(path, answerFrom(session), this::refused)) {
         return;
@@ -197,7 +127,7 @@ final class ZnodeReader {
       }
       int length = stat.get().getDataLength();
       if (length <= session.largestAnswer() - ZookeeperSession.METADATA) {
-        beginToRead(path);
+        versions.beginToRead(path);
         session.read(path, answerFrom(session), this::refused);
       } else if (length > Layout.Content.LARGEST) {
         found(stat.get(), Layout.Content.unread(length), false);
@@ -243,16 +173,30 @@ final class ZnodeReader {
       }
     }
 
+    /*
+     * The ensemble is intact, and only this process is wrong. It cannot forget what it has seen, so
+     * the application or the supervisor must start again. Only an Error on the loop ends elections.
+     */
+    private void failElections() {
+      loop.execute(
+          () -> {
+            throw new InternalError(
+                "This process has seen a version of "
+                    + path
+                    + " on a standalone ZooKeeper server that the ensemble does not have");
+          });
+    }
+
     private void found(Stat stat, Layout.Content content, boolean readable) {
       exists.accept(path);
       long version = stat.getMzxid();
       CachedVersion found =
           new CachedVersion(version, stat.getVersion(), content.markId(), readable);
-      CachedVersion newest = remember(path, found);
+      CachedVersion newest = versions.remember(path, found);
       long latest = newest.version();
       if (latest > version) {
-        if (newest.dataVersion() == NO_DATA_VERSION) {
-          connection.foundOlderRecord(path);
+        if (!newest.trusted() && ensemble.get().mayBeAheadOfEnsemble()) {
+          failElections();
         }
         failed.accept(
             new BackendException(

@@ -1,0 +1,151 @@
+package io.primacy.election.zookeeper;
+
+import io.primacy.election.zookeeper.EnsembleState.History;
+import io.primacy.election.zookeeper.EnsembleState.Phase;
+import io.primacy.election.zookeeper.ServerAnswer.Connected;
+import io.primacy.election.zookeeper.ServerAnswer.Missing;
+import io.primacy.election.zookeeper.ServerAnswer.NamespaceRead;
+import io.primacy.election.zookeeper.ServerAnswer.NamespaceWatched;
+import io.primacy.election.zookeeper.ServerAnswer.Role;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Keeps a node away from servers outside its ensemble, where it would elect a second leader.
+ * ZooKeeper's client accepts any server for a new session, so these rules refuse one that
+ *
+ * <ol>
+ *   <li>runs standalone, while this process has used an ensemble or another listed server belongs
+ *       to one, or
+ *   <li>lacks the namespace's znode that earlier sessions have used.
+ * </ol>
+ *
+ * <p>A new session is not used before that check. An existing one cannot move to another ensemble,
+ * but it can move to a former member that has kept its data. So the first rule also applies to each
+ * reconnection, in the background, because a lease may be running out.
+ *
+ * <p>{@link #next} is a pure function. {@link EnsembleCheck} carries out its actions.
+ */
+final class EnsembleRules {
+
+  enum Action {
+    ASK_SERVER,
+    ASK_SERVER_LATER,
+    ASK_OTHERS,
+    ASK_OTHERS_LATER,
+    START_SURVEY_TIMER,
+    READ_NAMESPACE,
+    INVALIDATE_VERSIONS,
+    ACCEPT,
+    REFUSE_STANDALONE,
+    REFUSE_OTHER_NAMESPACE,
+    WARN_STANDALONE,
+    WARN_UNKNOWN_ROLE
+  }
+
+  /** The next state, and what to do, in this order. */
+  record Step(EnsembleState state, List<Action> actions) {
+
+    private static Step to(EnsembleState state, Action... actions) {
+      return new Step(state, List.of(actions));
+    }
+
+    private Step and(Action action) {
+      List<Action> all = new ArrayList<>(actions);
+      all.add(action);
+      return new Step(state, List.copyOf(all));
+    }
+
+    private Step andIf(boolean condition, Action action) {
+      return condition ? and(action) : this;
+    }
+  }
+
+  private EnsembleRules() {}
+
+  static Step next(EnsembleState state, ServerAnswer answer) {
+    if (answer instanceof Connected connected) {
+      return onConnected(state.onNewConnection(), connected);
+    }
+    if (state.phase() == Phase.ENDED) {
+      return Step.to(state);
+    }
+    if (answer instanceof Role role) {
+      return onRole(state, role);
+    }
+    if (answer instanceof NamespaceRead read) {
+      return onNamespace(
+          state, state.namespace().isEmpty() || state.namespace().equals(read.found()));
+    }
+    if (answer instanceof NamespaceWatched watched) {
+      return Step.to(state.phase() == Phase.IN_USE ? state.withNamespace(watched.found()) : state);
+    }
+    return switch ((Missing) answer) {
+      case SURVEY_TIMED_OUT -> stopAwaitingRole(state); // A later answer still counts.
+      case NO_READ_PERMISSION -> onNamespace(state, true); // A node can work without it.
+      case DISCONNECTED -> Step.to(state.withPhase(Phase.ENDED));
+    };
+  }
+
+  private static Step onConnected(EnsembleState state, Connected connected) {
+    boolean mustWait =
+        connected.isNewSession() && (connected.listsSeveral() || state.namespace().isPresent());
+    Step step = mustWait ? Step.to(state, Action.START_SURVEY_TIMER) : accept(state);
+    return step.and(Action.ASK_SERVER);
+  }
+
+  /*
+   * A standalone server is not asked again: it cannot join an ensemble without a restart, which
+   * ends the connection.
+   */
+  private static Step onRole(EnsembleState before, Role role) {
+    EnsembleState state = before.withRole(role);
+    History history = state.history();
+    return switch (role) {
+      case MEMBER -> {
+        boolean startedOnStandalone = history.usedStandalone() && !history.usedMember();
+        yield stopAwaitingRole(startedOnStandalone ? forgetUnconfirmed(state) : state);
+      }
+      case UNKNOWN ->
+          stopAwaitingRole(state)
+              .andIf(before.hasRole(Role.UNKNOWN), Action.WARN_UNKNOWN_ROLE)
+              .and(Action.ASK_SERVER_LATER);
+      case STANDALONE ->
+          history.usedMember() ? refuseStandalone(state) : Step.to(state, Action.ASK_OTHERS);
+      case ALONE ->
+          stopAwaitingRole(state)
+              .andIf(state.phase() == Phase.IN_USE, Action.WARN_STANDALONE)
+              .and(Action.ASK_OTHERS_LATER);
+      case OUTSIDER -> refuseStandalone(state);
+    };
+  }
+
+  /* Reads even if there is nothing to compare, so that ACCEPT runs on ZooKeeper's event thread. */
+  private static Step stopAwaitingRole(EnsembleState state) {
+    return state.phase() == Phase.AWAITING_ROLE
+        ? Step.to(state.withPhase(Phase.AWAITING_NAMESPACE), Action.READ_NAMESPACE)
+        : Step.to(state);
+  }
+
+  private static Step onNamespace(EnsembleState state, boolean matches) {
+    return matches
+        ? accept(state)
+        : Step.to(state.withPhase(Phase.ENDED), Action.REFUSE_OTHER_NAMESPACE);
+  }
+
+  private static Step accept(EnsembleState state) {
+    return Step.to(state.withPhase(Phase.IN_USE))
+        .andIf(!state.history().lastServerWasMember(), Action.INVALIDATE_VERSIONS)
+        .and(Action.ACCEPT)
+        .andIf(state.hasRole(Role.ALONE), Action.WARN_STANDALONE);
+  }
+
+  private static Step refuseStandalone(EnsembleState state) {
+    return Step.to(forgetUnconfirmed(state.withPhase(Phase.ENDED)), Action.REFUSE_STANDALONE);
+  }
+
+  /* A znode that only a standalone server has shown would rule out the real ensemble. */
+  private static EnsembleState forgetUnconfirmed(EnsembleState state) {
+    return state.withNamespace(state.confirmed());
+  }
+}

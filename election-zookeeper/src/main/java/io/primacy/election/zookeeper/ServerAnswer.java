@@ -1,0 +1,55 @@
+package io.primacy.election.zookeeper;
+
+import java.util.Optional;
+import org.apache.zookeeper.data.Stat;
+
+/**
+ * What a node learns about the server that it is connected to: the input of {@link EnsembleRules}.
+ */
+sealed interface ServerAnswer {
+
+  /** A server has accepted a connection. All later answers are about that server. */
+  record Connected(boolean isNewSession, boolean listsSeveral) implements ServerAnswer {}
+
+  /** How the server relates to the others in the connect string. */
+  enum Role implements ServerAnswer {
+    /** It is part of an ensemble, or no other server is listed. */
+    MEMBER,
+    /** It has not stated its role. */
+    UNKNOWN,
+    /** It runs standalone, and the other servers have yet to answer. */
+    STANDALONE,
+    /** It runs standalone, and no other server answers as part of an ensemble. */
+    ALONE,
+    /** It runs standalone, although another server is part of an ensemble. */
+    OUTSIDER;
+
+    boolean isStandalone() {
+      return this != MEMBER && this != UNKNOWN;
+    }
+  }
+
+  /** The namespace's znode, or none, on a server that is not in use yet. */
+  record NamespaceRead(Optional<Creation> found) implements ServerAnswer {}
+
+  /** The namespace's znode on the server in use; empty if it is missing or cannot be watched. */
+  record NamespaceWatched(Optional<Creation> found) implements ServerAnswer {}
+
+  /** Why an answer is missing. */
+  enum Missing implements ServerAnswer {
+    SURVEY_TIMED_OUT,
+    NO_READ_PERMISSION,
+    DISCONNECTED
+  }
+
+  /**
+   * The transaction that created the namespace's znode. All servers of an ensemble agree on it, and
+   * those of another do not, so it identifies the ensemble without storing anything.
+   */
+  record Creation(long zxid, long time) {
+
+    Creation(Stat stat) {
+      this(stat.getCzxid(), stat.getCtime());
+    }
+  }
+}

@@ -1,0 +1,94 @@
+package io.primacy.election.zookeeper;
+
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Optional;
+
+/** Remembers the last version of each record that this process has seen. */
+final class VersionCache {
+
+  /** Limits the memory for versions. A write of a forgotten record costs one more round trip. */
+  private static final int MAX_VERSIONS = 32_768;
+
+  private final Map<String, CachedVersion> versions = // Guarded by itself.
+      new LinkedHashMap<>(16, 0.75f, true) {
+        private static final long serialVersionUID = 1L;
+
+        @Override
+        protected boolean removeEldestEntry(Map.Entry<String, CachedVersion> eldest) {
+          return size() > MAX_VERSIONS;
+        }
+      };
+
+  /**
+   * Returns what is known about a znode's size, and marks it as possibly too large until the read
+   * is answered. The znode may have grown, and an oversized response makes the client close the
+   * connection, so an unanswered read is taken as a sign of that.
+   */
+  Size beginToRead(String path) {
+    synchronized (versions) {
+      CachedVersion seen = versions.get(path);
+      if (seen == null) {
+        return Size.UNKNOWN;
+      }
+      versions.put(
+          path,
+          new CachedVersion(
+              seen.version(), seen.dataVersion(), seen.markId(), false, seen.trusted()));
+      return seen.readable() ? Size.FITS : Size.MAY_BE_TOO_LARGE;
+    }
+  }
+
+  /** What is known about the size of a znode. */
+  enum Size {
+    UNKNOWN,
+    FITS,
+    MAY_BE_TOO_LARGE
+  }
+
+  /** What a write needs to replace this version, if it is the last one seen. */
+  Optional<CachedVersion> cached(String path, long version) {
+    synchronized (versions) {
+      return Optional.ofNullable(versions.get(path))
+          .filter(seen -> seen.version() == version && seen.trusted());
+    }
+  }
+
+  /**
+   * Makes the next write of each record read it first. A server that has left its ensemble has the
+   * same marks, but counts its own writes, so there the same dataVersion means other content.
+   */
+  void invalidate() {
+    synchronized (versions) {
+      versions.replaceAll(
+          (path, seen) ->
+              new CachedVersion(
+                  seen.version(), seen.dataVersion(), seen.markId(), seen.readable(), false));
+    }
+  }
+
+  /** Remembers a version unless a later one is known. Returns the later one. */
+  CachedVersion remember(String path, CachedVersion version) {
+    synchronized (versions) {
+      return versions.merge(path, version, (a, b) -> a.version() > b.version() ? a : b);
+    }
+  }
+
+  /**
+   * What a conditional write must know about the record that it replaces.
+   *
+   * @param version the zxid of the transaction that wrote it
+   * @param dataVersion the znode's own counter, which restarts at 0 when the znode is created again
+   * @param markId the id of the mark, which is deleted with the znode
+   * @param readable whether the last read or write of its data was answered
+   * @param trusted false if it may come from a server with other data
+   */
+  record CachedVersion(
+      long version, int dataVersion, long markId, boolean readable, boolean trusted) {
+
+    /** A version that the connected server has just shown. */
+    CachedVersion(long version, int dataVersion, long markId, boolean readable) {
+      this(version, dataVersion, markId, readable, true);
+    }
+  }
+}
