@@ -1,6 +1,5 @@
 package io.primacy.election.zookeeper;
 
-import io.primacy.election.spi.BackendContext;
 import io.primacy.election.spi.EventLoop;
 import io.primacy.election.zookeeper.EnsembleRules.Action;
 import io.primacy.election.zookeeper.EnsembleState.Phase;
@@ -54,7 +53,7 @@ final class EnsembleCheck {
   private @Nullable ConnectionCheck latest; // Guarded by this.
 
   EnsembleCheck(
-      BackendContext context,
+      ClientSetup setup,
       Layout layout,
       ZookeeperErrors errors,
       EventLoop loop,
@@ -62,9 +61,8 @@ final class EnsembleCheck {
     this.namespacePath = layout.space();
     this.errors = errors;
     this.loop = loop;
-    this.lease = context.lease();
-    // Leaves the first call some time, even if a listed address is silent.
-    this.surveyTimeout = context.callTimeout().multipliedBy(3).dividedBy(4);
+    this.lease = setup.context().lease();
+    this.surveyTimeout = setup.surveyTimeout();
     this.versions = versions;
   }
 

@@ -8,12 +8,12 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
-import org.apache.zookeeper.client.ConnectStringParser;
 import org.apache.zookeeper.client.ZKClientConfig;
 
 /**
@@ -41,20 +41,19 @@ final class NameLookups {
 
   private final Set<String> refreshing = ConcurrentHashMap.newKeySet();
 
-  NameLookups(ZKClientConfig config, EventLoop loop, Consumer<String> problems) {
-    this.sasl = new SaslSetup(config);
-    this.usesTls = config.getBoolean(ZKClientConfig.SECURE_CLIENT);
+  NameLookups(ClientSetup setup, EventLoop loop, Consumer<String> problems) {
+    this.sasl = setup.sasl();
+    this.usesTls = setup.config().getBoolean(ZKClientConfig.SECURE_CLIENT);
     this.loop = loop;
     this.problems = problems;
   }
 
   /** Finds in advance what {@link #withName} would otherwise wait for when a server fails. */
-  void prepare(String connect) {
-    new ConnectStringParser(connect)
-        .getServerAddresses().stream()
-            .map(InetSocketAddress::getHostString)
-            .filter(this::needsNameForTls)
-            .forEach(this::refreshName);
+  void prepare(List<InetSocketAddress> servers) {
+    servers.stream()
+        .map(InetSocketAddress::getHostString)
+        .filter(this::needsNameForTls)
+        .forEach(this::refreshName);
   }
 
   InetAddress[] addressesOf(String host) throws UnknownHostException {

@@ -52,6 +52,7 @@ final class RecordWatches {
       Set.of(EventType.NodeCreated, EventType.NodeDataChanged, EventType.NodeDeleted);
 
   private final ZookeeperErrors errors;
+  private final ConnectionLog connectionLog;
   private final EventLoop loop;
   private final Watcher watcher = this::on;
 
@@ -61,8 +62,9 @@ final class RecordWatches {
   private boolean persistent; // Until the connected server refuses it. Guarded by lock.
   private boolean postpones; // Whether a check for postponed watches is scheduled. Guarded by lock.
 
-  RecordWatches(ZookeeperErrors errors, EventLoop loop) {
+  RecordWatches(ZookeeperErrors errors, ConnectionLog connectionLog, EventLoop loop) {
     this.errors = errors;
+    this.connectionLog = connectionLog;
     this.loop = loop;
   }
 
@@ -168,7 +170,7 @@ final class RecordWatches {
 
   private void watched(
       WatchedRecord record, ZookeeperSession on, boolean persistently, long version) {
-    errors.serverIsSupported();
+    connectionLog.serverIsTooOld(false);
     synchronized (lock) {
       if (on != session) {
         return;

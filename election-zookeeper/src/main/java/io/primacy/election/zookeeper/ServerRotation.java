@@ -6,9 +6,9 @@ import io.primacy.election.spi.TimeSource;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.Collection;
+import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
-import org.apache.zookeeper.client.ConnectStringParser;
 import org.apache.zookeeper.client.HostProvider;
 import org.apache.zookeeper.client.StaticHostProvider;
 import org.jspecify.annotations.Nullable;
@@ -33,11 +33,9 @@ final class ServerRotation implements HostProvider {
       TimeSource time,
       CountDownLatch closing) {}
 
-  ServerRotation(String connect, Shared shared) {
+  ServerRotation(List<InetSocketAddress> addresses, Shared shared) {
     this.shared = shared;
-    this.servers =
-        new StaticHostProvider(
-            new ConnectStringParser(connect).getServerAddresses(), shared.names()::addressesOf);
+    this.servers = new StaticHostProvider(addresses, shared.names()::addressesOf);
   }
 
   /**

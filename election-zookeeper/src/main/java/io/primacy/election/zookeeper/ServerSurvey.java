@@ -18,7 +18,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import org.apache.zookeeper.client.ConnectStringParser;
 import org.apache.zookeeper.client.ZKClientConfig;
 import org.apache.zookeeper.common.ClientX509Util;
 import org.apache.zookeeper.common.X509Exception;
@@ -29,11 +28,16 @@ import org.apache.zookeeper.common.X509Exception;
  *
  * @param limit how long a server has to answer
  */
-record ServerSurvey(String connect, ZKClientConfig config, Duration limit, EventLoop loop) {
+record ServerSurvey(
+    List<InetSocketAddress> servers, ZKClientConfig config, Duration limit, EventLoop loop) {
 
   private static final String NOT_ASKED = "this process cannot create a thread to ask it";
   private static final Pattern MODE = Pattern.compile("(?m)^Mode: (\\S+)");
   private static final int LONGEST_ANSWER = 4096;
+
+  ServerSurvey {
+    servers = servers.stream().distinct().toList();
+  }
 
   /**
    * What a server has said.
@@ -69,13 +73,13 @@ record ServerSurvey(String connect, ZKClientConfig config, Duration limit, Event
 
   /** Never fails. */
   CompletableFuture<List<VoterStatus>> run() {
-    List<CompletableFuture<Answer>> answers = servers().stream().map(this::askInTime).toList();
+    List<CompletableFuture<Answer>> answers = servers.stream().map(this::askInTime).toList();
     return CompletableFuture.allOf(answers.toArray(CompletableFuture<?>[]::new))
         .thenApply(done -> judge(answers.stream().map(CompletableFuture::join).toList()));
   }
 
   boolean listsSeveral() {
-    return servers().size() > 1;
+    return servers.size() > 1;
   }
 
   /** Never fails. The limit applies to each step, but not to DNS, which has its own. */
@@ -96,7 +100,7 @@ record ServerSurvey(String connect, ZKClientConfig config, Duration limit, Event
           }
         };
     CompletableFuture.allOf(
-            servers().stream()
+            servers.stream()
                 // By name, because a TLS proxy can have one address for different servers.
                 .filter(server -> !name(server).equals(name(standalone)))
                 .map(server -> ask(server).thenAccept(note))
@@ -107,10 +111,6 @@ record ServerSurvey(String connect, ZKClientConfig config, Duration limit, Event
 
   static String name(InetSocketAddress server) {
     return server.getHostString() + ":" + server.getPort();
-  }
-
-  private List<InetSocketAddress> servers() {
-    return new ConnectStringParser(connect).getServerAddresses().stream().distinct().toList();
   }
 
   private CompletableFuture<Answer> askInTime(InetSocketAddress server) {

@@ -1,21 +1,17 @@
 package io.primacy.election.zookeeper;
 
-import io.primacy.election.spi.BackendContext;
 import io.primacy.election.spi.TimeSource;
 import io.primacy.election.spi.embedded.TlsFiles;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.SocketTimeoutException;
 import java.time.Duration;
-import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLSocket;
-import org.apache.zookeeper.client.ConnectStringParser;
-import org.apache.zookeeper.client.ZKClientConfig;
 import org.apache.zookeeper.common.ClientX509Util;
 import org.apache.zookeeper.common.SSLContextAndOptions;
 import org.apache.zookeeper.common.X509Exception;
@@ -26,7 +22,7 @@ import org.apache.zookeeper.common.X509Exception;
  *
  * @param onSlow is told about a handshake that succeeds, but too late for the ZooKeeper client
  */
-record TlsProbe(BackendContext context, ZKClientConfig config, Consumer<String> onSlow) {
+record TlsProbe(ClientSetup setup, Consumer<String> onSlow) {
 
   private static final Pattern REFUSED = Pattern.compile("Received fatal alert: (\\w+)");
 
@@ -38,8 +34,8 @@ record TlsProbe(BackendContext context, ZKClientConfig config, Consumer<String> 
    */
   Optional<String> run() {
     try (ClientX509Util util = new ClientX509Util()) {
-      SSLContextAndOptions tls = util.createSSLContextAndOptions(config);
-      for (InetSocketAddress server : servers()) {
+      SSLContextAndOptions tls = util.createSSLContextAndOptions(setup.config());
+      for (InetSocketAddress server : setup.servers()) {
         Optional<String> problem = handshake(server, tls);
         if (problem.isPresent()) {
           return problem.map(why -> ServerSurvey.name(server) + " " + why);
@@ -52,13 +48,13 @@ record TlsProbe(BackendContext context, ZKClientConfig config, Consumer<String> 
   }
 
   private Optional<String> handshake(InetSocketAddress server, SSLContextAndOptions tls) {
-    int millis = Math.toIntExact(Math.max(1, context.callTimeout().toMillis()));
+    int millis = Math.toIntExact(Math.max(1, setup.context().callTimeout().toMillis()));
     boolean connected = false;
     try (SSLSocket socket = tls.createSSLSocket()) {
       socket.connect(new InetSocketAddress(server.getHostString(), server.getPort()), millis);
       connected = true;
       socket.setSoTimeout(millis);
-      TimeSource time = context.environment().time();
+      TimeSource time = setup.context().environment().time();
       long begun = time.nanoTime();
       socket.startHandshake();
       reportIfSlow(server, Duration.ofNanos(time.nanoTime() - begun));
@@ -78,7 +74,8 @@ record TlsProbe(BackendContext context, ZKClientConfig config, Consumer<String> 
   }
 
   private void reportIfSlow(InetSocketAddress server, Duration handshake) {
-    Duration attempt = ZookeeperSettings.sessionTimeout(context).dividedBy(servers().size());
+    Duration attempt =
+        ZookeeperSettings.sessionTimeout(setup.context()).dividedBy(setup.servers().size());
     if (handshake.compareTo(attempt) > 0) {
       onSlow.accept(
           ("A TLS handshake with %s takes more than the %s ms that ZooKeeper's client allows for"
@@ -86,11 +83,6 @@ record TlsProbe(BackendContext context, ZKClientConfig config, Consumer<String> 
                   + " primacy.election.zookeeper.session-timeout.")
               .formatted(ServerSurvey.name(server), attempt.toMillis()));
     }
-  }
-
-  private List<InetSocketAddress> servers() {
-    return new ConnectStringParser(context.settings().get(ZookeeperSettings.CONNECT))
-        .getServerAddresses();
   }
 
   private String reason(SSLException failure) {
@@ -109,7 +101,8 @@ record TlsProbe(BackendContext context, ZKClientConfig config, Consumer<String> 
 
   private String ownCertificate() {
     return "certificate of this process, which must be valid and trusted there"
-        + new ClientCertificate(config)
+        + setup
+            .certificate()
             .warning()
             .map(warning -> ". " + warning.replaceFirst("\\.$", ""))
             .orElse("");

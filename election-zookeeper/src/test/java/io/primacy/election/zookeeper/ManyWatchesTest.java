@@ -18,7 +18,9 @@ import org.junit.jupiter.api.Test;
 final class ManyWatchesTest {
 
   private final VirtualTime time = VirtualTime.seeded(1);
-  private final RecordWatches watches = new RecordWatches(Nodes.errors(), time.newLoop("test"));
+  private final ConnectionLog connectionLog = Nodes.connectionLog();
+  private final RecordWatches watches =
+      new RecordWatches(Nodes.errors(connectionLog), connectionLog, time.newLoop("test"));
   private final List<String> hints = new ArrayList<>();
   private ScriptedZookeeper zooKeeper;
   private ZookeeperSession session;

@@ -415,7 +415,7 @@ final class NamespaceAccessTest {
     CompletableFuture<List<String>> warnings = new CompletableFuture<>();
     new NamespaceAccess(
             backend.connection(),
-            Nodes.errors(),
+            Nodes.errors(Nodes.connectionLog()),
             new Layout("/primacy", namespace),
             new ClientCertificate(ZookeeperSettings.clientConfig(context)),
             context)

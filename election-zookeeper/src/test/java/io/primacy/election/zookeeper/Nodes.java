@@ -68,8 +68,12 @@ final class Nodes {
     return new BackendContext(namespace, "n1", checked, callTimeout, LEASE, Environment.system());
   }
 
-  static ZookeeperErrors errors() {
-    return new ZookeeperErrors("/primacy", new SaslSetup(new ZKClientConfig()));
+  static ConnectionLog connectionLog() {
+    return new ConnectionLog(ClientSetup.of(context("127.0.0.1:1", "test", CALL_TIMEOUT)));
+  }
+
+  static ZookeeperErrors errors(ConnectionLog log) {
+    return new ZookeeperErrors("/primacy", new SaslSetup(new ZKClientConfig()), log);
   }
 
   static RecordKey key(String name) {

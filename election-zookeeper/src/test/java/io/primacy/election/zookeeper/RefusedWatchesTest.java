@@ -19,8 +19,10 @@ final class RefusedWatchesTest {
   private static final Duration SOON = Duration.ofSeconds(1);
 
   private final VirtualTime time = VirtualTime.seeded(1);
-  private final ZookeeperErrors errors = Nodes.errors();
-  private final RecordWatches watches = new RecordWatches(errors, time.newLoop("test"));
+  private final ConnectionLog connectionLog = Nodes.connectionLog();
+  private final ZookeeperErrors errors = Nodes.errors(connectionLog);
+  private final RecordWatches watches =
+      new RecordWatches(errors, connectionLog, time.newLoop("test"));
   private final AtomicInteger hints = new AtomicInteger();
   private ScriptedZookeeper zooKeeper;
   private ZookeeperSession session;
@@ -108,13 +110,13 @@ final class RefusedWatchesTest {
   void aServerThatIsTooOldIsBlamedForLostCallsUntilAWatchSucceeds() {
     watch("/a");
     zooKeeper.answer("addWatch /a", Code.UNIMPLEMENTED);
-    assertThat(errors.knownCause().orElseThrow()).contains("ZooKeeper 3.6 or later");
+    assertThat(connectionLog.knownCause().orElseThrow()).contains("ZooKeeper 3.6 or later");
     assertThat(errors.explain("write", "/a", Code.CONNECTIONLOSS)).contains("3.6 or later");
 
     time.advance(SOON);
     zooKeeper.answer("addWatch /a", Code.OK);
 
-    assertThat(errors.knownCause()).isEmpty();
+    assertThat(connectionLog.knownCause()).isEmpty();
   }
 
   private void watch(String path) {

@@ -41,7 +41,11 @@ final class ServerSurveyTest {
     try (EventLoop loop = Environment.system().newLoop("survey");
         ThreadShortage shortage = new ThreadShortage()) {
       var survey =
-          new ServerSurvey("127.0.0.1:1", new ZKClientConfig(), Duration.ofMinutes(1), loop);
+          new ServerSurvey(
+              ZookeeperSettings.addresses("127.0.0.1:1"),
+              new ZKClientConfig(),
+              Duration.ofMinutes(1),
+              loop);
       shortage.begin();
 
       assertThat(CompletableFuture.completedFuture(survey).thenCompose(ServerSurvey::run).join())

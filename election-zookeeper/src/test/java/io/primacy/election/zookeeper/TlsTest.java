@@ -184,9 +184,7 @@ final class TlsTest {
               "tls-truststore-password",
               PASSWORD);
       try {
-        return new TlsProbe(context, ZookeeperSettings.clientConfig(context), slow -> {})
-            .run()
-            .orElse("no problem");
+        return new TlsProbe(ClientSetup.of(context), slow -> {}).run().orElse("no problem");
       } finally {
         accepting.join();
       }

@@ -229,13 +229,13 @@ final class ZookeeperSettingsTest {
         "Requested a session timeout of 2000 ms, but the server grants 4000 ms: its tickTime is 2000"
             + " ms, unless its minSessionTimeout is set. Keep tickTime x syncLimit at or below half"
             + " the lease of 4000 ms, and set primacy.election.zookeeper.session-timeout = 4000ms.",
-        ZookeeperConnection.timeoutWarning(
+        ConnectionLog.timeoutWarning(
             Duration.ofSeconds(2), Duration.ofSeconds(4), Duration.ofSeconds(4)));
     assertEquals(
         "Requested a session timeout of 20000 ms, but the server grants 10000 ms: its tickTime is"
             + " 500 ms, unless its maxSessionTimeout is set. Keep tickTime x syncLimit at or below"
             + " half the lease of 40000 ms, and set primacy.election.zookeeper.session-timeout = 10000ms.",
-        ZookeeperConnection.timeoutWarning(
+        ConnectionLog.timeoutWarning(
             Duration.ofSeconds(20), Duration.ofSeconds(10), Duration.ofSeconds(40)));
   }
 

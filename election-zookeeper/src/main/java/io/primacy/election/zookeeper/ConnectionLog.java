@@ -1,0 +1,240 @@
+package io.primacy.election.zookeeper;
+
+import io.primacy.election.spi.BackendContext;
+import io.primacy.election.spi.TimeSource;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.time.Duration;
+import java.util.LinkedHashSet;
+import java.util.Optional;
+import java.util.Set;
+import org.apache.zookeeper.Watcher.Event.KeeperState;
+
+/** Logs what happens to the connection, and remembers what is wrong with it for error messages. */
+final class ConnectionLog {
+
+  // Operators' logging settings use this name.
+  private static final Logger LOG =
+      System.getLogger("io.primacy.election.zookeeper.ZookeeperConnection");
+
+  /** The time between two TLS probes while there is no connection. */
+  private static final Duration TLS_PROBE_INTERVAL = Duration.ofMinutes(1);
+
+  private static final String TOO_OLD =
+      "The server is too old, and closes the connection at each request that it does not know. Use"
+          + " ZooKeeper 3.6 or later.";
+
+  private final BackendContext context;
+  private final String servers;
+  private final SaslSetup sasl;
+  private final TimeSource time;
+  private final TlsProbe tlsProbe;
+
+  private volatile boolean everAnswered;
+  private volatile boolean lacksLogin;
+  private volatile boolean serverIsTooOld;
+
+  // All guarded by this.
+  private final Set<String> problems = new LinkedHashSet<>(); // Of this outage.
+  private Optional<String> tlsProblem = Optional.empty();
+  private boolean usable;
+  private boolean closed;
+  private boolean everConnected;
+  private boolean warnedOfTimeout;
+  private boolean isAuthenticationFailing;
+  private long changedAt;
+  private long nextTlsProbeAt;
+
+  ConnectionLog(ClientSetup setup) {
+    this.context = setup.context();
+    this.servers = setup.connect();
+    this.sasl = setup.sasl();
+    this.time = context.environment().time();
+    this.changedAt = time.nanoTime();
+    this.nextTlsProbeAt = changedAt;
+    this.tlsProbe = new TlsProbe(setup, this::noteProblem);
+  }
+
+  /** Describes the state of the connection, for error messages. */
+  synchronized String describe() {
+    if (isAuthenticationFailing) {
+      return authenticationWarning();
+    }
+    if (!usable && tlsProblem.isPresent()) {
+      return tlsProblem.get() + ".";
+    }
+    String state = usable ? "connected" : "not connected";
+    String advice =
+        problems.stream()
+            .reduce((earlier, later) -> later)
+            .or(this::knownCause)
+            .map(cause -> cause + " Otherwise, check")
+            .orElse("Check");
+    return "%s: %s for %d ms. %s that a majority of the servers are running and reachable."
+        .formatted(servers, state, sinceChange().toMillis(), advice);
+  }
+
+  /** Logs a problem once in each outage. Calls that time out name the latest one. */
+  synchronized void noteProblem(String problem) {
+    if (!problems.remove(problem) && !closed) {
+      LOG.log(Level.WARNING, problem);
+    }
+    problems.add(problem);
+  }
+
+  /**
+   * Logs nothing while authentication fails, because each attempt opens and closes a connection.
+   */
+  synchronized void stateChanged(KeeperState state, boolean nowUsable) {
+    if (state == KeeperState.SyncConnected && !usable) {
+      if (!isAuthenticationFailing) {
+        String verb = everConnected ? "Reconnected to " : "Connected to ";
+        LOG.log(Level.INFO, verb + servers + " after " + sinceChange().toMillis() + " ms");
+      }
+      everConnected = true;
+      problems.clear();
+      tlsProblem = Optional.empty();
+      changedAt = time.nanoTime();
+      nextTlsProbeAt = changedAt;
+    } else if (usable && !nowUsable) {
+      if (!isAuthenticationFailing) {
+        LOG.log(Level.WARNING, "Connection to " + servers + " lost (" + state + ")");
+      }
+      changedAt = time.nanoTime();
+    }
+    usable = nowUsable;
+  }
+
+  synchronized void sessionReplaced() {
+    usable = false;
+  }
+
+  synchronized void closed() {
+    usable = false;
+    closed = true;
+  }
+
+  void cannotCreateSession(Throwable failure) {
+    LOG.log(Level.WARNING, "Cannot create a session with " + servers + ". Still trying", failure);
+  }
+
+  void serverAnswered(boolean loginFailed) {
+    everAnswered = true;
+    lacksLogin = loginFailed;
+  }
+
+  /** Whether the latest connection lacks the SASL login that the client has tried. */
+  boolean lacksLogin() {
+    return lacksLogin;
+  }
+
+  void serverIsTooOld(boolean tooOld) {
+    serverIsTooOld = tooOld;
+  }
+
+  /** Why calls get no answer, if an earlier refusal has shown that. */
+  Optional<String> knownCause() {
+    return serverIsTooOld ? Optional.of(TOO_OLD) : Optional.empty();
+  }
+
+  synchronized void authenticationFailed() {
+    if (!isAuthenticationFailing) {
+      isAuthenticationFailing = true;
+      LOG.log(Level.WARNING, authenticationWarning());
+    }
+  }
+
+  synchronized boolean isAuthenticationFailing() {
+    return isAuthenticationFailing;
+  }
+
+  synchronized void authenticated() {
+    isAuthenticationFailing = false;
+    LOG.log(Level.INFO, "Connected to " + servers + " after a failed authentication");
+  }
+
+  private String authenticationWarning() {
+    String advice =
+        sasl.obstacle()
+            .or(() -> sasl.usesKerberos() ? Optional.of(sasl.loginAdvice()) : Optional.empty())
+            .orElse(
+                "Correct primacy.election.zookeeper.auth-scheme and auth, or the SASL configuration, or"
+                    + " start its key server."
+                    + sasl.hintAboutServers());
+    return "Authentication with " + servers + " failed. " + advice + " Still trying.";
+  }
+
+  void warnIfNeverConnected() {
+    if (!everAnswered) {
+      LOG.log(
+          Level.WARNING,
+          ("No server of %s answered within %d ms. Check primacy.election.zookeeper.connect and the"
+                  + " servers. Still trying.")
+              .formatted(servers, sinceChange().toMillis()));
+    }
+  }
+
+  void warnOfTimeout(Duration granted) {
+    Duration requested = ZookeeperSettings.sessionTimeout(context);
+    synchronized (this) {
+      if (granted.equals(requested) || warnedOfTimeout) {
+        return;
+      }
+      warnedOfTimeout = true;
+    }
+    LOG.log(Level.WARNING, timeoutWarning(requested, granted, context.lease()));
+  }
+
+  /*
+   * A server limits the timeout to between 2 and 20 ticks, so an adjusted timeout reveals its
+   * tickTime. That matters because a server that is cut off from the others keeps answering reads
+   * for tickTime x syncLimit.
+   */
+  static String timeoutWarning(Duration requested, Duration granted, Duration lease) {
+    boolean raised = granted.compareTo(requested) > 0;
+    return ("Requested a session timeout of %s ms, but the server grants %s ms: its tickTime is %s"
+            + " ms, unless its %s is set. Keep tickTime x syncLimit at or below half the lease of"
+            + " %s ms, and set primacy.election.zookeeper.session-timeout = %2$sms.")
+        .formatted(
+            requested.toMillis(),
+            granted.toMillis(),
+            granted.toMillis() / (raised ? 2 : 20),
+            raised ? "minSessionTimeout" : "maxSessionTimeout",
+            lease.toMillis());
+  }
+
+  /** Looks for a TLS problem if a connection is overdue. The probe blocks, so it gets a thread. */
+  void probeTls() {
+    if (!context.settings().get(ZookeeperSettings.TLS)) {
+      return;
+    }
+    Duration timeout = context.settings().get(ZookeeperSettings.CONNECTION_TIMEOUT);
+    synchronized (this) {
+      long now = time.nanoTime();
+      if (usable || sinceChange().compareTo(timeout) <= 0 || now - nextTlsProbeAt < 0) {
+        return;
+      }
+      nextTlsProbeAt = now + TLS_PROBE_INTERVAL.toNanos();
+    }
+    try {
+      ZookeeperThreads.daemon("zookeeper-tls", () -> noteTlsProblem(tlsProbe.run())).start();
+    } catch (OutOfMemoryError noThread) {
+      LOG.log(
+          Level.WARNING, "Cannot create a thread to check the TLS settings. Trying again later.");
+    }
+  }
+
+  private void noteTlsProblem(Optional<String> found) {
+    synchronized (this) {
+      if (usable || closed || found.equals(tlsProblem)) {
+        return;
+      }
+      tlsProblem = found;
+    }
+    found.ifPresent(problem -> LOG.log(Level.WARNING, problem + ". Still trying."));
+  }
+
+  private synchronized Duration sinceChange() {
+    return Duration.ofNanos(time.nanoTime() - changedAt);
+  }
+}
