@@ -155,7 +155,7 @@ final class ConnectionLog {
 
   private String authenticationWarning() {
     String advice =
-        sasl.obstacle()
+        sasl.whyLoginCannotWork()
             .or(() -> sasl.usesKerberos() ? Optional.of(sasl.loginAdvice()) : Optional.empty())
             .orElse(
                 "Correct primacy.election.zookeeper.auth-scheme and auth, or the SASL configuration, or"

@@ -40,9 +40,10 @@ final class RecordWatches {
   private static final Duration LONGEST_PAUSE = Duration.ofMinutes(1);
 
   private static final int MANY = 32;
-  private static final Duration IDLE_CHECK_INTERVAL =
-      Duration.ofMillis(100); // Between checks for an idle
-  // session.
+
+  /** The time between two checks for an idle session. */
+  private static final Duration IDLE_CHECK_INTERVAL = Duration.ofMillis(100);
+
   private static final int MAX_IDLE_CHECKS = 10;
 
   /** The answer of a server whose watch manager supports no persistent watches. */

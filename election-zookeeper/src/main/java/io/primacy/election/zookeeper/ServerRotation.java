@@ -27,7 +27,7 @@ final class ServerRotation implements HostProvider {
    * @param closing ends a pause early
    */
   record Shared(
-      Attempts attempts,
+      ReconnectBackoff backoff,
       ServerOrder order,
       NameLookups names,
       TimeSource time,
@@ -60,7 +60,7 @@ final class ServerRotation implements HostProvider {
   public InetSocketAddress next(long pauseOfClient) {
     boolean isFirst = thread == null;
     thread = Thread.currentThread();
-    Duration pause = shared.attempts().begin(size(), shared.time().nanoTime());
+    Duration pause = shared.backoff().begin(size(), shared.time().nanoTime());
     try {
       shared.closing().await(pause.toMillis(), TimeUnit.MILLISECONDS);
     } catch (InterruptedException e) {
@@ -75,7 +75,7 @@ final class ServerRotation implements HostProvider {
 
   @Override
   public void onConnected() {
-    shared.attempts().connected();
+    shared.backoff().connected();
     servers.onConnected();
   }
 

@@ -240,7 +240,9 @@ final class ZookeeperSession {
         path, watcher, stat -> then.accept(stat.map(Stat::getMzxid).orElse(Hint.UNKNOWN)), refused);
   }
 
-  /** The same, with all metadata that the znode had when the watch was set. */
+  /**
+   * Like {@link #watchOnce}, but returns all metadata that the znode had when the watch was set.
+   */
   void watchStat(
       String path, Watcher watcher, Consumer<Optional<Stat>> then, Consumer<Code> refused) {
     zooKeeper.exists(

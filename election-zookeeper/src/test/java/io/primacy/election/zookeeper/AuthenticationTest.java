@@ -98,7 +98,7 @@ final class AuthenticationTest {
       unknown(write(backend, "ledger", 0, "never"));
       await("another one").until(() -> KeyServer.REFUSED.size() >= 2);
 
-      // Later pauses are no shorter; see AttemptsTest.
+      // Later pauses are no shorter; see ReconnectBackoffTest.
       assertThat(Duration.ofNanos(KeyServer.REFUSED.get(1) - KeyServer.REFUSED.get(0)))
           .isGreaterThan(Duration.ofSeconds(3));
       KeyServer.start();

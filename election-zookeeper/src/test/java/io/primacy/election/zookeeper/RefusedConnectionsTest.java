@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 final class RefusedConnectionsTest {
 
   /*
-   * On its own, ZooKeeper's client waits one to two seconds each time. AttemptsTest follows the
+   * On its own, ZooKeeper's client waits one to two seconds each time. ReconnectBackoffTest follows the
    * pauses up to their limit. A busy machine only lengthens them.
    */
   @Test

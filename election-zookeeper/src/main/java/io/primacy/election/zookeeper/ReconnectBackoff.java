@@ -11,10 +11,10 @@ import java.time.Duration;
  * On its own, the client would always wait one second, however long the outage lasts. All clients
  * of a backend share this object, because Curator replaces a client whose session has expired.
  */
-final class Attempts {
+final class ReconnectBackoff {
 
   /** The ZooKeeper client's own pause. */
-  static final Duration FIRST_PAUSE = Duration.ofSeconds(1);
+  private static final Duration FIRST_PAUSE = Duration.ofSeconds(1);
 
   private final Duration lease;
   private final ReconnectPause pause = new ReconnectPause(FIRST_PAUSE); // Guarded by this.
@@ -26,7 +26,7 @@ final class Attempts {
    * @param lease how long a session of this node can be valid after its last write
    * @param now the time of a monotonic clock in nanoseconds, as for all methods
    */
-  Attempts(Duration lease, long now) {
+  ReconnectBackoff(Duration lease, long now) {
     this.lease = lease;
     this.leaseEnd = now;
   }

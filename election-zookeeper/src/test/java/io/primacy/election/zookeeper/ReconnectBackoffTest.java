@@ -6,11 +6,11 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
-final class AttemptsTest {
+final class ReconnectBackoffTest {
 
   private static final Duration LEASE = Duration.ofSeconds(10);
 
-  private final Attempts attempts = new Attempts(LEASE, 0);
+  private final ReconnectBackoff backoff = new ReconnectBackoff(LEASE, 0);
   private long now;
 
   @Test
@@ -32,8 +32,8 @@ final class AttemptsTest {
   @Test
   void aNodeWhoseLeaseMayBeValidWaitsNoLongerThanZookeepersClient() {
     pauseMillis(1);
-    attempts.committed(now);
-    attempts.connected();
+    backoff.committed(now);
+    backoff.connected();
     while (now < LEASE.toNanos() - 1) {
       assertEquals(1_000, pauseMillis(1));
     }
@@ -45,7 +45,7 @@ final class AttemptsTest {
     for (int i = 0; i < 20; i++) {
       pauseMillis(3);
     }
-    attempts.connected();
+    backoff.connected();
     assertEquals(0, pauseMillis(3));
     assertEquals(0, pauseMillis(3));
     assertThat(pauseMillis(3)).isGreaterThan(0);
@@ -56,7 +56,7 @@ final class AttemptsTest {
     for (int i = 0; i < 20; i++) {
       pauseMillis(1);
     }
-    attempts.expired();
+    backoff.expired();
     assertEquals(0, pauseMillis(1));
   }
 
@@ -64,15 +64,15 @@ final class AttemptsTest {
   void aNodeThatRefusesEveryServerPausesAfterEachRound() {
     for (int session = 0; session < 10; session++) {
       assertEquals(session > 0 && session % 3 == 0, pauseMillis(3) > 0);
-      attempts.connected();
-      attempts.refused();
-      attempts.expired();
+      backoff.connected();
+      backoff.refused();
+      backoff.expired();
     }
   }
 
   /* Lets the pause pass. */
   private long pauseMillis(int servers) {
-    Duration pause = attempts.begin(servers, now);
+    Duration pause = backoff.begin(servers, now);
     now += pause.toNanos();
     return pause.toMillis();
   }
