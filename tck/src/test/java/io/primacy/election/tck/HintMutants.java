@@ -58,6 +58,24 @@ final class HintMutants {
     };
   }
 
+  private static ElectionBackend endingWithAServer(
+      ElectionBackend b, BackendContext c, StoreMutantHarness h, boolean hintsOnce) {
+    return new MutantBackend(b, c) {
+      @Override
+      public Registration watch(RecordKey k, Hint hint) {
+        Registration watch = b.watch(k, hint);
+        h.onServerLoss(
+            () -> {
+              watch.close();
+              if (hintsOnce) {
+                hint.mayHaveChanged(Hint.UNKNOWN);
+              }
+            });
+        return watch;
+      }
+    };
+  }
+
   static List<Mutant> all() {
     return List.of(
         mutant("never sends hints", (b, c, h) -> hinting(b, c, () -> false)),
@@ -87,6 +105,15 @@ final class HintMutants {
                         });
                   }
                 }),
+        mutant(
+            "ends its watches when one server is lost",
+            (b, c, h) -> endingWithAServer(b, c, h, false)),
+        mutant(
+            "sends one last hint when one server is lost",
+            (b, c, h) -> endingWithAServer(b, c, h, true)),
+        mutant(
+            "sends no hints while one server does not respond",
+            (b, c, h) -> hinting(b, c, () -> !h.missesServer())),
         mutant(
             "sends no hints after a restart",
             (b, c, h) -> {

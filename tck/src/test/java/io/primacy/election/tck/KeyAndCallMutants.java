@@ -26,6 +26,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 
 /** Defects in keys, values, calls and closing. */
@@ -56,6 +57,21 @@ final class KeyAndCallMutants {
                 k ->
                     new RecordKey(
                         k.kind(), k.name().substring(0, Math.min(100, k.name().length()))))),
+        mutant("refuses two dots in a row", refusing(path -> path.contains(".."))),
+        mutant("refuses names that end with a dot", refusing(path -> path.endsWith("."))),
+        mutant(
+            "refuses namespaces that begin with a digit",
+            refusing(path -> Character.isDigit(path.charAt(0)))),
+        mutant("refuses the longest paths", refusing(path -> path.length() > 361)),
+        mutant(
+            "does not watch names that need escaping",
+            (b, c, h) ->
+                new MutantBackend(b, c) {
+                  @Override
+                  public Registration watch(RecordKey k, Hint hint) {
+                    return k.name().contains("..") ? () -> {} : b.watch(k, hint);
+                  }
+                }),
         mutant(
             "truncates values to 32 KiB",
             valued(v -> Arrays.copyOf(v, Math.min(v.length, 32_768)))),
@@ -116,6 +132,7 @@ final class KeyAndCallMutants {
               }
               return b;
             }),
+        mutant("fails all calls after the loss of one server", KeyAndCallMutants::withOneCopy),
         new Mutant("requires all servers", KeyAndCallMutants::fragile),
         mutant(
             "fails when it is closed twice",
@@ -186,6 +203,24 @@ final class KeyAndCallMutants {
         namespace, c.node(), c.settings(), c.callTimeout(), c.lease(), c.environment());
   }
 
+  static ElectionBackend withOneCopy(ElectionBackend b, BackendContext c, StoreMutantHarness h) {
+    AtomicBoolean isLost = new AtomicBoolean();
+    h.onServerLoss(() -> isLost.set(true));
+    return new MutantBackend(b, c) {
+      @Override
+      public CompletionStage<Optional<StoredRecord>> read(RecordKey k) {
+        return isLost.get()
+            ? CompletableFuture.failedStage(new BackendException("no answer"))
+            : b.read(k);
+      }
+
+      @Override
+      public CompletionStage<WriteOutcome> write(RecordKey k, long e, byte[] v) {
+        return isLost.get() ? CompletableFuture.completedStage(UNKNOWN) : b.write(k, e, v);
+      }
+    };
+  }
+
   private static StoreMutantHarness.Wrong keyed(UnaryOperator<RecordKey> change) {
     return (b, c, h) ->
         new MutantBackend(b, c) {
@@ -202,6 +237,19 @@ final class KeyAndCallMutants {
           @Override
           public Registration watch(RecordKey k, Hint hint) {
             return b.watch(change.apply(k), hint);
+          }
+        };
+  }
+
+  private static StoreMutantHarness.Wrong refusing(Predicate<String> path) {
+    return (b, c, h) ->
+        new MutantBackend(b, c) {
+          @Override
+          public CompletionStage<WriteOutcome> write(RecordKey k, long e, byte[] v) {
+            return path.test(c.namespace() + "/" + k)
+                ? CompletableFuture.completedStage(
+                    new WriteOutcome.Unknown(BackendException.refused("invalid key")))
+                : b.write(k, e, v);
           }
         };
   }

@@ -306,6 +306,7 @@ public class FaultRules {
   final void writesContinueWhileOneServerDoesNotRespond(TckCluster cluster) throws Exception {
     Client a = cluster.client("a");
     Client b = cluster.client("b");
+    WatchedRecords watched = new WatchedRecords(cluster, a, b);
     ServerLoss.inTurns(
         cluster,
         Fault.POWER_OFF_ONE_SERVER,
@@ -317,6 +318,7 @@ public class FaultRules {
 
           long second = a.commitWhenPossible(key, version, "second");
           b.catchUp(key, second);
+          watched.requireHints(a, "while one server does not respond");
           outage.end();
           a.commitWhenPossible(key, second, "third");
         });

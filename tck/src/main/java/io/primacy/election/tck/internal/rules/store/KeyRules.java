@@ -8,6 +8,7 @@ import io.primacy.election.tck.internal.cluster.Client;
 import io.primacy.election.tck.internal.cluster.TckCluster;
 import io.primacy.election.tck.internal.rules.Rule;
 import io.primacy.election.tck.internal.timing.LateError;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
@@ -31,6 +32,26 @@ public class KeyRules {
           new RecordKey("tck_key", "1"),
           new RecordKey("tck", "tck"),
           new RecordKey("key", "tck"));
+
+  /** Valid names that are illegal or ambiguous as subjects, host names, files or numbers. */
+  private static final List<String> AWKWARD =
+      List.of(
+          "a",
+          "a.",
+          "a..",
+          "a-",
+          "a_",
+          "a.b",
+          "a..b",
+          "a--b",
+          "a__b",
+          "a.-_b",
+          "0",
+          "00",
+          "null",
+          "0123456789ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz");
+
+  private static final int MAX_NAME_LENGTH = 120;
 
   @Rule("KEY-1")
   final void differentKeysAreDifferentRecords(TckCluster cluster) {
@@ -89,17 +110,46 @@ public class KeyRules {
   }
 
   @Rule("KEY-5")
-  final void theLongestNamesAreStoredCompletely(TckCluster cluster) {
-    Client a = cluster.client("a");
-    String longest = "x".repeat(119);
-    List<RecordKey> keys =
+  final void everyValidNameCanBeUsed(TckCluster cluster) {
+    List<RecordKey> keys = new ArrayList<>();
+    for (String name : AWKWARD) {
+      keys.add(new RecordKey("tck", name));
+      keys.add(new RecordKey(name, "tck"));
+    }
+    requireUsable(cluster, cluster.namespace(), keys);
+
+    // Escaping makes a name longer. The two of each part differ only in their last character.
+    String first = longest("X", "1");
+    String second = longest("X", "2");
+    List<RecordKey> longest =
         List.of(
-            new RecordKey(longest + "1", longest + "1"),
-            new RecordKey(longest + "1", longest + "2"));
+            new RecordKey(first, first),
+            new RecordKey(first, second),
+            new RecordKey(second, first));
+    for (String end : List.of(".", "-")) {
+      requireUsable(cluster, longest("0" + cluster.namespace(), end), longest);
+    }
+  }
 
-    keys.forEach(key -> a.commit(key, 0, key.name()));
+  private static String longest(String start, String end) {
+    return (start + "X.._".repeat(MAX_NAME_LENGTH)).substring(0, MAX_NAME_LENGTH - 1) + end;
+  }
 
-    keys.forEach(key -> a.requireStored(key, key.name()));
+  private static void requireUsable(TckCluster cluster, String namespace, List<RecordKey> keys) {
+    cluster.calls().add("a uses the namespace " + namespace);
+    Client a = cluster.client("a", namespace, cluster.lease());
+    List<Client.Watch> watches = keys.stream().map(a::watch).toList();
+    cluster.settle();
+    List<Integer> earlier = watches.stream().map(Client.Watch::count).toList();
+
+    List<Long> versions = keys.stream().map(key -> a.commit(key, 0, key.toString())).toList();
+
+    for (int i = 0; i < keys.size(); i++) {
+      RecordKey key = keys.get(i);
+      a.requireStored(key, key.toString());
+      a.catchUp(key, versions.get(i));
+      watches.get(i).await(cluster, earlier.get(i), versions.get(i), "the creation of " + key);
+    }
   }
 
   private static void requireUnchanged(

@@ -1,0 +1,49 @@
+package io.primacy.election.tck.internal.rules.store;
+
+import io.primacy.election.spi.ElectionBackend.RecordKey;
+import io.primacy.election.tck.internal.cluster.Client;
+import io.primacy.election.tck.internal.cluster.TckCluster;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Watches that must survive the loss of any server. A watch can live on another server than its
+ * client's connection, so there are several, and they stay open while the servers fail in turn.
+ */
+final class WatchedRecords {
+
+  private static final int RECORDS = 4;
+
+  private final TckCluster cluster;
+  private final Map<RecordKey, List<Client.Watch>> watches = new LinkedHashMap<>();
+  private final Map<RecordKey, Long> versions = new HashMap<>();
+
+  WatchedRecords(TckCluster cluster, Client a, Client b) {
+    this.cluster = cluster;
+    for (int i = 0; i < RECORDS; i++) {
+      RecordKey key = new RecordKey("tck", "watched-" + i);
+      watches.put(key, List.of(a.watch(key), b.watch(key)));
+    }
+    // A watch that is still being set up would simply choose a surviving server.
+    requireHints(a, "before a server is lost");
+  }
+
+  /**
+   * Changes one record after the other, so that a single hint for all of them, as after a
+   * reconnection, cannot hide that their watches have ended.
+   */
+  void requireHints(Client writer, String when) {
+    watches.forEach(
+        (key, ofRecord) -> {
+          List<Integer> earlier = ofRecord.stream().map(Client.Watch::count).toList();
+          long expected = versions.getOrDefault(key, 0L);
+          long version = writer.commitWhenPossible(key, expected, "after " + expected);
+          versions.put(key, version);
+          for (int i = 0; i < ofRecord.size(); i++) {
+            ofRecord.get(i).await(cluster, earlier.get(i), version, "a change " + when);
+          }
+        });
+  }
+}
