@@ -25,6 +25,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -73,6 +74,18 @@ class SlowMachineTest {
     assertThat(message).contains(rule + " failed: Expected within ");
     assertThat(message).contains("The event was not late: it is lost.");
     assertThat(message).contains("Check: ");
+  }
+
+  @Test
+  void aDeadStoreIsNotSaidToHaveAnswered() {
+    SlowKit.wrong = KeyAndCallMutants::withOneCopy;
+
+    assertThat(failures("HEAL-6"))
+        .singleElement()
+        .asString()
+        .containsPattern("The store answered \\d+ of")
+        .doesNotContainPattern("The store answered (\\d+) of \\1 calls")
+        .doesNotContain("answered a read at once");
   }
 
   /** The kit on a slow machine. Not a test of its own. */
