@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.primacy.election.internal.Release;
 import io.primacy.election.spi.BackendContext;
 import io.primacy.election.spi.BackendException;
 import io.primacy.election.spi.Capability;
@@ -73,7 +74,9 @@ class KitTest {
     for (String field : List.of("version", "kit", "date")) {
       assertThat(json).contains("\"" + field + "\": \"");
     }
-    assertThat(Files.readString(reports.resolve("simulated.md"))).contains("PASSED: ");
+    assertThat(Files.readString(reports.resolve("simulated.md")))
+        .contains("PASSED: ", Release.name());
+    assertThat(json).contains("\"release\": \"" + Release.name());
     assertTrue(Pattern.compile("\"date\": \"[0-9-]{10}T[0-9:]{8}Z").matcher(json).find(), json);
   }
 

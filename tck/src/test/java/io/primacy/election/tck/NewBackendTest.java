@@ -3,14 +3,20 @@ package io.primacy.election.tck;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.primacy.election.spi.ElectionProvider;
+import io.primacy.election.spi.Settings;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
+import java.net.URL;
+import java.net.URLClassLoader;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import javax.tools.ToolProvider;
@@ -81,6 +87,22 @@ class NewBackendTest {
     assertEquals(
         usesContainers ? DockerClientFactory.TESTCONTAINERS_VERSION : "",
         inPom(project, "dependencies/dependency[artifactId='testcontainers']/version"));
+    assertThat(serversOfProvider("db1:1,db2:1")).containsExactlyInAnyOrder("db1:1", "db2:1");
+  }
+
+  private Set<String> serversOfProvider(String configured) throws Exception {
+    URL[] classes = {directory.resolve("classes").toUri().toURL()};
+    try (URLClassLoader loader = new URLClassLoader(classes, getClass().getClassLoader())) {
+      ElectionProvider provider =
+          loader
+              .loadClass("com.example.store.MariadbProvider")
+              .asSubclass(ElectionProvider.class)
+              .getConstructor()
+              .newInstance();
+      return provider.servers(
+          Settings.check(
+              "", provider.settings(), Map.of("servers", configured), new ArrayList<>()));
+    }
   }
 
   @ParameterizedTest

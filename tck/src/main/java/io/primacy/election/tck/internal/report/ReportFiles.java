@@ -5,6 +5,7 @@ import static java.util.stream.Collectors.groupingBy;
 import static java.util.stream.Collectors.joining;
 import static java.util.stream.Collectors.toList;
 
+import io.primacy.election.internal.Release;
 import io.primacy.election.tck.history.JsonLine;
 import io.primacy.election.tck.internal.report.TckReport.Result;
 import io.primacy.election.tck.internal.report.TckReport.Verdict;
@@ -69,7 +70,10 @@ public final class ReportFiles {
   private static List<Map.Entry<String, String>> facts(TckReport report) {
     OptionalInt servers = report.setup().servers();
     List<Map.Entry<String, String>> facts = new ArrayList<>(); // The harness cannot replace ours.
-    facts.add(Map.entry("Primacy and its compatibility kit", Specification.kitVersion()));
+    facts.add(
+        Map.entry(
+            "Primacy and its compatibility kit",
+            Specification.kitVersion() + " (" + Release.name() + ")"));
     facts.add(Map.entry("store", report.provider() + " " + report.version()));
     facts.add(
         Map.entry(
@@ -125,6 +129,7 @@ public final class ReportFiles {
     fields.put("provider", report.provider());
     fields.put("version", report.version());
     fields.put("kit", Specification.kitVersion());
+    fields.put("release", Release.name());
     fields.put("date", report.date().toString());
     fields.put("status", report.status());
     fields.put("complete", report.isComplete());

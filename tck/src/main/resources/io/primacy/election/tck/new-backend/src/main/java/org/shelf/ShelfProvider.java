@@ -5,6 +5,7 @@ import io.primacy.election.spi.Capability;
 import io.primacy.election.spi.ElectionBackend;
 import io.primacy.election.spi.ElectionProvider;
 import io.primacy.election.spi.Setting;
+import io.primacy.election.spi.Settings;
 import java.util.List;
 import java.util.Set;
 
@@ -22,6 +23,15 @@ public final class ShelfProvider implements ElectionProvider {
   @Override
   public List<Setting<?>> settings() {
     return List.of(SERVERS);
+  }
+
+  /*
+   * Lets doctor count the servers. To have it name lost ones, also override the backend's voters().
+   * Remove this if the servers do not vote, as with a primary and its standby.
+   */
+  @Override
+  public Set<String> servers(Settings settings) {
+    return Set.copyOf(settings.get(SERVERS));
   }
 
   /* The kit tests each of these. Remove one only if the store cannot do it. */
