@@ -18,9 +18,9 @@ data:
       }
       elections = [ { name = payments } ]
 
-      # The pod leads only while its program accepts connections. So the program must listen on a standby too,
-      # and finish its work before it closes the port.
-      health.checks.program { type = tcp, address = "127.0.0.1:8080", every = 2s, timeout = 1s }
+      # The pod leads only while its program answers. So the program must serve this URL on a standby too,
+      # and finish its work before it closes the port. A tcp check would pass for a frozen program.
+      health.checks.program { type = http, url = "http://127.0.0.1:8080/alive" }
 
       # The kubelet's probes come from outside the pod.
       http { port = 8440, bind = 0.0.0.0 }

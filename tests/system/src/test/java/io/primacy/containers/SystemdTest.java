@@ -57,10 +57,9 @@ class SystemdTest {
   void theDocumentedChangesAreValid() throws Exception {
     String witness = fragment("docs/operate/install.md", "```ini\n");
     assertEquals("", problems(unit, witness));
-    String exec = fragment("docs/start/exec.md", "## With systemd\n\n```\n");
+    String exec = fragment("docs/start/exec.md", "```ini\n");
     assertThat(exec).contains("Delegate=yes");
-    assertEquals("", problems("[Unit]\nDescription=A program\n" + exec));
-    assertEquals("", problems(unit, exec.replace("ExecStart=", "ExecStart=\nExecStart=")));
+    assertEquals("", problems(unit, exec));
   }
 
   @Test

@@ -78,7 +78,8 @@ final class KernelWatchdog {
 
   private static String why(Path device, IOException e) {
     if (e instanceof NoSuchFileException) {
-      return "there is no such file. Load the driver of the machine, or softdog.";
+      return "there is no such file. Load the driver of the machine, or softdog."
+          + " Under systemd, also set PrivateDevices=no and DeviceAllow.";
     }
     if (!Files.isWritable(device)) {
       return "this user cannot write to it. Grant the permission, for example by a udev rule.";

@@ -72,7 +72,7 @@ class KernelWatchdogTest {
         "The kernel's watchdog "
             + missing
             + " (primacy.watchdog.device) cannot be used: there is no such file. Load the driver of the machine,"
-            + " or softdog. Nothing was started.",
+            + " or softdog. Under systemd, also set PrivateDevices=no and DeviceAllow. Nothing was started.",
         refused.getMessage());
   }
 
