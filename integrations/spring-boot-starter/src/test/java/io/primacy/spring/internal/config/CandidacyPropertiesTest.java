@@ -92,7 +92,7 @@ final class CandidacyPropertiesTest {
     try (SimulatedStore store = SimulatedStore.in(Environment.system());
         Instance big =
             Instance.start(
-                    store, "big", Application.class, lease, "primacy.elections[0].priority=10")
+                    store, "big", SlowToStart.class, lease, "primacy.elections[0].priority=10")
                 .onceLeading();
         Instance small = Instance.start(store, "small", SlowToStart.class, lease, failback)) {
       String election = big.awaitLeadership().election();
