@@ -93,6 +93,15 @@ class DoctorCommandTest {
   }
 
   @Test
+  void serversThatTheStoreDoesNotReportGetNoAllClear() {
+    Finding found =
+        VoterDiagnosis.ofServers(
+            "voters", Set.of("a:1", "b:1", "c:1"), MajorityCheckTest.group(""), true, true);
+
+    assertThat(DoctorCommand.summary(List.of(found))).startsWith("Not all voters could be checked");
+  }
+
+  @Test
   void oneNameCanStandForAllServers() {
     assertEquals(Verdict.NOTE, voters("zookeeper.example.com:2181"));
   }
