@@ -26,7 +26,10 @@ public final class DamagedRecordException extends ElectionException {
     this(key, stored, why, remedy(key));
   }
 
-  /** The same with another sentence in place of the {@linkplain #remedy usual remedy}. */
+  /**
+   * Like {@link #DamagedRecordException(RecordKey, StoredRecord, String)}, but with another
+   * sentence in place of the {@linkplain #remedy usual remedy}.
+   */
   public DamagedRecordException(RecordKey key, StoredRecord stored, String why, String remedy) {
     super("The record " + key + " cannot be used: " + why + ". " + remedy);
     this.key = requireNonNull(key, "key");

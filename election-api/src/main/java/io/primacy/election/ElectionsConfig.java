@@ -182,7 +182,7 @@ public final class ElectionsConfig {
   }
 
   /**
-   * The same configuration for a process other than the node itself, for example an operator
+   * A copy of this configuration for a process other than the node itself, for example an operator
    * command. Such a process never becomes a voter of the store and never changes access rights.
    */
   public ElectionsConfig asClientOnly() {
@@ -190,14 +190,14 @@ public final class ElectionsConfig {
   }
 
   /**
-   * The same configuration for an application or framework that closes the elections itself when
-   * the JVM shuts down. By default, {@link Elections} registers its own shutdown hook.
+   * A copy of this configuration for an application or framework that closes the elections itself
+   * when the JVM shuts down. By default, {@link Elections} registers its own shutdown hook.
    */
   public ElectionsConfig closedByApplication() {
     return with(timing, clientOnly, false);
   }
 
-  /** The same configuration with another {@linkplain Timing#drainLimit() drain limit}. */
+  /** A copy of this configuration with another {@linkplain Timing#drainLimit() drain limit}. */
   public ElectionsConfig withDrainLimit(Duration drainLimit) {
     Timing changed =
         new Timing(

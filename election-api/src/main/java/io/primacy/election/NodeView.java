@@ -97,7 +97,7 @@ public record NodeView(
         Map.of());
   }
 
-  /** The same session, renewed at another time. */
+  /** A copy of this session, renewed at another time. */
   public NodeView withRenewedAt(OptionalLong time) {
     return new NodeView(
         node,

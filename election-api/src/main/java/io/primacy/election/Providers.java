@@ -42,8 +42,8 @@ public final class Providers {
 
   private final List<ElectionProvider> found = new ArrayList<>();
   private final List<String> broken = new ArrayList<>();
-  private final Map<String, String> incompatible =
-      new HashMap<>(); // The error for each provider that was built for another SPI.
+  // The error for each provider that was built for another SPI.
+  private final Map<String, String> incompatible = new HashMap<>();
   private final String place;
 
   private Providers(String place, Collection<ClassLoader> loaders) {

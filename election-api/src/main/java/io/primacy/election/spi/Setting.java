@@ -149,29 +149,30 @@ public final class Setting<T> {
         Kind.PASS_THROUGH);
   }
 
-  /** The same setting, with a default value. */
+  /** A copy of this setting, with a default value. */
   public Setting<T> withDefault(T value) {
     return new Setting<>(name, meaning, form, parser, value, false, secret, kind);
   }
 
-  /** The same setting, which may be left out. */
+  /** A copy of this setting, which may be left out. */
   public Setting<T> optional() {
     return new Setting<>(name, meaning, form, parser, null, false, secret, kind);
   }
 
   /**
-   * The same setting, marked as secret. Neither its value nor its parser's exceptions are ever
-   * printed.
+   * A copy of this setting, marked as secret. Neither its value nor its parser's exceptions are
+   * ever printed.
    */
   public Setting<T> secret() {
     return new Setting<>(name, meaning, form, parser, defaultValue, required, true, kind);
   }
 
   /**
-   * The same setting for a text that keeps every character: spaces around it, and the digits of a
-   * number that a file contains without quotes, for example {@code 0815} as the name of a user.
-   * Secret texts are always read like this. Do not use it for what identifies a node, an election
-   * or the records of a store: that must mean the same for all nodes, including older ones.
+   * A copy of this setting for a text that keeps every character: spaces around it, and the digits
+   * of a number that a file contains without quotes, for example {@code 0815} as the name of a
+   * user. Secret texts are always read like this. Do not use it for what identifies a node, an
+   * election or the records of a store: that must mean the same for all nodes, including older
+   * ones.
    */
   public Setting<T> verbatim() {
     return new Setting<>(
@@ -179,7 +180,7 @@ public final class Setting<T> {
   }
 
   /**
-   * The same setting with one more condition.
+   * A copy of this setting with one more condition.
    *
    * @param check throws {@link IllegalArgumentException} if the value is not allowed. Its message
    *     states what to write instead, without a full stop, for example {@code "write at most 100

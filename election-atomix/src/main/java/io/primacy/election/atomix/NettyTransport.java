@@ -62,15 +62,14 @@ final class NettyTransport {
 
   private static final Logger LOG = System.getLogger(NettyTransport.class.getName());
 
-  private static final int CONNECTIONS_PER_PEER =
-      2; // Connections per peer, so that a long message delays only
-  // some subjects.
+  // Connections per peer, so that a long message delays only some subjects.
+  private static final int CONNECTIONS_PER_PEER = 2;
   private static final int MAX_FROM_ONE_ADDRESS = 2000;
   private static final int MAX_UNREAD = 16 * 1024 * 1024; // Bytes that the other side has not read.
   private static final int CONNECTING_MILLIS = 1000;
   private static final Duration GREETING = Duration.ofSeconds(5); // Includes the TLS handshake.
-  private static final Duration LOOKUP =
-      Duration.ofSeconds(1); // After that, the last known address is used.
+  // After that, the last known address is used.
+  private static final Duration LOOKUP = Duration.ofSeconds(1);
   private static final int MAX_LOOKUPS = 16;
 
   /** Has no receiver. Every release says so at once, which shows that the connection works. */

@@ -78,7 +78,7 @@ final class Network implements AutoCloseable {
     return network;
   }
 
-  /** The same, but does not listen yet. */
+  /** Like {@link #open}, but does not listen yet. */
   static Network create(
       String cluster,
       StaticMembership membership,
@@ -123,7 +123,7 @@ final class Network implements AutoCloseable {
         .send(subject, question, Function.identity(), Function.identity(), whom, null);
   }
 
-  /** The same for a request without content. */
+  /** Like {@link #ask(MemberId, String, byte[])}, but for a request without content. */
   CompletableFuture<byte[]> ask(MemberId whom, String subject, Duration limit) {
     return messenger()
         .send(subject, new byte[0], Function.identity(), Function.identity(), whom, limit);

@@ -40,8 +40,8 @@ final class Readmission {
 
   private static final Logger LOG = System.getLogger(Readmission.class.getName());
   static final String SUBJECT = "primacy-how-far";
-  private static final Duration CATCH_UP_POLL = Duration.ofMillis(25); // Polling interval during
-  // catch-up.
+  // Polling interval during catch-up.
+  private static final Duration CATCH_UP_POLL = Duration.ofMillis(25);
 
   private final Network network;
   private final TermFile file;

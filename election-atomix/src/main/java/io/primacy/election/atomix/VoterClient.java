@@ -44,8 +44,8 @@ import org.jspecify.annotations.Nullable;
 final class VoterClient {
 
   private static final String MAP = "records";
-  private static final Duration PAUSE = Duration.ofMillis(25); // The minimum time between two
-  // attempts.
+  // The minimum time between two attempts.
+  private static final Duration PAUSE = Duration.ofMillis(25);
   private static final int MAX_WAITING = 10_000;
   private static final int KEEP_ALIVES = 4; // Per session timeout.
 

@@ -128,8 +128,8 @@ final class CheckedRecords implements RecordConnection {
       isUsable = false; // The read-only check neither created nor claimed the tables.
     }
     if (purposes.containsValue(WritePurpose.SWEEP_SESSION)) {
-      nextCheck =
-          System.nanoTime() - 1; // Another node may have begun a recovery since the last check.
+      // Another node may have begun a recovery since the last check.
+      nextCheck = System.nanoTime() - 1;
     }
     Map<String, Long> committed = new HashMap<>();
     try {

@@ -10,9 +10,9 @@ import java.util.Set;
  *
  * @param note as stored, even if it is outdated
  * @param used the servers that this process used last or has checked in with
- * @param missedRaise whether this process remembers a write that was lost before a raise. It then
- *     comes from a predecessor, although other nodes have already claimed the tables for this
- *     server
+ * @param missedRaise whether this process remembers a write that was lost before a raise. The
+ *     process has then used a predecessor, although other nodes have already claimed the tables for
+ *     this server
  */
 record Predecessors(
     ServerIdentity self,

@@ -13,10 +13,15 @@ import java.util.regex.Pattern;
 /**
  * The versions of records that are created in the days after a recovery or a raise.
  *
- * <p>The floor has just caught up with the server's clock. A new {@linkplain Origins origin} would
- * be minutes ahead of it, so if that record were lost, the next floor would be below its tokens.
- * Instead, a new record starts at the floor plus the ticks since then. Ticks pass faster than a
- * record can be written, so a deleted one still comes back with a higher version.
+ * <p>Such a record starts at {@code floor + ticks}. The <em>floor</em> is the version above which
+ * the recovery or raise has put all records, and <em>ticks</em> are the tenths of a millisecond
+ * since then, on the server's clock.
+ *
+ * <p>At other times, a new record <em>draws</em> an {@linkplain Origins origin}: it takes the next
+ * block of versions from a counter. But the floor has just caught up with the clock, and a new
+ * block would be minutes ahead of it. If that record were lost, the next floor would be below its
+ * tokens. Ticks pass faster than a record can be written, so a deleted one still comes back with a
+ * higher version.
  *
  * @param since the server's time in ticks, before any raised record was written
  * @param recoveries the version of the recovery's row. An older release changes that row when it
@@ -52,8 +57,7 @@ record ReservedVersions(long floor, long since, long recoveries) {
           }
         },
         PATH);
-    // A record that has drawn an origin since, as those of older releases do, may have been
-    // deleted.
+    // Older releases still draw origins, and such a record may have been deleted since.
     return found.isEmpty() || Origins.hasDrawnAfter(found.get(0).lastOrigin(), database)
         ? Optional.empty()
         : Optional.of(found.get(0));
@@ -76,7 +80,10 @@ record ReservedVersions(long floor, long since, long recoveries) {
     return since < ticks && ticks < since + SIZE && presentRecoveries == recoveries;
   }
 
-  /** The same in SQL, because a process can freeze between its query and its insert. */
+  /**
+   * Like {@link #applies}, but in SQL, because a process can freeze between its query and its
+   * insert.
+   */
   String stillApplies() {
     return TICKS
         + " BETWEEN "

@@ -198,8 +198,8 @@ final class RunCommands {
       requireFixedLease(node);
       requireOneElection(node);
       requireProgram(node.exec().command());
-      PrintWriter errors =
-          requireNonNull(spec).commandLine().getErr(); // Standard output belongs to the program.
+      // Standard output belongs to the program.
+      PrintWriter errors = requireNonNull(spec).commandLine().getErr();
       EventSink events = printer(node.elections(), output, errors);
       if (onceArguments.isQuiet()) {
         events = new QuietEvents(events, once.orElseThrow());

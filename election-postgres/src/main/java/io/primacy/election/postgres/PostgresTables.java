@@ -208,8 +208,8 @@ final class PostgresTables {
   /** Explains an error and, if a privilege is missing, appends the SQL that grants it. */
   static BackendException explain(SQLException refusal, PostgresConnection database, Use use) {
     if (!INSUFFICIENT_PRIVILEGE.equals(refusal.getSQLState())
-        || String.valueOf(refusal.getMessage()).contains("pg_")) { // The privilege is for a
-      // built-in function.
+        || String.valueOf(refusal.getMessage()).contains("pg_")) {
+      // The privilege is for a built-in function.
       return PostgresProblems.failure(refusal);
     }
     try {

@@ -315,8 +315,8 @@ final class ClientListener implements AutoCloseable {
     private final String author;
     private final boolean mayWrite;
     private final Map<String, Registration> watches = new HashMap<>(); // Used by one thread only.
-    private final Map<Long, CompletableFuture<?>> calls =
-        new LinkedHashMap<>(); // Guarded by itself.
+    // Guarded by itself.
+    private final Map<Long, CompletableFuture<?>> calls = new LinkedHashMap<>();
     private long nextCallNumber; // Used by one thread only.
 
     /**

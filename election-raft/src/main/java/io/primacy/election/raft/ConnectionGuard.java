@@ -93,8 +93,8 @@ final class ConnectionGuard {
     while (true) {
       try {
         check(source.accept(), greeting);
-      } catch (IOException | RuntimeException | Error e) { // Catch everything, because nothing
-        // would restart this thread.
+      } catch (IOException | RuntimeException | Error e) {
+        // Catch everything, because nothing would restart this thread.
         if (listening.isClosed()) {
           return e instanceof IOException ended ? ended : new IOException(e);
         }

@@ -169,8 +169,8 @@ final class RaftBackend implements EmbeddedBackend {
       }
     }
     if (!context.clientOnly()) {
-      return CompletableFuture.completedFuture(warnings); // Voters log the storage warning
-      // themselves.
+      // Voters log the storage warning themselves.
+      return CompletableFuture.completedFuture(warnings);
     }
     return read(StorageUsage.path(context.namespace()), ReplicatedRecords.Reading::record)
         // The other warnings can be the reason why no voter answers, so they must not get lost.

@@ -455,9 +455,8 @@ final class SafeRaft extends RAFT {
       caughtUpAt = now;
       state.sendSingleMessage(false);
       Stall stall = stalls.get(follower);
-      if (stall != null
-          && stall.next != state.nextIndex()) { // It needs different entries from the ones that
-        // were sent.
+      if (stall != null && stall.next != state.nextIndex()) {
+        // It needs different entries from the ones that were sent.
         stalls.remove(follower);
       }
       sendAppendEntriesMessage(follower, state);

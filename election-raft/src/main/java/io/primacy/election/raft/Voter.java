@@ -66,8 +66,8 @@ final class Voter implements RecordStore, ClientService, LogApplier.Listener {
   private final Barriers barriers;
   private final PendingWrites writes;
   private final PendingReads reads;
-  private final AtomicLong growing = new AtomicLong(); // The bytes that pending writes will add to
-  // the records.
+  // The bytes that pending writes will add to the records.
+  private final AtomicLong growing = new AtomicLong();
   private final ConnectionGuard guard;
   private final ClientListener clients;
   private final AddressTracker address;
@@ -400,8 +400,8 @@ final class Voter implements RecordStore, ClientService, LogApplier.Listener {
 
   /* On the loop. A later barrier shows which writes were lost. */
   private void tend() {
-    loop.schedule(silence.dividedBy(2), this::tend); // First, so that an error below cannot stop
-    // the timer.
+    // First, so that an error below cannot stop the timer.
+    loop.schedule(silence.dividedBy(2), this::tend);
     if (group.isStuck()) {
       setOpen(false); // It would otherwise serve stale records.
     }

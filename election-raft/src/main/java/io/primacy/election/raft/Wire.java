@@ -91,8 +91,8 @@ final class Wire {
     memory.give(received);
     received = 0;
     int length = Frame.receiveLength(in);
-    if (!memory.take(length)) { // Reserve before allocating, because the rest of the frame may
-      // never arrive.
+    if (!memory.take(length)) {
+      // Reserve before allocating, because the rest of the frame may never arrive.
       throw Memory.exhausted();
     }
     received = length;

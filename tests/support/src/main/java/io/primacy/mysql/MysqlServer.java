@@ -192,7 +192,7 @@ public final class MysqlServer implements AutoCloseable {
     return administratorUrl(port);
   }
 
-  /** The same for a server that was started with {@link #command}. */
+  /** Like {@link #administratorUrl()}, but for a server that was started with {@link #command}. */
   public static String administratorUrl(int port) {
     return url(port, "root");
   }

@@ -31,8 +31,8 @@ public final class LogCapture implements AutoCloseable {
         @Override
         public void publish(LogRecord record) {
           if (isLoggable(record)) {
-            CompletableFuture<?> present =
-                pipe; // Read first: a recorded line is not blocked later.
+            // Read first: a recorded line is not blocked later.
+            CompletableFuture<?> present = pipe;
             records.add(record);
             present.join();
           }

@@ -186,7 +186,10 @@ public abstract class LocalVoters<B extends ElectionBackend> implements AutoClos
     return writeUntilKnown(backend, key(name), expected, value);
   }
 
-  /** The same for a record with any key. */
+  /**
+   * Like {@link #writeUntilKnown(ElectionBackend, String, long, String)}, but for a record with any
+   * key.
+   */
   public static WriteOutcome writeUntilKnown(
       ElectionBackend backend, RecordKey key, long expected, String value) {
     Deque<WriteOutcome> outcomes = new ArrayDeque<>();

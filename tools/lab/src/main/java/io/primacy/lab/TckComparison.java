@@ -214,7 +214,7 @@ final class TckComparison {
     return reasons;
   }
 
-  /** The same as one JSON object. */
+  /** The comparison as one JSON object. */
   String json() {
     ObjectNode object = Json.object();
     object.put("passed", isPassed()).put("rules", titles.size());

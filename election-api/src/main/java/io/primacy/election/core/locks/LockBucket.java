@@ -65,8 +65,8 @@ final class LockBucket implements RecordClient.Listener<LockRecord> {
   private LockRecord content = LockRecord.EMPTY;
   private long version; // 0 until the store shows another: the first write is also the first read.
   private long answers;
-  private OptionalLong inDoubtVersion =
-      OptionalLong.empty(); // Expected by a write without an outcome.
+  // Expected by a write without an outcome.
+  private OptionalLong inDoubtVersion = OptionalLong.empty();
   private @Nullable Write write;
   private long writes;
   private long lastAnsweredWrite;

@@ -21,8 +21,8 @@ final class LockTurns implements RecordClient.Listener<TurnRecord> {
   private final CoreContext context;
   private final RecordClient<TurnRecord> record;
   private final Map<Integer, Long> pausedUntil = new HashMap<>(); // By bucket.
-  private final Map<Integer, TurnRecord> pendingPauseRequests =
-      new HashMap<>(); // Own requests, by bucket.
+  // Own requests, by bucket.
+  private final Map<Integer, TurnRecord> pendingPauseRequests = new HashMap<>();
   private long version = UNSEEN;
   private long runBegan;
   private long lastRequest; // Of any node.

@@ -27,7 +27,7 @@ public record RecordFormat<T>(
     }
   }
 
-  /** The same format, except that a blocked record counts as unreadable. */
+  /** A copy of this format, except that a blocked record counts as unreadable. */
   public RecordFormat<T> refusingBlocked() {
     return new RecordFormat<>(
         encoder,

@@ -48,7 +48,7 @@ public record SuspectRecords(
     return NONE.updated(records);
   }
 
-  /** The same as {@link #of}, but decodes only the records that differ from these. */
+  /** Like {@link #of}, but decodes only the records that differ from these. */
   SuspectRecords updated(Map<String, StoredRecord> records) {
     if (stored.equals(records)) {
       return this;

@@ -28,7 +28,7 @@ public record CoreContext(
     EventLoop guardLoop,
     LogWriter log) {
 
-  /** The same context with another view of the event loop, such as the urgent one. */
+  /** A copy of this context with another view of the event loop, such as the urgent one. */
   public CoreContext withLoop(EventLoop other) {
     return new CoreContext(store, other, time, timing, safety, callbacks, guardLoop, log);
   }

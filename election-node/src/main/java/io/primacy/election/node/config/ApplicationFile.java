@@ -45,7 +45,7 @@ final class ApplicationFile {
   private static final Pattern OF_STARTER =
       Pattern.compile("(?i)primacy\\.(candidate|lock[-_]?registry|test\\.isolated)");
 
-  /** Nothing in a file that is valid in both formats says whose it is. */
+  /** Advice for a file that is valid both as HOCON and as properties. */
   private static final String IF_PROPERTIES =
       " This file is also valid HOCON, so standalone nodes and commands read it as such, unlike an"
           + " application. If you mean properties, add no quotes, but add the comment line '! properties'."

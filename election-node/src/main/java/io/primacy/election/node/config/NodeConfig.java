@@ -46,7 +46,7 @@ public record NodeConfig(
     return elections.asClientOnly();
   }
 
-  /** The same configuration with other elections and another program. */
+  /** A copy of this configuration with other elections and another program. */
   public NodeConfig with(ElectionsConfig otherElections, ExecConfig otherProgram) {
     return new NodeConfig(
         otherElections,

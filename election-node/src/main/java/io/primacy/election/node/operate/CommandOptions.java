@@ -110,7 +110,7 @@ public final class CommandOptions {
     return advice.complete(store.completeAdvice(text));
   }
 
-  /** The same for the error of any command. */
+  /** Like {@link #completeAdvice(String)}, but for the error of any command. */
   public static Output.Failure completeAdvice(Output.Failure failure, CommandLine command) {
     for (Object mixin : command.getMixins().values()) {
       if (mixin instanceof CommandOptions options) {
@@ -183,8 +183,8 @@ public final class CommandOptions {
   }
 
   /**
-   * The same, but builds only the format that is printed, because loading the JSON classes slows a
-   * command down.
+   * Like {@link #print(String, ObjectNode)}, but builds only the format that is printed, because
+   * loading the JSON classes slows a command down.
    */
   void print(Supplier<String> text, Supplier<ObjectNode> object) {
     PrintWriter out = out();

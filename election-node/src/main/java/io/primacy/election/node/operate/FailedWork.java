@@ -25,7 +25,7 @@ record FailedWork(ElectionSnapshot election) {
     return withRemedy(election.view().candidates());
   }
 
-  /** The same for the nodes that cannot be relied on as this node's successors. */
+  /** Like {@link #all}, but for the nodes that cannot be relied on as this node's successors. */
   List<String> ofSuccessors(String node) {
     return withRemedy(
         election.view().candidates().stream()

@@ -32,8 +32,9 @@ final class IdleLeader {
   }
 
   /**
-   * The same when it is only a possibility: nodes of earlier releases do not publish which command
-   * started them, and an application may have no name. Also reports such a node on standby.
+   * Like {@link #in}, but when it is only a possibility: nodes of earlier releases do not publish
+   * which command started them, and an application may have no name. Also reports such a node on
+   * standby.
    */
   static Optional<String> possibleIn(SuccessionPreview election) {
     List<Candidate> alive =
@@ -72,7 +73,7 @@ final class IdleLeader {
     return election.successorOf(node).flatMap(next -> after(election, node, next));
   }
 
-  /** The same for a given successor. */
+  /** Like {@link #after(SuccessionPreview, String)}, but for a given successor. */
   static Optional<String> after(SuccessionPreview election, String node, Candidate next) {
     boolean losesWork =
         election.isLedBy(node)

@@ -90,8 +90,8 @@ record Namespaces(CommandConfig config, Duration limit, Optional<StoreContents> 
   }
 
   /**
-   * The same for a command that only shows things. If the store cannot list its namespaces, a file
-   * means the default one, as it does for the nodes that share it.
+   * Like {@link #names}, but for a command that only shows things. If the store cannot list its
+   * namespaces, a file means the default one, as it does for the nodes that share it.
    */
   List<String> namesToShow() {
     return contents.isEmpty() && config.hasFile() ? List.of(config.store().namespace()) : names();
@@ -113,7 +113,7 @@ record Namespaces(CommandConfig config, Duration limit, Optional<StoreContents> 
     return openUnlessEmpty().requiringElections();
   }
 
-  /** The same for a command about a node, which may use only locks. */
+  /** Like {@link #openWithElections}, but for a command about a node, which may use only locks. */
   OperatorSession openWithElectionsOrLocks() {
     return openUnlessEmpty().requiringElectionsOrLocks();
   }

@@ -299,7 +299,10 @@ final class OperatorSession implements AutoCloseable {
     }
   }
 
-  /** The same, but if no file lists the elections, also accepts one that does not exist yet. */
+  /**
+   * Like {@link #known}, but if no file lists the elections, also accepts one that does not exist
+   * yet.
+   */
   String knownOrFuture(String election) {
     return target.elections().isEmpty() ? requireValid("election", election) : known(election);
   }
@@ -485,7 +488,8 @@ final class OperatorSession implements AutoCloseable {
   }
 
   /**
-   * The same, but without a node's file, accepts any valid name, because the node may start later.
+   * Like {@link #knownNode}, but without a node's file, accepts any valid name, because the node
+   * may start later.
    */
   String knownOrFutureNode(String name, List<ElectionView> views) {
     return target.isAnonymous() ? requireValid("node", name) : knownNode(name, views);

@@ -45,7 +45,9 @@ record VoterReport(List<VoterGroup> groups) {
     return new VoterReport(groups);
   }
 
-  /** The same for a command that has more to show: a failure counts as "cannot tell". */
+  /**
+   * Like {@link #read}, but for a command that has more to show: a failure counts as "cannot tell".
+   */
   static VoterReport readIfPossible(OperatorSession operator) {
     try {
       return read(operator);

@@ -201,7 +201,7 @@ record WorkStart(
       return await(options, operator, before.election(), token, target);
     }
 
-    /** The same for the first leadership after a token. */
+    /** Waits for the work of the first leadership after a token. */
     Optional<WorkStart> await(
         CommandOptions options,
         OperatorSession operator,

@@ -71,7 +71,7 @@ public final class NodeProcess {
   }
 
   /**
-   * The same for work that ends by itself.
+   * Runs a node with work that ends by itself.
    *
    * @param finished ends the process when it completes
    */

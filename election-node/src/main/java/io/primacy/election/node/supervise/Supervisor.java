@@ -94,7 +94,7 @@ public final class Supervisor {
     return run(node, events, arguments, leaders, true);
   }
 
-  /** The same without restarts: a new node would run its program a second time. */
+  /** Like {@link #run}, but without restarts: a new node would run its program a second time. */
   public static int runOnce(
       NodeConfig node, EventSink events, List<String> arguments, ProcessGroup leaders)
       throws InterruptedException {

@@ -45,8 +45,8 @@ final class ClockCheck implements HealthCheck {
   private final TimeSource time;
   private final long drift;
   private final long window;
-  private final ArrayDeque<Readings> readings =
-      new ArrayDeque<>(); // Confined to the check's calls.
+  // Confined to the check's calls.
+  private final ArrayDeque<Readings> readings = new ArrayDeque<>();
 
   ClockCheck(TimeSource time, Duration drift, Duration window) {
     this.time = time;

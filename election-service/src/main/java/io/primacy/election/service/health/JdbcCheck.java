@@ -43,8 +43,9 @@ final class JdbcCheck implements DescribedCheck {
   }
 
   /*
-   * Asking the servers in parallel would avoid that timeout. But the check would then pass on a node
-   * whose application, with the same driver and URL, cannot connect.
+   * A silent server uses up the check's whole timeout. Asking the servers in parallel would avoid
+   * that, but the check would then pass on a node whose application, with the same driver and URL,
+   * cannot connect.
    */
   @Override
   public String attempt() {

@@ -41,12 +41,12 @@ public record Schedule(Duration every, Duration timeout, int fall, int rise) {
     }
   }
 
-  /** The same schedule with another interval. */
+  /** A copy of this schedule with another interval. */
   public Schedule withEvery(Duration interval) {
     return new Schedule(interval, timeout, fall, rise);
   }
 
-  /** The same schedule with another number of failures. */
+  /** A copy of this schedule with another number of failures. */
   public Schedule withFall(int failures) {
     return new Schedule(every, timeout, failures, rise);
   }

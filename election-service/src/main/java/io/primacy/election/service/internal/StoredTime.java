@@ -18,7 +18,10 @@ public final class StoredTime {
     return Instant.ofEpochMilli(millis(wallMillis));
   }
 
-  /** The same as a number, which can be subtracted from others without an overflow. */
+  /**
+   * Like {@link #instant}, but as a number, which can be subtracted from others without an
+   * overflow.
+   */
   public static long millis(long wallMillis) {
     return Math.max(FIRST, Math.min(LAST, wallMillis));
   }

@@ -11,7 +11,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
 
 /**
- * Tells the election of a leadership what the fence rejects: its token, or later its transactions.
+ * Reports rejected tokens and transactions to the election.
  *
  * @param election called only after a rejection, because a node follows every election that it has
  *     looked up, even that of a shard which it has since lost
@@ -41,7 +41,10 @@ record EnteringLeader(Leadership leadership, Supplier<LeaderElection> election) 
     return election.get().raiseAbove(stale.highest());
   }
 
-  /** The same, for a caller that throws next: before the end, that counts as a failed start. */
+  /**
+   * Like {@link #raiseToken}, but also waits until the leadership has ended. An exception before
+   * that would count as a failed start.
+   */
   void raiseTokenAndWait(StaleTokenException stale) {
     try {
       raiseToken(stale).toCompletableFuture().get(MAX_RAISE_SECONDS, TimeUnit.SECONDS);

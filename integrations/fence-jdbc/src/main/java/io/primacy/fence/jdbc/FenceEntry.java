@@ -135,7 +135,7 @@ public final class FenceEntry {
     guardUntilReleased(FenceTables.of(connection), connection);
   }
 
-  /** The same, also for a transaction that began in SQL, unknown to the driver. */
+  /** Guards a transaction, even one that began in SQL, unknown to the driver. */
   void guardUntilReleased(FenceTable table, Connection connection)
       throws SQLException, StaleTokenException {
     try {
@@ -258,7 +258,8 @@ public final class FenceEntry {
   }
 
   /**
-   * The same, for a caller that must know whether the transaction has ended.
+   * Like {@link #transact(Work)}, but for a caller that must know whether the transaction has
+   * ended.
    *
    * @param mayCommitLater called after a failure if the server may still be executing it
    */

@@ -15,7 +15,10 @@ final class FenceTables {
     return of(connection, MysqlDurability.AUTO);
   }
 
-  /** The same, for migrating and entering, which check the server's durability. */
+  /**
+   * Like {@link #of(Connection)}, but for migrating and entering, which check the server's
+   * durability.
+   */
   static FenceTable of(Connection connection, MysqlDurability durability) throws SQLException {
     String found = connection.getMetaData().getDatabaseProductName();
     return switch (String.valueOf(found)) {

@@ -29,8 +29,8 @@ public final class HistoryFile implements AutoCloseable {
    * Not a FileChannel, which would be closed if an interrupted thread wrote to it.
    */
   private final FileOutputStream file; // Guarded by this.
-  private final SampleFilter samples =
-      new SampleFilter(SAMPLE_EVERY_NANOS, this::write); // Guarded by this.
+  // Guarded by this.
+  private final SampleFilter samples = new SampleFilter(SAMPLE_EVERY_NANOS, this::write);
 
   private HistoryFile(FileOutputStream file) {
     this.file = file;

@@ -45,8 +45,8 @@ final class SimulatedConnection implements ElectionBackend {
 
   private final ArrayDeque<Runnable> requests = new ArrayDeque<>(); // Guarded by this.
   private final ArrayDeque<Runnable> answers = new ArrayDeque<>(); // Guarded by this.
-  private final Set<Consumer<BackendException>> openCalls =
-      new LinkedHashSet<>(); // Guarded by this. Each element fails its call.
+  // Guarded by this. Each element fails its call.
+  private final Set<Consumer<BackendException>> openCalls = new LinkedHashSet<>();
   private final Set<Watch> watches = new LinkedHashSet<>(); // Guarded by this.
   private boolean closed; // Guarded by this.
 

@@ -31,8 +31,8 @@ public final class TcpProxy implements AutoCloseable {
 
   private static final int BUFFER = 64 * 1024;
   private static final int MAX_COUNTED_BYTES = 256;
-  private static final int CONNECT_MILLIS =
-      1_000; // A powered-off machine never refuses a connection.
+  // A powered-off machine never refuses a connection.
+  private static final int CONNECT_MILLIS = 1_000;
   private static final long BETWEEN_BYTES_NANOS = TimeUnit.MICROSECONDS.toNanos(100);
 
   private final ServerSocket listening;

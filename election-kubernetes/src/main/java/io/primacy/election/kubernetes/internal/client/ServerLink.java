@@ -66,8 +66,8 @@ final class ServerLink {
   private final AtomicBoolean isStale = new AtomicBoolean();
   private final Map<Route, Tunnel> tunnels = new ConcurrentHashMap<>();
   private volatile Access access;
-  private volatile SharedHttpClient connections; // A strong reference, to prevent garbage
-  // collection.
+  // A strong reference, to prevent garbage collection.
+  private volatile SharedHttpClient connections;
   private volatile boolean hasReportedMove;
   private volatile boolean closed;
 
@@ -94,8 +94,8 @@ final class ServerLink {
     now.headers().forEach(header -> prepared.request.header(header.getKey(), header.getValue()));
     try {
       token.ifPresent(text -> prepared.request.setHeader("Authorization", "Bearer " + text));
-    } catch (IllegalArgumentException e) { // The exception's message contains the token, so it is
-      // dropped.
+    } catch (IllegalArgumentException e) {
+      // The exception's message contains the token, so it is dropped.
       throw new BackendException("The token for Kubernetes has several lines. Check its file.");
     }
     return prepared;

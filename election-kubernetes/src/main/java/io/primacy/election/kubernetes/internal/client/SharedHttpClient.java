@@ -27,8 +27,8 @@ import java.util.concurrent.FutureTask;
  */
 final class SharedHttpClient {
 
-  private static final List<WeakReference<SharedHttpClient>> SHARED =
-      new ArrayList<>(); // Guarded by itself.
+  // Guarded by itself.
+  private static final List<WeakReference<SharedHttpClient>> SHARED = new ArrayList<>();
 
   private final KubernetesTls tls;
   private final Optional<InetSocketAddress> proxy;

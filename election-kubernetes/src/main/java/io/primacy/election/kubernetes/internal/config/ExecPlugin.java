@@ -89,8 +89,8 @@ public final class ExecPlugin implements Credentials {
 
   @Override
   public KubernetesTls tls(KubernetesTls configured) throws IOException {
-    Login last = login; // No expiry check: the request has just made one when it asked for the
-    // token.
+    // No expiry check: the request has just made one when it asked for the token.
+    Login last = login;
     Login present = last == null ? valid() : last;
     return present.certificate.isEmpty() || program.isOptional
         ? configured
@@ -265,8 +265,8 @@ public final class ExecPlugin implements Credentials {
       }
       builder.environment().put("KUBERNETES_EXEC_INFO", request.toString());
       return builder.start();
-    } catch (IllegalArgumentException e) { // The exception's message can contain a secret, so it is
-      // dropped.
+    } catch (IllegalArgumentException e) {
+      // The exception's message can contain a secret, so it is dropped.
       throw new IOException(problem("has an invalid command or env. Correct the kubeconfig."));
     } catch (IOException e) {
       String hint = entry.path("installHint").asText().replaceAll("[\\s\\p{C}]+", " ").strip();

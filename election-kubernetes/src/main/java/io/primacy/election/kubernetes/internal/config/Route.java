@@ -62,8 +62,8 @@ public record Route(URI server, Optional<URI> proxy, Optional<String> serverName
       String user = proxy.getRawUserInfo() == null ? "" : proxy.getRawUserInfo() + "@";
       int port = proxy.getPort() < 0 ? usual : proxy.getPort();
       return Optional.of(URI.create(scheme + "://" + user + proxy.getHost() + ":" + port));
-    } catch (IllegalArgumentException e) { // The exception's message contains the password, so it
-      // is dropped.
+    } catch (IllegalArgumentException e) {
+      // The exception's message contains the password, so it is dropped.
       return Optional.empty();
     }
   }

@@ -179,7 +179,10 @@ public final class Section {
     refuseUnknownKeys(known, "");
   }
 
-  /** The same, with an explanation for keys that do not look like a typo. */
+  /**
+   * Like {@link #refuseUnknownKeys(Collection)}, but with an explanation for keys that do not look
+   * like a typo.
+   */
   public void refuseUnknownKeys(Collection<String> known, String explanation) {
     for (String name : names()) {
       if (!known.contains(name)) {

@@ -228,8 +228,7 @@ public final class PrimacyLifecycle
   private void logThatThisIsNoCandidate() {
     Log log = LogFactory.getLog("io.primacy.spring.PrimacyLifecycle");
     log.info("This instance is not a candidate, so it never runs methods with @LeaderOnly");
-    // Calling them would show whether they add a check, but they may need what only candidates
-    // have.
+    // They are not called to see if they add a check: they may need what only candidates have.
     String[] ignored =
         beans.getBeanNamesForType(
             ResolvableType.forClassWithGenerics(Consumer.class, ElectionService.Builder.class),

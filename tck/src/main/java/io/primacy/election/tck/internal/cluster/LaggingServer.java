@@ -111,7 +111,10 @@ public final class LaggingServer {
     }
   }
 
-  /** The same for a store that may stop confirming writes. Returns the last confirmed version. */
+  /**
+   * Like {@link #fillBuffers}, but for a store that may stop confirming writes. Returns the last
+   * confirmed version.
+   */
   public long fillBuffersWhilePossible(Client writer, RecordKey key, long present) {
     long version = present;
     for (int write = 0; write < FILLER_WRITES; write++) {
