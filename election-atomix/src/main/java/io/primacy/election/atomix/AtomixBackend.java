@@ -81,7 +81,7 @@ final class AtomixBackend implements EmbeddedBackend {
             loop,
             this::refusal);
     this.records = new RecordMap(client, loop, AtomixSettings.poll(settings, context.lease()));
-    this.calls = new Calls(context.callTimeout(), loop, this::found);
+    this.calls = new Calls(context.callTimeout(), loop, this::describeVoters);
     this.survey = new VoterSurvey(network, members, context.callTimeout(), loop);
   }
 
@@ -295,14 +295,14 @@ final class AtomixBackend implements EmbeddedBackend {
     }
   }
 
-  private String found() {
+  private String describeVoters() {
     if (port != null && !port.problem().isEmpty()) {
       return port.problem();
     }
     String problems = network.problems();
     return (voter == null
             ? "no voter answered for a majority. A majority of the members has to run and be reachable"
-            : voter.found())
+            : voter.describeVoters())
         + (problems.isEmpty() ? "" : ". No connection to " + problems);
   }
 

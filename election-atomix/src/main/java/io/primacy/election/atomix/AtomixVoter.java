@@ -203,7 +203,7 @@ final class AtomixVoter implements AutoCloseable {
             VoterSurvey.Report.encode(
                 raft.localMemberId().id(),
                 node,
-                new Readmission.Reached(raft.getTerm(), raft.getLogWriter().getLastIndex()),
+                new Readmission.LogPosition(raft.getTerm(), raft.getLogWriter().getLastIndex()),
                 obstacle()),
         raft.getThreadContext());
   }
@@ -214,7 +214,7 @@ final class AtomixVoter implements AutoCloseable {
 
   /** Why the others cannot rely on this voter; empty if they can. */
   private String obstacle() {
-    String why = raft.failure().isEmpty() ? readmission.found() : raft.failure();
+    String why = raft.failure().isEmpty() ? readmission.describeVoters() : raft.failure();
     if (!why.isEmpty()) {
       return why;
     }
@@ -229,7 +229,7 @@ final class AtomixVoter implements AutoCloseable {
   }
 
   /** Describes the state of the voters in a sentence. */
-  String found() {
+  String describeVoters() {
     RaftMember leader = raft.getLeader();
     String why = obstacle();
     return why.isEmpty() && leader != null ? "this voter follows " + leader.memberId() : why;

@@ -85,7 +85,7 @@ final class NettyTransport {
 
   private final Map<String, Receiver> receivers = new ConcurrentHashMap<>();
   private final Map<Route, CompletableFuture<Connection>> routes = new ConcurrentHashMap<>();
-  private final Map<String, InetAddress> found = new ConcurrentHashMap<>();
+  private final Map<String, InetAddress> lastAddresses = new ConcurrentHashMap<>();
   private final Set<String> unresolved = ConcurrentHashMap.newKeySet();
   private final Map<InetAddress, Integer> accepted = new ConcurrentHashMap<>();
   private final Map<Address, String> problems = new ConcurrentHashMap<>(); // TLS problems, by peer.
@@ -277,30 +277,30 @@ final class NettyTransport {
       return CompletableFuture.failedFuture(new ConnectException("this process is shutting down"));
     }
     // Keeps messages in order until they can be sent.
-    CompletableFuture<Connection> made = new OrderedFuture<>();
-    known = routes.putIfAbsent(route, made);
+    CompletableFuture<Connection> connected = new OrderedFuture<>();
+    known = routes.putIfAbsent(route, connected);
     if (known != null) {
       return known;
     }
-    made.whenComplete(
+    connected.whenComplete(
         (connection, error) -> {
           if (error != null) {
-            routes.remove(route, made);
+            routes.remove(route, connected);
           }
         });
-    find(to.host())
+    resolve(to.host())
         .whenComplete(
             (address, error) -> {
               if (error == null) {
-                dial(route, new InetSocketAddress(address, to.port()), made);
+                dial(route, new InetSocketAddress(address, to.port()), connected);
               } else {
-                made.completeExceptionally(error);
+                connected.completeExceptionally(error);
               }
             });
-    return made;
+    return connected;
   }
 
-  private void dial(Route route, InetSocketAddress to, CompletableFuture<Connection> made) {
+  private void dial(Route route, InetSocketAddress to, CompletableFuture<Connection> connected) {
     new Bootstrap()
         .group(serving)
         .channel(NioSocketChannel.class)
@@ -311,15 +311,15 @@ final class NettyTransport {
         .handler(
             initializer(
                 channel -> {
-                  channel.closeFuture().addListener(closed -> routes.remove(route, made));
-                  begin(channel, route.to(), made);
+                  channel.closeFuture().addListener(closed -> routes.remove(route, connected));
+                  begin(channel, route.to(), connected);
                 }))
         .connect(to)
         .addListener(
-            connected -> {
-              if (!connected.isSuccess()) {
+            attempt -> {
+              if (!attempt.isSuccess()) {
                 note(route.to(), Optional.empty());
-                made.completeExceptionally(connected.cause());
+                connected.completeExceptionally(attempt.cause());
               }
             });
   }
@@ -336,12 +336,12 @@ final class NettyTransport {
    * Looks up an address without blocking. Uses the last known one while the name server does not
    * answer.
    */
-  private CompletableFuture<InetAddress> find(String host) {
+  private CompletableFuture<InetAddress> resolve(String host) {
     InetAddress literal = NetUtil.createInetAddressFromIpAddressString(host);
     if (literal != null) {
       return CompletableFuture.completedFuture(literal);
     }
-    InetAddress last = found.get(host);
+    InetAddress last = lastAddresses.get(host);
     try {
       CompletableFuture<InetAddress> now =
           CompletableFuture.supplyAsync(() -> lookUp(host), lookups);
@@ -360,7 +360,7 @@ final class NettyTransport {
   private InetAddress lookUp(String host) {
     try {
       InetAddress now = InetAddress.getByName(host);
-      found.put(host, now);
+      lastAddresses.put(host, now);
       unresolved.remove(host);
       return now;
     } catch (UnknownHostException e) {
@@ -382,19 +382,22 @@ final class NettyTransport {
   }
 
   private void begin(
-      SocketChannel channel, @Nullable Address to, @Nullable CompletableFuture<Connection> made) {
+      SocketChannel channel,
+      @Nullable Address to,
+      @Nullable CompletableFuture<Connection> connected) {
     if (tls.isPresent()) {
       ByteBufAllocator buffers = channel.alloc();
       channel
           .pipeline()
-          .addLast(made == null ? tls.get().accepting(buffers) : tls.get().connecting(buffers));
+          .addLast(
+              connected == null ? tls.get().accepting(buffers) : tls.get().connecting(buffers));
     }
     channel
         .pipeline()
         .addLast(
             new Message.Decoder(cluster),
             new Message.Encoder(cluster),
-            new Connection(channel, to, made));
+            new Connection(channel, to, connected));
   }
 
   private void refuse(Channel channel, String why) {
@@ -433,7 +436,7 @@ final class NettyTransport {
 
     private final SocketChannel channel;
     private final @Nullable Address to;
-    private final @Nullable CompletableFuture<Connection> made;
+    private final @Nullable CompletableFuture<Connection> connected;
     private final Map<Long, CompletableFuture<byte[]>> unanswered = new ConcurrentHashMap<>();
     private boolean greeted;
     private boolean isPinging;
@@ -443,14 +446,16 @@ final class NettyTransport {
 
     /**
      * @param to null for an incoming connection
-     * @param made completed with this connection when it can be used; null for an incoming
+     * @param connected completed with this connection when it can be used; null for an incoming
      *     connection
      */
     Connection(
-        SocketChannel channel, @Nullable Address to, @Nullable CompletableFuture<Connection> made) {
+        SocketChannel channel,
+        @Nullable Address to,
+        @Nullable CompletableFuture<Connection> connected) {
       this.channel = channel;
       this.to = to;
-      this.made = made;
+      this.connected = connected;
     }
 
     void ask(Message request, CompletableFuture<byte[]> answer) {
@@ -550,7 +555,7 @@ final class NettyTransport {
     @Override
     public void channelActive(ChannelHandlerContext context) {
       peer = String.valueOf(channel.remoteAddress());
-      if (made != null) {
+      if (connected != null) {
         context.writeAndFlush(new Message.Greeting());
       }
       context
@@ -579,11 +584,11 @@ final class NettyTransport {
         return;
       }
       greeted = true;
-      if (made == null) {
+      if (connected == null) {
         context.writeAndFlush(new Message.Greeting());
       } else {
         note(Optional.empty());
-        introduce(made);
+        introduce(connected);
       }
     }
 
@@ -596,11 +601,11 @@ final class NettyTransport {
     @Override
     public void channelInactive(ChannelHandlerContext context) {
       ConnectException ended = new ConnectException("the connection with " + peer + " ended");
-      if (made != null && !made.isDone()) {
+      if (connected != null && !connected.isDone()) {
         if (to != null && problem(to).isEmpty()) { // Prefer a reason that the peer has given.
           tls.flatMap(AtomixTls::whyClosed).ifPresent(why -> note(Optional.of(why)));
         }
-        made.completeExceptionally(ended);
+        connected.completeExceptionally(ended);
       }
       unanswered.values().forEach(answer -> answer.completeExceptionally(ended));
     }
@@ -609,12 +614,12 @@ final class NettyTransport {
     public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
       Throwable root = cause.getCause() == null ? cause : cause.getCause();
       Optional<String> problem =
-          made == null ? AtomixTls.reason(root) : tls.flatMap(used -> used.whyRefused(root));
-      if (made != null && !made.isDone()) {
+          connected == null ? AtomixTls.reason(root) : tls.flatMap(used -> used.whyRefused(root));
+      if (connected != null && !connected.isDone()) {
         problem.ifPresent(why -> note(problem));
-        made.completeExceptionally(root);
+        connected.completeExceptionally(root);
       }
-      if (cause instanceof IOException || (made != null && problem.isPresent())) {
+      if (cause instanceof IOException || (connected != null && problem.isPresent())) {
         channel.close(); // The other side has closed it.
       } else if (root instanceof NotSslRecordException) {
         refuse(channel, "it does not use TLS");

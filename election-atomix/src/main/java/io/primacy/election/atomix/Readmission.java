@@ -51,7 +51,7 @@ final class Readmission {
   private final CompletableFuture<Void> usable = new CompletableFuture<>();
 
   // Only the loop changes the next three fields.
-  private final Map<MemberId, Reached> answers = new ConcurrentHashMap<>();
+  private final Map<MemberId, LogPosition> answers = new ConcurrentHashMap<>();
   private final ReconnectPause pause = new ReconnectPause(Duration.ofMillis(100));
   private int earlyQuestions; // How many more early queries are allowed during this pause.
 
@@ -61,15 +61,15 @@ final class Readmission {
   private long remembered; // Guarded by this. The highest stored term.
 
   /** The term and the last entry of a voter. */
-  record Reached(long term, long index) {
+  record LogPosition(long term, long index) {
 
-    static Reached parse(String text) {
+    static LogPosition parse(String text) {
       String[] parts = text.strip().split(" ", -1);
-      return new Reached(Long.parseLong(parts[0]), Long.parseLong(parts[1]));
+      return new LogPosition(Long.parseLong(parts[0]), Long.parseLong(parts[1]));
     }
 
-    Reached and(Reached other) {
-      return new Reached(Math.max(term, other.term), Math.max(index, other.index));
+    LogPosition and(LogPosition other) {
+      return new LogPosition(Math.max(term, other.term), Math.max(index, other.index));
     }
 
     @Override
@@ -109,7 +109,7 @@ final class Readmission {
       asking = true;
       loop.execute(() -> askRegularly(admit));
     } else {
-      requireCatchUp(Reached.parse(until).and(new Reached(raft.getTerm(), 0)));
+      requireCatchUp(LogPosition.parse(until).and(new LogPosition(raft.getTerm(), 0)));
       admit.run();
     }
   }
@@ -125,7 +125,7 @@ final class Readmission {
    */
   synchronized void remember(long term) throws IOException {
     if (term > remembered) {
-      file.write(new Reached(term, index).toString());
+      file.write(new LogPosition(term, index).toString());
       remembered = term;
     }
   }
@@ -153,7 +153,7 @@ final class Readmission {
 
   private synchronized void markCaughtUp() {
     try {
-      file.write(new Reached(remembered, 0).toString());
+      file.write(new LogPosition(remembered, 0).toString());
       index = 0;
     } catch (IOException e) {
       throw new UncheckedIOException(e);
@@ -161,7 +161,7 @@ final class Readmission {
   }
 
   /** Why this voter does not vote yet, as a sentence; empty if it may vote. */
-  String found() {
+  String describeVoters() {
     if (asking) {
       return "this voter's directory is new, so it waits until each of the others reports its last"
           + " log entry; missing: "
@@ -190,7 +190,7 @@ final class Readmission {
     earlyQuestions = others;
     // With five voters, the store can work without this one and the one that does not answer.
     if (answers.size() > (others + 1) / 2 && usable.complete(null)) {
-      LOG.log(Level.WARNING, "This process uses the store, but does not vote: " + found());
+      LOG.log(Level.WARNING, "This process uses the store, but does not vote: " + describeVoters());
     }
     askOrAdmit(admit);
   }
@@ -216,7 +216,7 @@ final class Readmission {
         .ask(other, SUBJECT, new byte[0])
         .thenAccept(
             bytes -> {
-              Reached reached = Reached.parse(new String(bytes, StandardCharsets.UTF_8));
+              LogPosition reached = LogPosition.parse(new String(bytes, StandardCharsets.UTF_8));
               loop.execute(
                   () -> {
                     answers.put(other, reached);
@@ -227,7 +227,7 @@ final class Readmission {
 
   private void admitIfAllAnswered(Runnable admit) {
     if (!closed && asking && missing().isEmpty()) {
-      requireCatchUp(answers.values().stream().reduce(new Reached(0, 0), Reached::and));
+      requireCatchUp(answers.values().stream().reduce(new LogPosition(0, 0), LogPosition::and));
       asking = false;
       admit.run();
     }
@@ -243,7 +243,7 @@ final class Readmission {
     }
   }
 
-  private synchronized void requireCatchUp(Reached reached) {
+  private synchronized void requireCatchUp(LogPosition reached) {
     voteGuard.exclude(reached.term());
     index = reached.index();
     try {
@@ -261,13 +261,13 @@ final class Readmission {
     }
   }
 
-  private static CompletableFuture<Reached> reached(RaftContext raft) {
+  private static CompletableFuture<LogPosition> reached(RaftContext raft) {
     return CompletableFuture.supplyAsync(
-        () -> new Reached(raft.getTerm(), raft.getLogWriter().getLastIndex()),
+        () -> new LogPosition(raft.getTerm(), raft.getLogWriter().getLastIndex()),
         raft.getThreadContext());
   }
 
-  private static byte[] bytes(Reached reached) {
+  private static byte[] bytes(LogPosition reached) {
     return reached.toString().getBytes(StandardCharsets.UTF_8);
   }
 

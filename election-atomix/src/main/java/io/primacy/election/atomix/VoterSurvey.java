@@ -3,7 +3,7 @@ package io.primacy.election.atomix;
 import io.atomix.cluster.MemberId;
 import io.primacy.election.VoterStatus;
 import io.primacy.election.VoterStatus.State;
-import io.primacy.election.atomix.Readmission.Reached;
+import io.primacy.election.atomix.Readmission.LogPosition;
 import io.primacy.election.spi.EventLoop;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -28,14 +28,14 @@ final class VoterSurvey {
    *
    * @param reached the end of its log; empty if it did not answer
    */
-  record Report(VoterStatus status, Optional<Reached> reached) {
+  record Report(VoterStatus status, Optional<LogPosition> reached) {
 
     /**
      * Encodes an answer. Later releases can add lines.
      *
      * @param obstacle why the voter is not up to date; empty if it is
      */
-    static byte[] encode(String voter, String node, Reached reached, String obstacle) {
+    static byte[] encode(String voter, String node, LogPosition reached, String obstacle) {
       return String.join("\n", voter, node, reached.toString(), obstacle.replace('\n', ' '))
           .getBytes(StandardCharsets.UTF_8);
     }
@@ -48,10 +48,10 @@ final class VoterSurvey {
       State state = lines[3].isEmpty() ? State.UP_TO_DATE : State.NOT_READY;
       return new Report(
           new VoterStatus(asked.id(), Optional.of(lines[1]), state, lines[3]),
-          Optional.of(Reached.parse(lines[2])));
+          Optional.of(LogPosition.parse(lines[2])));
     }
 
-    private static Report ofEarlierRelease(MemberId voter, Reached reached) {
+    private static Report ofEarlierRelease(MemberId voter, LogPosition reached) {
       return new Report(new VoterStatus(voter.id(), State.UNKNOWN, ""), Optional.of(reached));
     }
 
@@ -91,15 +91,16 @@ final class VoterSurvey {
       return CompletableFuture.completedFuture(report.status());
     }
     String name = report.status().name();
-    List<Reached> ends = all.stream().flatMap(each -> each.reached().stream()).toList();
-    Reached newest =
+    List<LogPosition> ends = all.stream().flatMap(each -> each.reached().stream()).toList();
+    LogPosition newest =
         Collections.max(
-            ends, Comparator.comparingLong(Reached::term).thenComparingLong(Reached::index));
+            ends,
+            Comparator.comparingLong(LogPosition::term).thenComparingLong(LogPosition::index));
     if (ends.size() <= voters.size() / 2 || newest.index() == 0) {
       return CompletableFuture.completedFuture(
           new VoterStatus(name, State.NOT_READY, "the voters have no leader"));
     }
-    CompletableFuture<Reached> end =
+    CompletableFuture<LogPosition> end =
         report.reached().equals(Optional.of(newest))
             ? CompletableFuture.completedFuture(newest)
             : reachedSoon(MemberId.from(name));
@@ -111,16 +112,16 @@ final class VoterSurvey {
   }
 
   /* The newest entries may just be on their way. */
-  private CompletableFuture<Reached> reachedSoon(MemberId voter) {
+  private CompletableFuture<LogPosition> reachedSoon(MemberId voter) {
     CompletableFuture<MemberId> later = new CompletableFuture<>();
     loop.schedule(callTimeout.dividedBy(16), () -> later.complete(voter));
     return later.thenCompose(this::reached);
   }
 
-  private CompletableFuture<Reached> reached(MemberId voter) {
+  private CompletableFuture<LogPosition> reached(MemberId voter) {
     return network
         .ask(voter, Readmission.SUBJECT, callTimeout.dividedBy(6))
-        .thenApply(answer -> Reached.parse(new String(answer, StandardCharsets.UTF_8)));
+        .thenApply(answer -> LogPosition.parse(new String(answer, StandardCharsets.UTF_8)));
   }
 
   private static <T> CompletableFuture<List<T>> all(List<CompletableFuture<T>> parts) {

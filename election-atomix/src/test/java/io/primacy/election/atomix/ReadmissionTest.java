@@ -12,7 +12,7 @@ import io.atomix.protocols.raft.protocol.AppendRequest;
 import io.atomix.protocols.raft.protocol.AppendResponse;
 import io.atomix.protocols.raft.protocol.RaftResponse.Status;
 import io.primacy.election.atomix.Network.StaticMembership;
-import io.primacy.election.atomix.Readmission.Reached;
+import io.primacy.election.atomix.Readmission.LogPosition;
 import io.primacy.election.atomix.Readmission.TermFile;
 import io.primacy.election.spi.Environment;
 import io.primacy.election.spi.EventLoop;
@@ -86,8 +86,9 @@ final class ReadmissionTest {
       TestVoters.copy(voters.directory("w"), backup.resolve("w"));
       voters.start("w");
       long third = TestVoters.commit(voters.voter("n1"), "a", second, "three");
-      Reached reached =
-          new Reached(voters.raft("n1").getTerm(), voters.raft("n1").getLogWriter().getLastIndex());
+      LogPosition reached =
+          new LogPosition(
+              voters.raft("n1").getTerm(), voters.raft("n1").getLogWriter().getLastIndex());
       voters.ids().forEach(voters::stop);
       // As if w had lost its disk, and had then been stopped halfway through catching up.
       TestVoters.delete(voters.directory("w"));

@@ -85,10 +85,10 @@ final class UnknownCommandTest {
           .until(
               () -> {
                 sendLaterCommand(voters.raft(leader), behind);
-                return voters.voter(behind).voter().found().contains(LATER);
+                return voters.voter(behind).voter().describeVoters().contains(LATER);
               });
 
-      assertThat(voters.voter(behind).voter().found())
+      assertThat(voters.voter(behind).voter().describeVoters())
           .endsWith(
               " has the command renameRecord, which only a newer version of Primacy knows, so it"
                   + " has left the other voters. Install that version; nothing was changed");
@@ -127,7 +127,7 @@ final class UnknownCommandTest {
                   voters
                       .voter(behind)
                       .voter()
-                      .found()
+                      .describeVoters()
                       .contains("the snapshot of entry " + (version + 1000) + " cannot be read"));
       assertThat(TestVoters.commit(voters.voter(leader), "x", version, "2")).isGreaterThan(version);
       voters.stop(behind);

@@ -34,8 +34,8 @@ final class VoterProcess {
   }
 
   private static String state(AtomixVoter voter) {
-    if (voter.found().contains("cannot serve")) {
-      return voter.found();
+    if (voter.describeVoters().contains("cannot serve")) {
+      return voter.describeVoters();
     }
     RaftContext raft = voter.raft();
     if (raft.isLeader()) {

@@ -27,7 +27,7 @@ import io.primacy.election.node.run.NodeCommand;
 import io.primacy.election.node.run.NodeProcess;
 import io.primacy.election.node.run.SupervisorConnection;
 import io.primacy.election.node.run.WitnessProcess;
-import io.primacy.election.node.supervise.NodeLogin;
+import io.primacy.election.node.supervise.SecurityProperties;
 import io.primacy.election.node.supervise.Supervisor;
 import io.primacy.election.service.ElectionService;
 import io.primacy.election.spi.Excerpt;
@@ -95,7 +95,7 @@ final class RunCommands {
     @Override
     public Integer call() throws InterruptedException {
       if (supervised) {
-        NodeLogin.adopt();
+        SecurityProperties.inheritFromNode();
       }
       NodeConfig node = NodeConfig.read(requireNonNull(config));
       EventPrinter events =
@@ -186,7 +186,7 @@ final class RunCommands {
       }
       boolean isSupervisor = System.getProperty(SupervisorConnection.PROPERTY) == null;
       if (isSupervisor) {
-        NodeLogin.adopt();
+        SecurityProperties.inheritFromNode();
       }
       NodeConfig node = store.readNode(election, System.getenv());
       if (!command.isEmpty()) {

@@ -103,7 +103,7 @@ final class AddressTracker {
     return probe
         .identify(
             new ClientEndpoint(host, ClientEndpoint.ofClients(stack.self()).port()),
-            stack.silence().dividedBy(2),
+            stack.failureTimeout().dividedBy(2),
             stack.settings().get(RaftSettings.HANDSHAKE_TIMEOUT))
         .map(
             state -> state.process().equals(process) ? Answer.THIS_PROCESS : Answer.ANOTHER_PROCESS)

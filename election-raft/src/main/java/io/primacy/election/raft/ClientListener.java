@@ -52,7 +52,7 @@ final class ClientListener implements AutoCloseable {
   private final String cluster;
   private final ClientService voter;
   private final ConnectionGuard guard;
-  private final Set<ClientConnection> conversations = ConcurrentHashMap.newKeySet();
+  private final Set<ClientConnection> connections = ConcurrentHashMap.newKeySet();
   private final Map<InetAddress, Usage> usage = new HashMap<>(); // Guarded by this.
   private final Usage total = new Usage(); // Guarded by this.
   private @Nullable ServerSocket listening; // Guarded by this.
@@ -119,30 +119,30 @@ final class ClientListener implements AutoCloseable {
       closed = true;
       Util.close(listening);
     }
-    conversations.forEach(ClientConnection::close);
+    connections.forEach(ClientConnection::close);
   }
 
   private Runnable greet(Socket socket, Socket connection) throws IOException {
-    ClientConnection conversation = begin(socket, connection);
-    conversations.add(conversation);
-    boolean welcome = false;
+    ClientConnection client = begin(socket, connection);
+    connections.add(client);
+    boolean isAccepted = false;
     try {
-      conversation.welcome(cluster);
-      welcome = true;
+      client.handshake(cluster);
+      isAccepted = true;
     } finally {
-      if (!welcome) {
-        end(conversation);
+      if (!isAccepted) {
+        end(client);
       }
     }
     return () -> {
       try {
-        conversation.converse();
+        client.serve();
       } catch (ProtocolException e) {
         guard.refuse(socket, e);
       } catch (IOException e) {
         LOG.log(Level.DEBUG, "The connection to a client ended: " + e);
       } finally {
-        end(conversation);
+        end(client);
       }
     };
   }
@@ -163,43 +163,45 @@ final class ClientListener implements AutoCloseable {
     }
   }
 
-  private void end(ClientConnection conversation) {
-    conversations.remove(conversation);
-    conversation.close();
+  private void end(ClientConnection client) {
+    connections.remove(client);
+    client.close();
   }
 
   private synchronized Share join(InetAddress address) throws IOException {
-    Usage same = usage.computeIfAbsent(address, key -> new Usage());
-    if (total.clients >= MAX_CLIENTS || same.clients >= MAX_CLIENTS / 2) {
+    Usage perAddress = usage.computeIfAbsent(address, key -> new Usage());
+    if (total.clients >= MAX_CLIENTS || perAddress.clients >= MAX_CLIENTS / 2) {
       throw new IOException(
           "there are "
               + total.clients
               + " clients, "
-              + same.clients
+              + perAddress.clients
               + " of them from this address");
     }
     total.clients++;
-    same.clients++;
-    return new Share(address, same);
+    perAddress.clients++;
+    return new Share(address, perAddress);
   }
 
   /** One client's share of the memory budget. Thread-safe. */
   private final class Share implements Wire.Memory {
 
     private final InetAddress address;
-    private final Usage same;
+    private final Usage perAddress;
     private long used; // Guarded by the listener, like the other counters.
     private boolean ended;
 
-    Share(InetAddress address, Usage same) {
+    Share(InetAddress address, Usage perAddress) {
       this.address = address;
-      this.same = same;
+      this.perAddress = perAddress;
     }
 
     @Override
     public boolean take(int bytes) {
       synchronized (ClientListener.this) {
-        if (ended || total.memory + bytes > MAX_MEMORY || same.memory + bytes > MAX_MEMORY / 2) {
+        if (ended
+            || total.memory + bytes > MAX_MEMORY
+            || perAddress.memory + bytes > MAX_MEMORY / 2) {
           return false;
         }
         add(bytes);
@@ -225,8 +227,8 @@ final class ClientListener implements AutoCloseable {
         add(-used);
         ended = true;
         total.clients--;
-        same.clients--;
-        if (same.clients == 0) {
+        perAddress.clients--;
+        if (perAddress.clients == 0) {
           usage.remove(address);
         }
       }
@@ -234,7 +236,7 @@ final class ClientListener implements AutoCloseable {
 
     private void add(long bytes) {
       used += bytes;
-      same.memory += bytes;
+      perAddress.memory += bytes;
       total.memory += bytes;
     }
   }
@@ -352,7 +354,7 @@ final class ClientListener implements AutoCloseable {
      *
      * @throws IOException if it is not a client of this cluster
      */
-    void welcome(String cluster) throws IOException {
+    void handshake(String cluster) throws IOException {
       wire.start();
       Frame hello = wire.receive();
       DataInputStream in = hello.content();
@@ -377,8 +379,8 @@ final class ClientListener implements AutoCloseable {
      *
      * @throws ProtocolException if the client violated the protocol
      */
-    void converse() throws IOException {
-      Registration state = voter.whenOpen(this::tellState);
+    void serve() throws IOException {
+      Registration state = voter.whenOpen(this::sendState);
       try {
         while (!connection.isClosed()) {
           handle(wire.receive());
@@ -394,7 +396,7 @@ final class ClientListener implements AutoCloseable {
     private void handle(Frame frame) throws IOException {
       DataInputStream in = frame.content();
       switch (frame.kind()) {
-        case PING -> tellState(voter.isOpen());
+        case PING -> sendState(voter.isOpen());
         case READ -> read(in.readLong(), path(in), in.readLong());
         case WRITE -> {
           RequestId id = new RequestId(in.readLong(), in.readLong());
@@ -453,7 +455,7 @@ final class ClientListener implements AutoCloseable {
             "the certificate of this client permits reading only (OU=primacy-reader). Use one with"
                 + " OU=primacy-writer.";
         writeRefused.accept(reason);
-        tellOutcome(id, null, BackendException.refused(reason));
+        sendOutcome(id, null, BackendException.refused(reason));
         return;
       }
       take(path.length() + value.length + MEMORY_PER_CALL);
@@ -465,11 +467,11 @@ final class ClientListener implements AutoCloseable {
             if (applied != null && applied.changed()) {
               audit.changed(path, applied.version(), value, mayBeRenewal);
             }
-            tellOutcome(id, applied, error);
+            sendOutcome(id, applied, error);
           });
     }
 
-    private void tellOutcome(
+    private void sendOutcome(
         RequestId id, @Nullable WriteResult applied, @Nullable Throwable error) {
       if (applied != null) {
         wire.send(
@@ -516,7 +518,7 @@ final class ClientListener implements AutoCloseable {
               }));
     }
 
-    private void tellState(boolean open) {
+    private void sendState(boolean open) {
       wire.send(voter.stateForClients(open).encode());
     }
 

@@ -53,7 +53,7 @@ final class RaftBackend implements EmbeddedBackend {
     this.run = context.environment().nonce();
     this.loop = context.environment().newLoop("raft-" + context.node());
     this.store = store;
-    this.calls = new Calls(context.callTimeout(), loop, store::found);
+    this.calls = new Calls(context.callTimeout(), loop, store::describeVoters);
   }
 
   /**

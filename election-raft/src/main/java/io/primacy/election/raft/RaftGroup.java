@@ -40,7 +40,7 @@ final class RaftGroup {
   private static final String CLUSTER_SUFFIX = "/2";
 
   /**
-   * How often tend() may find this voter on the same task before it counts as stuck. This takes at
+   * How often tick() may find this voter on the same task before it counts as stuck. This takes at
    * least as long as the others wait for a silent voter.
    */
   private static final int MAX_OBSERVATIONS = 3;
@@ -59,8 +59,8 @@ final class RaftGroup {
   private final CountDownLatch closed = new CountDownLatch(1);
   private final Thread joining;
 
-  private long lastTask; // Used by tend() only.
-  private int observations; // How often that task was seen again. Used by tend() only.
+  private long lastTask; // Used by tick() only.
+  private int observations; // How often that task was seen again. Used by tick() only.
   private volatile boolean stuck;
   private volatile @Nullable Joined joined;
   private volatile boolean failed;
@@ -152,7 +152,7 @@ final class RaftGroup {
    * Makes sure that the voters have a leader that works and knows its role. Must be called twice in
    * each failure timeout. Can block.
    */
-  void tend() {
+  void tick() {
     Joined now = joined;
     if (now == null || !now.channel().isConnected() || failed) {
       stuck = false;
@@ -168,10 +168,10 @@ final class RaftGroup {
     } else if (stuck && now.election().isNeeded()) {
       joinAgain(hungDisk(), null, now.over());
     } else {
-      now.election().tend();
+      now.election().tick();
       ownAddress.whenMoved(leader().isPresent(), now.over()::countDown);
       if (observations == MAX_OBSERVATIONS) {
-        LOG.log(Level.WARNING, "No reads are answered at the moment: " + found());
+        LOG.log(Level.WARNING, "No reads are answered at the moment: " + describeVoters());
       }
     }
   }
@@ -218,7 +218,7 @@ final class RaftGroup {
   }
 
   /** Why this voter is not serving, or which voters it sees. */
-  String found() {
+  String describeVoters() {
     Joined now = joined;
     View view = now == null ? null : now.channel().getView();
     String self = "the voter " + stack.self().id();
@@ -343,7 +343,8 @@ final class RaftGroup {
       machine.markComplete();
     }
     SafeRaft raft = new SafeRaft(machine, log, leaderMayHaveChanged);
-    SafeElection election = new SafeElection(raft, admission, stack.silence().multipliedBy(2));
+    SafeElection election =
+        new SafeElection(raft, admission, stack.failureTimeout().multipliedBy(2));
     inbox.raft = raft;
     List<Protocol> protocols = new ArrayList<>(stack.protocols(raft, election, address));
     protocols.add(1, new ClusterFilter(machine.records()::origin, foreign, election.getId()));
@@ -419,7 +420,7 @@ final class RaftGroup {
 
   private void pause() {
     try {
-      closed.await(Math.max(20, stack.silence().toMillis() / 8), TimeUnit.MILLISECONDS);
+      closed.await(Math.max(20, stack.failureTimeout().toMillis() / 8), TimeUnit.MILLISECONDS);
     } catch (InterruptedException e) {
       // Closing; the loop ends.
     }

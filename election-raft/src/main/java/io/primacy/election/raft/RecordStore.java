@@ -33,7 +33,7 @@ interface RecordStore {
   CompletableFuture<List<VoterStatus>> voters();
 
   /** Describes the state of the voters in a sentence. */
-  String found();
+  String describeVoters();
 
   /** Closes everything. Can block. */
   void close();

@@ -216,8 +216,8 @@ final class RemoteStore implements RecordStore {
   }
 
   @Override
-  public String found() {
-    return connector.found();
+  public String describeVoters() {
+    return connector.describeVoters();
   }
 
   @Override
@@ -415,7 +415,7 @@ final class RemoteStore implements RecordStore {
       tick();
     }
 
-    String found() {
+    String describeVoters() {
       Map<String, List<String>> sameResult = new LinkedHashMap<>();
       for (ClientEndpoint endpoint : endpoints) {
         sameResult
@@ -446,7 +446,7 @@ final class RemoteStore implements RecordStore {
       for (int next = 0; closed.getCount() > 0; next++) {
         ClientEndpoint endpoint = endpoints.get(next % endpoints.size());
         try {
-          converse(endpoint);
+          runConnection(endpoint);
         } catch (IOException e) {
           note(endpoint, tls.map(used -> used.whyRefused(e)).orElseGet(() -> RaftTls.reason(e)));
         } catch (LinkageError e) { // No retry cures it, so it ends the node's elections.
@@ -462,7 +462,7 @@ final class RemoteStore implements RecordStore {
         boolean round = (next + 1) % endpoints.size() == 0;
         if (round && !logged && closed.getCount() > 0) {
           logged = true;
-          LOG.log(Level.DEBUG, found());
+          LOG.log(Level.DEBUG, describeVoters());
         }
         if (round) {
           pause();
@@ -470,7 +470,7 @@ final class RemoteStore implements RecordStore {
       }
     }
 
-    private void converse(ClientEndpoint endpoint) throws IOException {
+    private void runConnection(ClientEndpoint endpoint) throws IOException {
       int timeout = (int) Math.max(50, TimeUnit.NANOSECONDS.toMillis(silenceTimeoutNanos()));
       try (Socket connection = endpoint.connect(timeout)) {
         Socket socket = tls.isPresent() ? tls.get().over(connection) : connection;

@@ -38,13 +38,13 @@ final class SafeElection extends ELECTION2 {
   private final Admission admission;
   private final TermSurvey terms = new TermSurvey();
   private final Duration leaderlessTimeout;
-  private final Map<Address, VoteResponse> newcomers = new HashMap<>(); // Guarded by safe's gate.
+  private final Map<Address, VoteResponse> newcomers = new HashMap<>(); // Guarded by the vote lock.
   private final Object views = new Object(); // Held while a new view is handled.
 
   private volatile boolean over;
-  private long lateTerm; // The last round in which a vote came too late. Guarded by safe's gate.
+  private long lateTerm; // The last round in which a vote came too late. Guarded by the vote lock.
   private volatile long firstVoteTimeout;
-  private long newcomersTerm; // Guarded by safe's gate.
+  private long newcomersTerm; // Guarded by the vote lock.
   private volatile long leaderAt = System.nanoTime(); // The last time when the voters had a leader.
 
   /**
@@ -72,7 +72,7 @@ final class SafeElection extends ELECTION2 {
    * The library sends the result once, and a voter with another view at that moment ignores it. If
    * that is the elected voter itself, there is no leader until the view changes.
    */
-  void tend() {
+  void tick() {
     askForTerms();
     View now = view;
     Address leader = safe.leader();
@@ -103,7 +103,7 @@ final class SafeElection extends ELECTION2 {
    */
   @Override
   protected void sendLeaderElectedMessage(Address leader, long term) {
-    LeaderElected known = safe.known();
+    LeaderElected known = safe.termAndLeader();
     if (known.leader() != null && known.leader().equals(leader) && known.currTerm() == term) {
       super.sendLeaderElectedMessage(leader, term);
     }
@@ -116,7 +116,7 @@ final class SafeElection extends ELECTION2 {
   @Override
   public @Nullable Object down(Message message) {
     RaftHeader header = message.getHeader(safe.getId());
-    if (!SafeRaft.isOfLeader(header)) {
+    if (!SafeRaft.isFromLeader(header)) {
       return super.down(message);
     }
     // Null for a broadcast, which voters without the previous entries reject.
@@ -127,13 +127,13 @@ final class SafeElection extends ELECTION2 {
 
   @Override
   public @Nullable Object up(Message message) {
-    return isOfUnconfirmedLeader(message) ? null : super.up(message);
+    return isFromUnconfirmedLeader(message) ? null : super.up(message);
   }
 
   @Override
   public void up(MessageBatch batch) {
     for (Iterator<Message> messages = batch.iterator(); messages.hasNext(); ) {
-      if (isOfUnconfirmedLeader(messages.next())) {
+      if (isFromUnconfirmedLeader(messages.next())) {
         messages.remove();
       }
     }
@@ -141,9 +141,9 @@ final class SafeElection extends ELECTION2 {
   }
 
   /* Such a message can be dropped, because a leader resends what is not acknowledged. */
-  private boolean isOfUnconfirmedLeader(Message message) {
+  private boolean isFromUnconfirmedLeader(Message message) {
     RaftHeader header = message.getHeader(safe.getId());
-    if (!SafeRaft.isOfLeader(header) || mayFollow()) {
+    if (!SafeRaft.isFromLeader(header) || mayFollow()) {
       return false;
     }
     terms.heardLeader(header.currTerm(), LogOrigin.of(message).orElse(LogOrigin.EMPTY).committed());
@@ -224,13 +224,13 @@ final class SafeElection extends ELECTION2 {
   @Override
   protected void handleMessage(Message message, RaftHeader header) {
     if (!safe.hasFailed()) {
-      synchronized (safe.gate()) {
+      synchronized (safe.voteLock()) {
         if (safe.hasFailed()) {
           return; // It has waited for a hung disk, and the log may belong to the next channel.
         }
         if (header instanceof VoteResponse vote) {
           count(message.getSrc(), vote);
-        } else if (isOfAnEarlierTerm(header) || isOfADecidedElection(header)) {
+        } else if (hasStaleTerm(header) || isForDecidedElection(header)) {
           sendCurrentTerm(message.getSrc());
         } else {
           adoptTerm(header);
@@ -241,13 +241,13 @@ final class SafeElection extends ELECTION2 {
     }
   }
 
-  private boolean isOfAnEarlierTerm(RaftHeader header) {
+  private boolean hasStaleTerm(RaftHeader header) {
     return (header instanceof LeaderElected || header instanceof VoteRequest)
         && header.currTerm() < safe.currentTerm();
   }
 
   /* An entry proves that its term has a leader, even if this voter has lost its vote for it. */
-  private boolean isOfADecidedElection(RaftHeader header) {
+  private boolean isForDecidedElection(RaftHeader header) {
     return header instanceof VoteRequest
         && header.currTerm() == safe.currentTerm() // A later term must not wait for the disk.
         && header.currTerm() == safe.termAt(safe.lastAppended());
@@ -259,7 +259,7 @@ final class SafeElection extends ELECTION2 {
    * their leader, the cluster never has a leader again.
    */
   private void sendCurrentTerm(Address who) {
-    down_prot.down(new EmptyMessage(who).putHeader(id, safe.known()));
+    down_prot.down(new EmptyMessage(who).putHeader(id, safe.termAndLeader()));
   }
 
   /*
@@ -306,7 +306,7 @@ final class SafeElection extends ELECTION2 {
   @Override
   protected @Nullable Address determineLeader() {
     int withoutLog;
-    synchronized (safe.gate()) {
+    synchronized (safe.voteLock()) {
       withoutLog = newcomersTerm == safe.currentTerm() ? newcomers.size() : 0;
     }
     if (withoutLog >= safe.majority() && getVotes().numberOfValidResponses() > withoutLog) {

@@ -58,10 +58,10 @@ final class SafeRaft extends RAFT {
   private final LogApplier machine;
   private final DurableLog disk;
   private final Runnable leaderMayHaveChanged;
-  private final Object gate = new Object();
+  private final Object voteLock = new Object();
   private final Object views = new Object(); // Held while a new view is handled.
 
-  private long requestTerm; // Guarded by gate.
+  private long requestTerm; // Guarded by voteLock.
   private long resentAt; // Used by the library's runner only.
   private long caughtUpAt; // Used by the library's runner only.
   private final Map<Address, Stall> stalls = new HashMap<>(); // Used by the library's runner only.
@@ -110,8 +110,8 @@ final class SafeRaft extends RAFT {
   }
 
   /** The lock that is held while the voter accepts an entry or votes. */
-  Object gate() {
-    return gate;
+  Object voteLock() {
+    return voteLock;
   }
 
   /** Stops taking part, permanently. */
@@ -121,7 +121,7 @@ final class SafeRaft extends RAFT {
 
   /** Like {@link #fail}, but also waits until a vote or term that is being stored is complete. */
   void failBetweenVotes() {
-    synchronized (gate) {
+    synchronized (voteLock) {
       fail();
     }
   }
@@ -151,7 +151,7 @@ final class SafeRaft extends RAFT {
   }
 
   /** The current term and its leader, if known, read atomically. */
-  LeaderElected known() {
+  LeaderElected termAndLeader() {
     synchronized (raft_state) {
       LeaderElected known = new LeaderElected(leader());
       known.currTerm(currentTerm());
@@ -161,7 +161,7 @@ final class SafeRaft extends RAFT {
 
   /** Whether this voter leads in a term, and that term is the current one. */
   boolean leadsIn(long term) {
-    LeaderElected known = known();
+    LeaderElected known = termAndLeader();
     return getAddress().equals(known.leader()) && known.currTerm() == term;
   }
 
@@ -231,7 +231,7 @@ final class SafeRaft extends RAFT {
     long before = commit_index;
     super.commitLogTo(index, serializeResponse);
     if (byCounting && commit_index > before) {
-      tellCommitted();
+      broadcastCommitIndex();
     }
     return this;
   }
@@ -240,7 +240,7 @@ final class SafeRaft extends RAFT {
    * Sends one message for each commit. The library's option send_commits_immediately answers each
    * response with another message, and fills its own queue.
    */
-  private void tellCommitted() {
+  private void broadcastCommitIndex() {
     if (commit_table == null) {
       return;
     }
@@ -341,12 +341,12 @@ final class SafeRaft extends RAFT {
   }
 
   /*
-   * Holds the gate. Otherwise the term could change during a vote, and the vote would be stored for
+   * Holds the vote lock. Otherwise the term could change during a vote, and the vote would be stored for
    * the next term.
    */
   @Override
   public long createNewTerm() {
-    synchronized (gate) {
+    synchronized (voteLock) {
       if (failed) {
         return currentTerm(); // The log may belong to the next channel by now.
       }
@@ -465,14 +465,14 @@ final class SafeRaft extends RAFT {
 
   @Override
   public void handleUpRequest(Message message, RaftHeader header) {
-    synchronized (gate) {
+    synchronized (voteLock) {
       work(() -> handle(message, header));
     }
   }
 
   private void handle(Message message, RaftHeader header) {
     LogOrigin own = machine.records().origin();
-    if (isOfLeader(header) && !LogOrigin.of(message).map(own::mayFollow).orElse(true)) {
+    if (isFromLeader(header) && !LogOrigin.of(message).map(own::mayFollow).orElse(true)) {
       return;
     }
     requestTerm = header.currTerm();
@@ -489,7 +489,7 @@ final class SafeRaft extends RAFT {
     }
   }
 
-  static boolean isOfLeader(@Nullable RaftHeader header) {
+  static boolean isFromLeader(@Nullable RaftHeader header) {
     return header instanceof AppendEntriesRequest || header instanceof InstallSnapshotRequest;
   }
 
@@ -500,7 +500,7 @@ final class SafeRaft extends RAFT {
     down_prot.down(new EmptyMessage(leader).putHeader(id, answer));
   }
 
-  /** The term of the current message. The caller holds the gate. */
+  /** The term of the current message. The caller holds the vote lock. */
   long requestTerm() {
     return requestTerm;
   }
@@ -520,7 +520,7 @@ final class SafeRaft extends RAFT {
     num_successful_append_requests += entries.size();
   }
 
-  /** A follower as the Raft paper describes it. All callers hold the gate. */
+  /** A follower as the Raft paper describes it. All callers hold the vote lock. */
   static final class SafeFollower extends Follower {
 
     private final SafeRaft safe;

@@ -45,9 +45,10 @@ import org.jgroups.util.Responses;
  * The JGroups protocols between the voters. All timeouts are proportional to the failure timeout.
  *
  * @param self this voter
- * @param silence the failure timeout: how long a voter can be silent before the others exclude it
+ * @param failureTimeout how long a voter can be silent before the others exclude it
  */
-record Stack(VoterAddress self, List<VoterAddress> members, Duration silence, Settings settings) {
+record Stack(
+    VoterAddress self, List<VoterAddress> members, Duration failureTimeout, Settings settings) {
 
   private static final int RESEND_MILLIS = 100;
 
@@ -117,7 +118,7 @@ record Stack(VoterAddress self, List<VoterAddress> members, Duration silence, Se
   }
 
   private long millis(double share) {
-    return Math.max(1, Math.round(silence.toMillis() * share));
+    return Math.max(1, Math.round(failureTimeout.toMillis() * share));
   }
 
   /**

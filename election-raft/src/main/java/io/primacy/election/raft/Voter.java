@@ -52,7 +52,7 @@ final class Voter implements RecordStore, ClientService, LogApplier.Listener {
   private final String name;
   private final String node;
   private final String process;
-  private final Duration silence;
+  private final Duration failureTimeout;
   private final long storageLimit;
   private final TimeSource time;
   private final EventLoop loop;
@@ -67,7 +67,7 @@ final class Voter implements RecordStore, ClientService, LogApplier.Listener {
   private final PendingWrites writes;
   private final PendingReads reads;
   // The bytes that pending writes will add to the records.
-  private final AtomicLong growing = new AtomicLong();
+  private final AtomicLong pendingBytes = new AtomicLong();
   private final ConnectionGuard guard;
   private final ClientListener clients;
   private final AddressTracker address;
@@ -89,14 +89,14 @@ final class Voter implements RecordStore, ClientService, LogApplier.Listener {
       UnaryOperator<List<Protocol>> tap)
       throws Exception {
     Settings settings = context.settings();
-    this.silence = RaftSettings.failureTimeout(settings, context.lease());
+    this.failureTimeout = RaftSettings.failureTimeout(settings, context.lease());
     this.name = self.id();
     this.node = context.node();
     this.process = Long.toHexString(context.environment().nonce());
     this.storageLimit = settings.get(RaftSettings.STORAGE_LIMIT);
     this.time = context.environment().time();
     this.directory = directory;
-    Stack stack = new Stack(self, settings.get(RaftSettings.MEMBERS), silence, settings);
+    Stack stack = new Stack(self, settings.get(RaftSettings.MEMBERS), failureTimeout, settings);
 
     settings.find(RaftSettings.CONFIG_FILE).ifPresent(StackFile::read);
     this.records = new ReplicatedRecords(newest);
@@ -187,8 +187,8 @@ final class Voter implements RecordStore, ClientService, LogApplier.Listener {
       Voter voter = new Voter(context, self, directory, tls, newest, tap);
       voter.listen();
       voter.group.start(voter.loop);
-      voter.loop.execute(voter::tend);
-      voter.sending.execute(voter::tendGroup);
+      voter.loop.execute(voter::tick);
+      voter.sending.execute(voter::tickGroup);
       return voter;
     } catch (BackendException e) {
       directory.close();
@@ -213,7 +213,7 @@ final class Voter implements RecordStore, ClientService, LogApplier.Listener {
     }
     if (path.equals(VoterReport.FRESH) || path.equals(VoterReport.RECENT)) {
       return survey
-          .result(path.equals(VoterReport.FRESH) ? Duration.ZERO : silence)
+          .result(path.equals(VoterReport.FRESH) ? Duration.ZERO : failureTimeout)
           .thenApply(
               voters ->
                   new ReplicatedRecords.Reading(
@@ -231,7 +231,8 @@ final class Voter implements RecordStore, ClientService, LogApplier.Listener {
     return CompletableFuture.completedFuture(
         isOpen()
             ? new VoterStatus(name, Optional.of(node), VoterStatus.State.UP_TO_DATE, "")
-            : new VoterStatus(name, Optional.of(node), VoterStatus.State.NOT_READY, state()));
+            : new VoterStatus(
+                name, Optional.of(node), VoterStatus.State.NOT_READY, whyNotServing()));
   }
 
   /* The versions and the view of this voter say something about others only while it serves. */
@@ -263,13 +264,13 @@ final class Voter implements RecordStore, ClientService, LogApplier.Listener {
   private CompletableFuture<WriteResult> write(Command write, boolean ofClient) {
     long limit = write.expected() == 0 ? storageLimit : storageLimit / 2 * 3;
     long growth = Math.max(0, records.growth(write.path(), write.value()));
-    String full = full(growth, limit);
-    if (!full.isEmpty()) {
-      return CompletableFuture.failedFuture(BackendException.refused(full));
+    Optional<String> refusal = storageLimitError(growth, limit);
+    if (refusal.isPresent()) {
+      return CompletableFuture.failedFuture(BackendException.refused(refusal.get()));
     }
-    growing.addAndGet(growth);
+    pendingBytes.addAndGet(growth);
     CompletableFuture<WriteResult> result = writes.write(write, ofClient);
-    result.whenComplete((applied, error) -> growing.addAndGet(-growth));
+    result.whenComplete((applied, error) -> pendingBytes.addAndGet(-growth));
     return result;
   }
 
@@ -278,10 +279,10 @@ final class Voter implements RecordStore, ClientService, LogApplier.Listener {
    * one client could fill the memory of all voters. Existing records may exceed the limit by half,
    * so that elections continue.
    */
-  private String full(long growth, long limit) {
-    long size = records.size() + growing.get() + growth;
+  private Optional<String> storageLimitError(long growth, long limit) {
+    long size = records.size() + pendingBytes.get() + growth;
     if (growth == 0 || size < limit / 5 * 4) {
-      return "";
+      return Optional.empty();
     }
     String found =
         "the records take "
@@ -296,7 +297,7 @@ final class Voter implements RecordStore, ClientService, LogApplier.Listener {
         LOG.log(Level.WARNING, "Little or no room is left for new records: " + found);
       }
     }
-    return size > limit ? found : "";
+    return size > limit ? Optional.of(found) : Optional.empty();
   }
 
   @Override
@@ -305,8 +306,8 @@ final class Voter implements RecordStore, ClientService, LogApplier.Listener {
   }
 
   @Override
-  public String found() {
-    return group.found() + ". A majority of the voters must run and reach each other.";
+  public String describeVoters() {
+    return group.describeVoters() + ". A majority of the voters must run and reach each other.";
   }
 
   @Override
@@ -328,7 +329,7 @@ final class Voter implements RecordStore, ClientService, LogApplier.Listener {
 
   @Override
   public VoterState stateForClients(boolean open) {
-    return new VoterState(open, open ? "" : state(), clusterId(), node, name, process);
+    return new VoterState(open, open ? "" : whyNotServing(), clusterId(), node, name, process);
   }
 
   private String clusterId() {
@@ -336,8 +337,8 @@ final class Voter implements RecordStore, ClientService, LogApplier.Listener {
   }
 
   /** A clause for error messages: why this voter is not serving, or which voters it sees. */
-  String state() {
-    return group.found();
+  String whyNotServing() {
+    return group.describeVoters();
   }
 
   /** The fraction of the storage limit that the records use. */
@@ -393,15 +394,15 @@ final class Voter implements RecordStore, ClientService, LogApplier.Listener {
   }
 
   /* Has its own timer, because the loop waits for the disk while it stores the admission. */
-  private void tendGroup() {
-    sending.schedule(silence.dividedBy(2), this::tendGroup);
-    sending.execute(group::tend);
+  private void tickGroup() {
+    sending.schedule(failureTimeout.dividedBy(2), this::tickGroup);
+    sending.execute(group::tick);
   }
 
   /* On the loop. A later barrier shows which writes were lost. */
-  private void tend() {
+  private void tick() {
     // First, so that an error below cannot stop the timer.
-    loop.schedule(silence.dividedBy(2), this::tend);
+    loop.schedule(failureTimeout.dividedBy(2), this::tick);
     if (group.isStuck()) {
       setOpen(false); // It would otherwise serve stale records.
     }
@@ -435,13 +436,13 @@ final class Voter implements RecordStore, ClientService, LogApplier.Listener {
 
   /*
    * On the loop. A new leader drops a barrier that arrives before the result of the election. The
-   * pauses double, so that a slow disk gets few extra entries; then tend() takes over.
+   * pauses double, so that a slow disk gets few extra entries; then tick() takes over.
    */
   private void sendBarriersUntilOpen(Duration pause) {
     barrierRetry.close();
     if (hasLeader() && !reads.isOpen()) {
       barriers.send();
-      if (pause.compareTo(silence.dividedBy(2)) < 0) {
+      if (pause.compareTo(failureTimeout.dividedBy(2)) < 0) {
         barrierRetry = loop.schedule(pause, () -> sendBarriersUntilOpen(pause.multipliedBy(2)));
       }
     }

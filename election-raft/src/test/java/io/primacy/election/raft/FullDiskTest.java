@@ -213,7 +213,7 @@ final class FullDiskTest {
           assertThat(write(voters.voter(well), before, "by " + well)).isGreaterThan(before);
         }
       }
-      assertThat(voter.state()).contains("No space left on device");
+      assertThat(voter.whyNotServing()).contains("No space left on device");
     }
   }
 

@@ -37,7 +37,7 @@ final class LostLogTest {
       Thread.sleep(TestVoters.LEASE.multipliedBy(2).toMillis());
       assertFalse(TestVoters.isOpen(voters.voter("n2")));
       assertFalse(TestVoters.isOpen(voters.voter("w")));
-      String found = voters.voter("n2").store().found();
+      String found = voters.voter("n2").store().describeVoters();
       assertThat(found).contains("its log is new");
 
       voters.start("n1");

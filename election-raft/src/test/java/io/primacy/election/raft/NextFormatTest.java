@@ -89,7 +89,7 @@ final class NextFormatTest {
 
         String found = snapshot ? "the leader's snapshot has format 3" : "of the leader's log has";
         await("w stops because " + found)
-            .until(() -> voters.voter("w").store().found().contains(found));
+            .until(() -> voters.voter("w").store().describeVoters().contains(found));
         voters.stop("w");
         DurableLog log = DurableLog.open(voters.directory("w").resolve("log"), NEXT);
         for (long index = 1; index <= log.lastAppended(); index++) {

@@ -48,13 +48,13 @@ final class ReplacedVoterTest {
         Voter voter = (Voter) replaced.store();
         await()
             .failFast("it has connected", () -> voter.group().channel() != null)
-            .untilAsserted(() -> assertThat(voter.state()).contains(DISPLACED, "for good"));
+            .untilAsserted(() -> assertThat(voter.whyNotServing()).contains(DISPLACED, "for good"));
 
         voters.stop("w");
         await()
             .failFast("it has used the restart", () -> voter.group().channel() != null)
             .during(Duration.ofSeconds(3))
-            .until(() -> voter.state().contains(DISPLACED));
+            .until(() -> voter.whyNotServing().contains(DISPLACED));
         voters.start("w");
         voters.awaitLeader();
       }
@@ -72,7 +72,7 @@ final class ReplacedVoterTest {
 
       voters.start("w");
 
-      await().untilAsserted(() -> assertThat(voter.state()).contains(DISPLACED));
+      await().untilAsserted(() -> assertThat(voter.whyNotServing()).contains(DISPLACED));
       assertThat(voter.group().channel()).isNull();
       voters.awaitLeader();
     }

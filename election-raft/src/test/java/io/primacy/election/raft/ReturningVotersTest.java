@@ -188,7 +188,8 @@ final class ReturningVotersTest extends ReturningVoters<TestVoters> {
     RaftBackend n1 = voters.start("n1");
 
     await("n1 explains itself, or serves")
-        .until(() -> TestVoters.isOpen(n1) || n1.store().found().contains("empty directory"));
+        .until(
+            () -> TestVoters.isOpen(n1) || n1.store().describeVoters().contains("empty directory"));
     assertThat(TestVoters.isOpen(n1)).as("n1 serves").isFalse();
     assertThat(entries).hasBinaryContent(before);
     commit(voters.voter("n2"), "y", 0, "the others go on");

@@ -235,7 +235,7 @@ final class SingleVoterTest {
       raft.setLeaderAndTerm(channel.getAddress(), 2);
       byte[] command = Command.barrier(new RequestId(1, 1)).encode(Formats.NEWEST);
 
-      synchronized (raft.gate()) {
+      synchronized (raft.voteLock()) {
         raft.up(nothingOf(raft, channel.getAddress()));
         await("the library handles a message").until(SingleVoterTest::aRunnerWaits);
         raft.setAsync(command, 0, command.length);

@@ -26,7 +26,7 @@ final class SlowVoterTest {
           voters.ids().stream().filter(id -> !id.equals(leader)).findFirst().orElseThrow();
       Sent sent = Sent.by(voters.channel(leader));
 
-      synchronized (voters.raft(slow).gate()) {
+      synchronized (voters.raft(slow).voteLock()) {
         ElectionBackend writer = voters.voter(leader);
         for (int i = 0; i < WRITES; i++) {
           WriteOutcome outcome =

@@ -124,7 +124,7 @@ final class TappedVoter implements ObservedVoter {
     @Override
     public Object down(Message message) {
       RaftHeader header = header(message);
-      if (SafeRaft.isOfLeader(header)) {
+      if (SafeRaft.isFromLeader(header)) {
         probe.leads(header.currTerm(), entries.lastAppended(), this::entry);
         probe.hasCommitted(header.currTerm(), entries.commitIndex(), this::entry);
       } else if (header instanceof AppendEntriesResponse) {

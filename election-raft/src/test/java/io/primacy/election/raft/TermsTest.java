@@ -93,7 +93,7 @@ final class TermsTest {
       SafeRaft raft = voters.raft(voters.awaitLeader());
       Thread voting = new Thread(raft::createNewTerm);
 
-      synchronized (raft.gate()) {
+      synchronized (raft.voteLock()) {
         long term = raft.currentTerm();
         voting.start();
         // Shows that it does not begin.

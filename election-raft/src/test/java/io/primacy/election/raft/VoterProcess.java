@@ -40,7 +40,7 @@ final class VoterProcess {
   }
 
   private static String waits(Voter voter) {
-    String why = voter.state();
+    String why = voter.whyNotServing();
     return why.contains("cannot serve") ? why : "waits";
   }
 

@@ -66,7 +66,7 @@ public record NodeConfig(
    *
    * @throws ConfigurationException listing all problems
    */
-  public NodeConfig again() {
+  public NodeConfig reload() {
     return snapshot.hasFile() ? read(snapshot.file()) : this;
   }
 

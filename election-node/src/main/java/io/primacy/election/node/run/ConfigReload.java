@@ -42,7 +42,7 @@ public final class ConfigReload implements Runnable {
   @Override
   public synchronized void run() {
     try {
-      NodeConfig next = current.again();
+      NodeConfig next = current.reload();
       ConfigChange change = ConfigChange.between(current, next);
       apply(change);
       current = next;

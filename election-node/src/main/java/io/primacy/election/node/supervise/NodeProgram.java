@@ -1,6 +1,6 @@
 package io.primacy.election.node.supervise;
 
-import io.primacy.election.internal.JavaUpdate;
+import io.primacy.election.internal.Subprocess;
 import io.primacy.election.node.console.CommandException;
 import io.primacy.election.node.console.ExitCode;
 import io.primacy.election.node.run.SupervisorConnection;
@@ -34,7 +34,7 @@ final class NodeProgram implements ChildProcess.Program {
   @Override
   public Process start(Path lifeline) {
     try {
-      return JavaUpdate.start(new ProcessBuilder(command(lifeline)).inheritIO());
+      return Subprocess.start(new ProcessBuilder(command(lifeline)).inheritIO());
     } catch (IOException e) {
       throw new CommandException(
           ExitCode.SOFTWARE, "The node's process cannot be started: " + e.getMessage() + ".");

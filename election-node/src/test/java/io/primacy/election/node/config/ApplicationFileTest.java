@@ -261,7 +261,7 @@ class ApplicationFileTest {
     NodeConfig before = NodeConfig.read(properties("\uFEFF" + PROPERTIES));
     properties(PROPERTIES + "primacy.elections[0].priority = 7");
 
-    assertThat(ConfigChange.between(before, before.again()).phrases())
+    assertThat(ConfigChange.between(before, before.reload()).phrases())
         .containsExactly("ledger.priority was 0 and is 7");
   }
 
@@ -270,7 +270,7 @@ class ApplicationFileTest {
     NodeConfig before = NodeConfig.read(properties(BOTH_FORMATS + "primacy.elections = ledger"));
     properties(BOTH_FORMATS + "primacy.elections[0].name = ledger");
 
-    assertThatThrownBy(() -> ConfigChange.between(before, before.again()))
+    assertThatThrownBy(() -> ConfigChange.between(before, before.reload()))
         .hasMessageContaining("namespace was 2024.1 and is 2024.10");
   }
 

@@ -1,6 +1,6 @@
 package io.primacy.election.service.health;
 
-import io.primacy.election.internal.JavaUpdate;
+import io.primacy.election.internal.Subprocess;
 import io.primacy.election.spi.Setting;
 import java.io.IOException;
 import java.io.InputStream;
@@ -45,7 +45,7 @@ final class ScriptCheck implements DescribedCheck {
 
   @Override
   public HealthCheck.Result check(Duration limit) throws IOException, InterruptedException {
-    Process process = JavaUpdate.start(new ProcessBuilder(command).redirectErrorStream(true));
+    Process process = Subprocess.start(new ProcessBuilder(command).redirectErrorStream(true));
     try {
       process.getOutputStream().close();
       Output output = new Output(process.getInputStream());

@@ -70,12 +70,12 @@ public final class FencedContender implements Contender {
 
   @Override
   public void granted(Leadership leadership) throws Exception {
-    EnteringLeader leader = new EnteringLeader(leadership, () -> election);
+    RejectionReporter reporter = new RejectionReporter(leadership, () -> election);
     FenceEntry entry;
     try {
-      entry = leader.entered(fence.enter(leadership.token(), node.get()));
+      entry = reporter.entered(fence.enter(leadership.token(), node.get()));
     } catch (StaleTokenException stale) {
-      leader.raiseToken(stale);
+      reporter.raiseToken(stale);
       return;
     }
     granted = true;

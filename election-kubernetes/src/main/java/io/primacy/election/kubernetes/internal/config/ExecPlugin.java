@@ -2,7 +2,7 @@ package io.primacy.election.kubernetes.internal.config;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.primacy.election.internal.JavaUpdate;
+import io.primacy.election.internal.Subprocess;
 import io.primacy.election.kubernetes.internal.Json;
 import io.primacy.election.kubernetes.internal.KubernetesThreads;
 import io.primacy.election.kubernetes.internal.SharedRun;
@@ -277,7 +277,7 @@ public final class ExecPlugin implements Credentials {
               "cannot be started ("
                   + e.getMessage()
                   + "). "
-                  + JavaUpdate.remedy(e).orElse(remedy)));
+                  + Subprocess.remedy(e).orElse(remedy)));
     }
   }
 

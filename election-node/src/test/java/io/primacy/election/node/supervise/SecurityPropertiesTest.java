@@ -12,7 +12,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-class NodeLoginTest {
+class SecurityPropertiesTest {
 
   private static final String JAAS = "java.security.auth.login.config";
 
@@ -29,7 +29,7 @@ class NodeLoginTest {
             "-D" + JAAS + "==jaas.conf",
             "-Dsun.security.jgss.native=true");
 
-    assertThat(NodeLogin.inherited(node, List.of("-Xmx64m")))
+    assertThat(SecurityProperties.inherited(node, List.of("-Xmx64m")))
         .isEqualTo(Map.of(JAAS, "=jaas.conf", "sun.security.jgss.native", "true"));
   }
 
@@ -43,7 +43,7 @@ class NodeLoginTest {
             "-Djava.security.krb5.conf=krb5.conf");
 
     assertThat(
-            NodeLogin.inherited(
+            SecurityProperties.inherited(
                 node, List.of("-D" + JAAS + "=own", "-Djavax.net.ssl.trustStore=own")))
         .containsOnlyKeys("java.security.krb5.conf");
   }
@@ -59,7 +59,7 @@ class NodeLoginTest {
         -Xmx1g -Djavax.net.ssl.keyStorePassword="a #$1"
         """);
 
-    assertThat(NodeLogin.inherited(List.of(prefix + file, prefix + "missing"), List.of()))
+    assertThat(SecurityProperties.inherited(List.of(prefix + file, prefix + "missing"), List.of()))
         .isEqualTo(Map.of("javax.net.ssl.keyStorePassword", "a #$1"));
   }
 }

@@ -16,7 +16,7 @@ import java.util.function.Supplier;
  * @param election called only after a rejection, because a node follows every election that it has
  *     looked up, even that of a shard which it has since lost
  */
-record EnteringLeader(Leadership leadership, Supplier<LeaderElection> election) {
+record RejectionReporter(Leadership leadership, Supplier<LeaderElection> election) {
 
   /* Users' log settings name this logger. */
   private static final Logger LOG = System.getLogger("io.primacy.fence.jdbc.FencedContender");

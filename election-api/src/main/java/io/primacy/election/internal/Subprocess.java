@@ -6,15 +6,15 @@ import java.nio.file.Path;
 import java.util.Optional;
 
 /**
- * Explains why a JVM cannot start programs after its installation was updated. It starts them
+ * Starts programs, and explains why a JVM cannot after its installation was updated. It starts them
  * through {@code jspawnhelper}, which refuses a JVM of another version, or has gone with the old
  * folder.
  */
-public final class JavaUpdate {
+public final class Subprocess {
 
   private static final String OPTION = "jdk.lang.Process.launchMechanism";
 
-  private JavaUpdate() {}
+  private Subprocess() {}
 
   /** Starts a program. If an update is why that fails, the message begins with the remedy. */
   public static Process start(ProcessBuilder program) throws IOException {

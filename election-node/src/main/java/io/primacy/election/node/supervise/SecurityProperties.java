@@ -18,7 +18,7 @@ import java.util.stream.Stream;
  * could not close the node's session. The launcher does not pass them, because any user can read a
  * command line, and they may come from an argument file that keeps a password off it.
  */
-public final class NodeLogin {
+public final class SecurityProperties {
 
   /** Without the switches for debugging, which print keys. */
   private static final Pattern LOGIN =
@@ -32,10 +32,10 @@ public final class NodeLogin {
   private static final Pattern WORD_OR_COMMENT =
       Pattern.compile("#[^\\n]*+|(?:[^\\s\"']++|" + QUOTED + ")++", Pattern.DOTALL);
 
-  private NodeLogin() {}
+  private SecurityProperties() {}
 
   /** Call this before anything uses TLS or JAAS, which read their properties only once. */
-  public static void adopt() {
+  public static void inheritFromNode() {
     inherited(NodeProgram.words("PRIMACY_OPTS"), NodeProgram.words("PRIMACY_SUPERVISOR_OPTS"))
         .forEach(System::setProperty);
   }
@@ -58,7 +58,7 @@ public final class NodeLogin {
   private static Map<String, String> login(List<String> options) {
     Map<String, String> properties = new TreeMap<>();
     options.stream()
-        .flatMap(NodeLogin::expand)
+        .flatMap(SecurityProperties::expand)
         .filter(option -> option.startsWith("-D"))
         .map(option -> option.substring(2).split("=", 2))
         .filter(pair -> LOGIN.matcher(pair[0]).matches())

@@ -30,7 +30,7 @@ import org.junit.jupiter.api.Timeout;
 /** Tests {@link JdbcFence#enter(Leadership, Elections)}. */
 @Timeout(300)
 @Tag("service")
-class EnteringLeaderTest {
+class RejectionReporterTest {
 
   private static final long HIGHEST = 1_000_000;
 
