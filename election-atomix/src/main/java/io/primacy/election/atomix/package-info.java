@@ -1,4 +1,42 @@
-/** Election records kept by the nodes themselves: one map in one Raft group of Atomix. */
+/**
+ * Election records kept by the nodes themselves: one map in one Raft group of Atomix. Begin with
+ * {@code AtomixVoter}; docs/internals/stores.md lists the corrected rules and their tests.
+ *
+ * <h2>Corrections to the library</h2>
+ *
+ * <ul>
+ *   <li>Raft's rules: {@code SafeMessages}, {@code SafeRaftContext}, {@code VoteGuard}, {@code
+ *       FirstCommit}, {@code KnownCommands}
+ *   <li>Voters that have lost their log: {@code Readmission}
+ *   <li>Voters of another cluster: {@code ClusterId}, {@code VoterIdentity}
+ *   <li>Noticing a dead leader: {@code LeaderWatch}
+ * </ul>
+ *
+ * <h2>The log</h2>
+ *
+ * <ul>
+ *   <li>Checks before it is used: {@code LogCheck}, {@code SnapshotCheck}, {@code Segments}, {@code
+ *       NewestSegment}, {@code TornEntry}
+ *   <li>Replacing entries: {@code LogReaders}, {@code LogReplacement}
+ * </ul>
+ *
+ * <h2>The network</h2>
+ *
+ * <ul>
+ *   <li>Connections: {@code Network}, {@code NettyTransport}, {@code VoterPort}, {@code AtomixTls}
+ *   <li>Messages: {@code Message}, {@code KnownTypes}, {@code Tap}
+ * </ul>
+ *
+ * <h2>The store</h2>
+ *
+ * <ul>
+ *   <li>Entry points and setup: {@code AtomixProvider}, {@code AtomixSettings}, {@code
+ *       AtomixBackend}, {@code AtomixThreads}
+ *   <li>Records: {@code RecordMap}, {@code MapOperations}, {@code UnreadEvents}, {@code
+ *       VoterClient}
+ *   <li>Voters and their state: {@code AtomixVoter}, {@code VoterSurvey}, {@code FollowerLag}
+ * </ul>
+ */
 @NullMarked
 package io.primacy.election.atomix;
 

@@ -20,14 +20,15 @@ import org.jgroups.util.MessageBatch;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The library's election, with fixes. A voter casts one vote at a time, none while it is accepting
- * entries, and none while two processes have the same voter id. The election continues until all
- * voters know the result. A voter that sends a message about an earlier term is told the current
- * one.
+ * The library's election, with fixes. Sections are those of the paper that {@link SafeRaft} names.
+ * A voter casts one vote at a time (§5.2), none while it is accepting entries (§5.4.1), and none
+ * while two processes have the same voter id. The election continues until all voters know the
+ * result. A voter that sends a message about an earlier term is told the current one (§5.1).
  *
- * <p>A voter that is not {@linkplain Admission admitted} marks its votes by a negative term. Such
- * votes count only if a majority of all voters is not admitted, which means that the cluster starts
- * for the first time. It hears no leader until its {@link TermSurvey} is complete.
+ * <p>The paper assumes that no voter loses its term, vote or log (Figure 2). Here, one that is not
+ * {@linkplain Admission admitted} marks its votes by a negative term. Such votes count only if a
+ * majority of all voters is not admitted, which means that the cluster starts for the first time.
+ * It hears no leader until its {@link TermSurvey} is complete.
  */
 final class SafeElection extends ELECTION2 {
 
@@ -42,7 +43,8 @@ final class SafeElection extends ELECTION2 {
   private final Object views = new Object(); // Held while a new view is handled.
 
   private volatile boolean over;
-  private long lateTerm; // The last round in which a vote came too late. Guarded by the vote lock.
+  // The last round in which a vote came too late. Guarded by the vote lock.
+  private long lateTerm;
   private volatile long firstVoteTimeout;
   private long newcomersTerm; // Guarded by the vote lock.
   private volatile long leaderAt = System.nanoTime(); // The last time when the voters had a leader.
@@ -70,7 +72,7 @@ final class SafeElection extends ELECTION2 {
    */
   /*
    * The library sends the result once, and a voter with another view at that moment ignores it. If
-   * that is the elected voter itself, there is no leader until the view changes.
+   * that is the elected voter itself, there is no leader until the view changes (§5.2).
    */
   void tick() {
     askForTerms();
@@ -99,7 +101,7 @@ final class SafeElection extends ELECTION2 {
 
   /*
    * All callers read the leader first and then the term. If the term has changed in between, this
-   * leader was not elected in it, so the result is not sent.
+   * leader was not elected in it, so the result is not sent (§5.2).
    */
   @Override
   protected void sendLeaderElectedMessage(Address leader, long term) {
@@ -110,8 +112,9 @@ final class SafeElection extends ELECTION2 {
   }
 
   /*
-   * The same race affects a leader's messages, because the library adds the term last. A follower
-   * that accepted such a message would reject the leader that was really elected in that term.
+   * The term can also change while a leader builds a message, because the library adds it last. A
+   * follower that accepted such a message would reject the leader that was really elected in that
+   * term (§5.2).
    */
   @Override
   public @Nullable Object down(Message message) {
@@ -190,7 +193,7 @@ final class SafeElection extends ELECTION2 {
   /*
    * After stop(), the library continues the election while a majority is present without a leader;
    * if the channel is closed, it never ends. It also continues on a former coordinator, whose rounds
-   * can overtake those of its successor for ever. An interrupt ends it.
+   * can overtake those of its successor for ever. An interrupt ends it (§5.2: rival rounds elect nobody).
    */
   @Override
   protected void runVotingProcess() {
@@ -202,7 +205,7 @@ final class SafeElection extends ELECTION2 {
 
   /*
    * Two processes with the same id would have two votes. The check in NO_DUPES does not run when
-   * views merge.
+   * views merge (§5.2: one vote for each server).
    */
   @Override
   protected void handleView(View next) {
@@ -246,7 +249,7 @@ final class SafeElection extends ELECTION2 {
         && header.currTerm() < safe.currentTerm();
   }
 
-  /* An entry proves that its term has a leader, even if this voter has lost its vote for it. */
+  /* §5.2: an entry proves that its term has a leader, even if this voter has lost its vote. */
   private boolean isForDecidedElection(RaftHeader header) {
     return header instanceof VoteRequest
         && header.currTerm() == safe.currentTerm() // A later term must not wait for the disk.
@@ -256,7 +259,7 @@ final class SafeElection extends ELECTION2 {
   /*
    * Tells a voter with a stale term the current one; the library would not answer. Without this, a
    * voter whose term rose in an inconclusive election ignores all others, and if they consider it
-   * their leader, the cluster never has a leader again.
+   * their leader, the cluster never has a leader again (§5.1).
    */
   private void sendCurrentTerm(Address who) {
     down_prot.down(new EmptyMessage(who).putHeader(id, safe.termAndLeader()));
@@ -264,7 +267,7 @@ final class SafeElection extends ELECTION2 {
 
   /*
    * Adopts an announced leader's term, which the library ignores if that leader is outside its
-   * view. No other voter can lead in that term, so a new election need not wait.
+   * view. No other voter can lead in that term, so a new election need not wait (§5.1).
    */
   private void adoptTerm(RaftHeader header) {
     if (header instanceof LeaderElected && safe.currentTerm(header.currTerm()) > 0) {
@@ -281,6 +284,7 @@ final class SafeElection extends ELECTION2 {
 
   /*
    * The library also counts votes of earlier rounds, but their voters may have voted again since.
+   * A leader needs a majority within one term (§5.2).
    */
   private void count(Address voter, VoteResponse vote) {
     long term = Math.abs(vote.currTerm());
@@ -317,7 +321,7 @@ final class SafeElection extends ELECTION2 {
               + " docs/operate/runbooks.md#the-store-is-lost");
     }
     // The library compares only the logs of voters that are still in the view. Unless those are a
-    // majority by themselves, the best of them may lack committed entries.
+    // majority by themselves, the best of them may lack committed entries (§5.4.1).
     synchronized (views) {
       long present = getVotes().getValidResults().stream().filter(view::containsMember).count();
       return present >= safe.majority() ? super.determineLeader() : null;
@@ -326,7 +330,7 @@ final class SafeElection extends ELECTION2 {
 
   /*
    * Doubles the vote timeout after a late vote. A voter saves its vote before it sends it, so if
-   * its disk is slower than a round, rounds of that length would never elect a leader.
+   * its disk is slower than a round, rounds of that length would never elect a leader (§5.6).
    */
   private void waitLongerForVotes(long term) {
     if (term > lateTerm && safe.leader() == null) {

@@ -30,22 +30,26 @@ import org.jgroups.raft.util.CommitTable;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The library's Raft, fixed where it can lose acknowledged writes.
+ * The library's Raft, fixed where it can lose acknowledged writes. Sections and figures are those
+ * of Ongaro and Ousterhout, "In Search of an Understandable Consensus Algorithm (Extended
+ * Version)".
  *
  * <ul>
  *   <li>A leader commits only entries of its own term by counting copies; earlier entries are
- *       committed with them.
- *   <li>Reads do not bypass the log: those of the library commit entries that no majority has.
- *   <li>A follower confirms an entry only after it has compared it with the leader's in this term.
- *       The library confirms the end of its own log without a comparison, and drops acknowledged
- *       entries when it receives a snapshot.
- *   <li>A voter does not accept an entry from one leader while it votes for another.
- *   <li>A voter that was away catches up even under load.
- *   <li>Entries and snapshots in flight to a slow voter are not constantly resent.
- *   <li>A leader never gives two commands the same index in one term.
+ *       committed with them (§5.4.2, Figure 8).
+ *   <li>Reads do not bypass the log: those of the library commit entries that no majority has (§8).
+ *   <li>A follower confirms an entry only after it has compared it with the leader's in this term
+ *       (§5.3). The library confirms the end of its own log without a comparison, and drops
+ *       acknowledged entries when it receives a snapshot (§7).
+ *   <li>A voter does not accept an entry from one leader while it votes for another (§5.4.1).
+ *   <li>A voter that was away catches up even under load (§5.3).
+ *   <li>Entries and snapshots in flight to a slow voter are not constantly resent (§5.5 leaves the
+ *       pace open).
+ *   <li>A leader never gives two commands the same index in one term (§5.3).
  *   <li>A voter whose disk has failed no longer takes part, and neither does one that could not
- *       apply an entry.
- *   <li>Each log gets a {@link ClusterId}, and a voter follows no leader of another cluster.
+ *       apply an entry (§2: servers fail by stopping).
+ *   <li>Each log gets a {@link ClusterId}, and a voter follows no leader of another cluster. The
+ *       paper assumes a single one.
  * </ul>
  */
 final class SafeRaft extends RAFT {
@@ -210,6 +214,7 @@ final class SafeRaft extends RAFT {
   @Override
   public CompletableFuture<byte[]> getAsync(
       byte[] buffer, int offset, int length, Options options) {
+    // §8: a leader that does not ask a majority may already have been deposed.
     throw new UnsupportedOperationException("Reads that bypass the log are not safe");
   }
 
@@ -224,6 +229,7 @@ final class SafeRaft extends RAFT {
 
   @Override
   protected RAFT commitLogTo(long index, boolean serializeResponse) {
+    // §5.4.2, Figure 8: an entry of an earlier term can be replaced even if a majority has it.
     boolean byCounting = impl() instanceof Leader;
     if (failed || (byCounting && termAt(Math.min(index, last_appended)) != currentTerm())) {
       return this;
@@ -254,7 +260,7 @@ final class SafeRaft extends RAFT {
 
   /*
    * The library ignores errors from the state machine, such as an OutOfMemoryError. This voter's
-   * records would then diverge from the others' permanently.
+   * records would then diverge from the others' permanently (§5.4.3).
    */
   @Override
   protected void applyCommit(long index, boolean serializeResponse) throws Exception {
@@ -288,7 +294,7 @@ final class SafeRaft extends RAFT {
    * The library appends the commands of a batch after it has handled all messages in the batch.
    * They could then follow entries of the next leader, but with the term of the previous one, and
    * the next election would overlook those entries. Therefore commands are processed in a second
-   * batch, for which the library checks again who leads.
+   * batch, for which the library checks again who leads (§5.4.1).
    */
   @Override
   protected void process(List<Request> requests) {
@@ -304,7 +310,7 @@ final class SafeRaft extends RAFT {
    * The library sends commands to the followers before it appends them here. If that fails, for
    * example with an OutOfMemoryError, it would give the next commands the same indexes in the same
    * term. The followers could not distinguish them, and voters would apply different commands. So
-   * a failure starts a new term.
+   * a failure starts a new term (§5.3).
    */
   private void appendCommands(List<Request> commands) {
     boolean leads = isLeader();
@@ -342,7 +348,7 @@ final class SafeRaft extends RAFT {
 
   /*
    * Holds the vote lock. Otherwise the term could change during a vote, and the vote would be stored for
-   * the next term.
+   * the next term (§5.2).
    */
   @Override
   public long createNewTerm() {
@@ -358,7 +364,7 @@ final class SafeRaft extends RAFT {
   }
 
   /*
-   * The library resends entries only after a quiet period, so under load it never would.
+   * The library resends entries only after a quiet period, so under load it never would (§5.3).
    */
   private void resendIfDue() {
     long now = System.nanoTime();
@@ -369,7 +375,7 @@ final class SafeRaft extends RAFT {
   }
 
   /*
-   * Backs off between resends. The library always sends all entries that a follower has not
+   * Backs off between resends (§5.5). The library always sends all entries that a follower has not
    * acknowledged, even if they are still in flight. On a slow connection, that queues data faster
    * than it is transferred, until memory runs out.
    */
@@ -410,7 +416,7 @@ final class SafeRaft extends RAFT {
   /*
    * A snapshot is also needed if the next entry is the placeholder for a snapshot that this voter
    * installed. The placeholder has no command, so a follower that appended it would miss the real
-   * one.
+   * one (§7).
    */
   private boolean needsSnapshot(CommitTable.Entry state) {
     if (state.nextIndex() > last_appended && state.matchIndex() >= last_appended) {
@@ -445,7 +451,7 @@ final class SafeRaft extends RAFT {
   }
 
   /*
-   * Immediately sends the entries that a follower has reported missing. The library would send
+   * Immediately sends the entries that a follower has reported missing (§5.3). The library would send
    * only one of them, after a delay.
    */
   private void catchUp(Address follower) {
@@ -520,7 +526,7 @@ final class SafeRaft extends RAFT {
     num_successful_append_requests += entries.size();
   }
 
-  /** A follower as the Raft paper describes it. All callers hold the vote lock. */
+  /** A follower as the Raft paper describes it (§5.3, Figure 2). All callers hold the vote lock. */
   static final class SafeFollower extends Follower {
 
     private final SafeRaft safe;
@@ -560,7 +566,7 @@ final class SafeRaft extends RAFT {
       boolean known =
           end <= safe.commitIndex() || (end <= safe.lastAppended() && safe.termAt(end) == term);
       if (known) {
-        // Later entries may have been acknowledged, so they must not be dropped.
+        // Later entries may have been acknowledged, so they must not be dropped (§7).
         comparedTo = Math.max(comparedTo, end);
         safe.commitLogTo(end, false);
         safe.acknowledge(leader, comparedTo);

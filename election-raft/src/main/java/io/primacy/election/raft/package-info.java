@@ -11,7 +11,7 @@
  *   <li>Logs of another cluster: {@code ClusterId}, {@code LogOrigin}, {@code ClusterFilter},
  *       {@code ForeignVoters}
  *   <li>Connections between voters: {@code Stack}, {@code ParallelTcp}, {@code PlainMessages},
- *       {@code VerifyByPort}
+ *       {@code VerifyByPort}, {@code MergeOrder}
  *   <li>Its log messages: {@code LibraryLog}
  * </ul>
  *
@@ -38,7 +38,7 @@
  *
  * <ul>
  *   <li>Entry points and setup: {@code RaftProvider}, {@code RaftSettings}, {@code RaftBackend},
- *       {@code RecordStore}, {@code RaftThreads}
+ *       {@code RecordStore}, {@code RaftThreads}, {@code JgroupsVersion}
  *   <li>A running voter: {@code Voter}, {@code RaftGroup}, {@code PendingWrites}, {@code
  *       AddressTracker}, {@code AddressClaim}
  *   <li>The state of the others: {@code VoterSurvey}, {@code VoterProbe}
