@@ -52,7 +52,8 @@ final class Lifecycle implements Contender, ElectionObserver {
     this.election = requireNonNull(election, "election");
     this.work = work;
     this.log = Internals.log(elections);
-    this.board = new StateBoard(election, clock, Advice.in(elections.config().namespace()), log);
+    Advice advice = Advice.in(elections.config().namespace());
+    this.board = new StateBoard(election, elections::node, clock, advice, log);
     FailureText.initialize();
   }
 

@@ -8,6 +8,7 @@ import java.util.ArrayDeque;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,6 +25,7 @@ final class StateBoard {
   private final InstantSource clock;
   private final Advice advice;
   private final LogWriter log;
+  private final TransitionLog transitions;
   private final List<LifecycleListener> listeners = new CopyOnWriteArrayList<>();
 
   private final Object lock = new Object();
@@ -33,7 +35,9 @@ final class StateBoard {
   private boolean notifying; // Guarded by lock.
   private volatile Shown shown; // Written with the lock, read by anyone.
 
-  StateBoard(String election, InstantSource clock, Advice advice, LogWriter log) {
+  StateBoard(
+      String election, Supplier<String> node, InstantSource clock, Advice advice, LogWriter log) {
+    this.transitions = new TransitionLog(node, log);
     this.log = log;
     this.advice = advice;
     this.election = election;
@@ -76,8 +80,7 @@ final class StateBoard {
   /** Posts a failure of the work, and returns whether its transition puts the cause in the log. */
   boolean fail(long token, String reason, Throwable cause) {
     return post(new LifecycleStateMachine.Input.StartFailed(token, reason), cause)
-        && listeners.stream()
-            .anyMatch(each -> each instanceof TransitionLog lines && lines.showsFailures());
+        && transitions.showsFailures();
   }
 
   void post(LifecycleStateMachine.Input input) {
@@ -154,17 +157,11 @@ final class StateBoard {
           return;
         }
       }
+      Callbacks.runSafely(
+          log, () -> transitions.changed(election, change.before(), change.now(), change.cause()));
       for (LifecycleListener listener : listeners) {
-        Callbacks.runSafely(log, () -> tell(listener, change));
+        Callbacks.runSafely(log, () -> listener.changed(election, change.before(), change.now()));
       }
-    }
-  }
-
-  private void tell(LifecycleListener listener, Change change) {
-    if (listener instanceof TransitionLog lines) {
-      lines.changed(election, change.before(), change.now(), change.cause());
-    } else {
-      listener.changed(election, change.before(), change.now());
     }
   }
 

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * from=ACTIVATING to=ACTIVE reason="3 started"}. It uses the logger {@value #NAME}, at INFO, or at
  * WARNING for a transition to FAILED, with the exception that caused it.
  */
-final class TransitionLog implements LifecycleListener {
+final class TransitionLog {
 
   /** The logger's name. */
   public static final String NAME = "primacy.transitions";
@@ -25,11 +25,6 @@ final class TransitionLog implements LifecycleListener {
   public TransitionLog(Supplier<String> node, LogWriter writer) {
     this.writer = writer;
     this.node = node;
-  }
-
-  @Override
-  public void changed(String election, LifecycleState before, LifecycleState now) {
-    changed(election, before, now, null);
   }
 
   void changed(

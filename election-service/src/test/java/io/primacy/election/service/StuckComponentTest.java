@@ -101,7 +101,8 @@ class StuckComponentTest {
     play.release.countDown();
     await("no longer failed")
         .until(() -> lifecycle.state().phase() == LifecycleState.Phase.PASSIVE);
-    assertEquals("FAILED PASSIVE 5 listener returned after all", play.lastState());
+    String freed = "FAILED PASSIVE 5 listener returned after all";
+    await("reported").until(() -> play.lastState().equals(freed)); // By the other thread.
   }
 
   @Test

@@ -8,7 +8,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.primacy.election.Candidacy;
 import io.primacy.election.Elections;
 import io.primacy.election.Timing;
-import io.primacy.election.internal.LogWriter;
 import io.primacy.election.service.LifecycleSettings.WhenStuck;
 import io.primacy.election.spi.Environment;
 import io.primacy.election.tck.sim.SimulatedStore;
@@ -159,7 +158,6 @@ class StuckNodeTest {
       LifecycleSettings settings =
           new LifecycleSettings(PATIENCE, Duration.ofMillis(300), WhenStuck.HALT);
       Lifecycle lifecycle = Lifecycle.of(elections, "ledger", List.of(journal), () -> settings);
-      lifecycle.onChange(new TransitionLog(() -> "n1", new LogWriter()));
       Rehearsal.campaign(elections, lifecycle);
       await().until(() -> lifecycle.state().phase() == LifecycleState.Phase.ACTIVE);
       System.exit(closed(elections));

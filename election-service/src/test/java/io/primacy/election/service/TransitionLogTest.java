@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.primacy.election.Elections;
 import io.primacy.election.EndReason;
-import io.primacy.election.internal.LogWriter;
+import io.primacy.election.internal.Internals;
 import io.primacy.election.tck.sim.SimulatedStore;
 import io.primacy.election.tck.sim.VirtualTime;
 import io.primacy.testing.LogCapture;
@@ -32,8 +32,6 @@ class TransitionLogTest {
     LifecycleSettings settings =
         LifecycleSettings.defaults(elections.config().timing().drainLimit());
     Lifecycle lifecycle = Lifecycle.of(elections, "ledger", List.of(journal), () -> settings);
-    LogWriter writer = new LogWriter();
-    lifecycle.onChange(new TransitionLog(() -> "n1", writer));
 
     FakeLeadership first = new FakeLeadership(7);
     lifecycle.granted(first);
@@ -49,7 +47,7 @@ class TransitionLogTest {
       // Told below.
     }
 
-    writer.flush();
+    Internals.log(elections).flush();
     assertEquals(
         List.of(
             "INFO election=ledger node=n1 token=7 from=PASSIVE to=ACTIVATING reason=\"elected\"",
