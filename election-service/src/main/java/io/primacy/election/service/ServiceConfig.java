@@ -59,7 +59,10 @@ public final class ServiceConfig {
         MisplacedKeys.flatten(given.all()),
         () -> store == null ? Elections.providers() : List.of(store),
         (key, meant, sentence) -> warn(sentence));
-    read = given.read(values -> new ServiceConfigReader(values).read(store), ServiceConfig::warn);
+    read =
+        given.read(
+            values -> new ServiceConfigReader(values).read(store),
+            key -> warn(ByteOrderMark.warning(key)));
     read.warnings().forEach(ServiceConfig::warn);
     withHidden = new ServiceConfigReader(given.all()).uncheckedCandidacies();
   }
@@ -103,9 +106,9 @@ public final class ServiceConfig {
     return new ByteOrderMark(settings)
         .read(
             values -> new ServiceConfigReader(values).candidacies(),
-            warning -> {
-              if (warning.startsWith("primacy.elections")) {
-                warn(warning);
+            key -> {
+              if (key.startsWith("primacy.elections")) {
+                warn(ByteOrderMark.warning(key));
               }
             });
   }

@@ -65,7 +65,7 @@ public final class CommandConfig {
    * @throws ConfigurationException listing all problems
    */
   public static CommandConfig read(Path file) {
-    return new ApplicationFile(file).read();
+    return new ConfigFormat(file).read();
   }
 
   /**

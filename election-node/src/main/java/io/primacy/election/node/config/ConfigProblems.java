@@ -4,6 +4,7 @@ import com.typesafe.config.ConfigOrigin;
 import io.primacy.election.ConfigurationException;
 import io.primacy.election.ConfigurationException.Problem;
 import io.primacy.election.internal.GeneralSettings;
+import io.primacy.election.node.config.ConfigFormat.Format;
 import io.primacy.election.node.config.SourceFiles.Place;
 import io.primacy.election.service.internal.config.Section;
 import io.primacy.election.spi.Excerpt;
@@ -40,13 +41,19 @@ final class ConfigProblems implements Section.Problems {
   private static final Pattern LONG = Pattern.compile("\\S{200,}");
   private static final Pattern INDEXES = Pattern.compile("\\[\\d+]");
 
+  /** Advice for a file that is valid both as HOCON and as properties. */
+  private static final String IF_PROPERTIES =
+      "This file is also valid HOCON, so standalone nodes and commands read it as such, unlike an"
+          + " application. If you mean properties, add no quotes, but add the comment line '! properties'."
+          + " If that changes a name for standalone nodes, stop all of them first.";
+
   private final SourceFiles files;
-  private final boolean isFlat;
+  private final Format format;
   private final List<Located> found = new ArrayList<>();
   private final List<Located> warnings = new ArrayList<>();
 
-  ConfigProblems(SourceFiles files, boolean isFlat) {
-    this.isFlat = isFlat;
+  ConfigProblems(SourceFiles files, Format format) {
+    this.format = format;
     this.files = files;
   }
 
@@ -70,7 +77,12 @@ final class ConfigProblems implements Section.Problems {
 
   @Override
   public boolean isFlat() {
-    return isFlat;
+    return format == Format.PROPERTIES;
+  }
+
+  @Override
+  public String quoting(String advice) {
+    return format == Format.BOTH ? IF_PROPERTIES : advice;
   }
 
   @Override

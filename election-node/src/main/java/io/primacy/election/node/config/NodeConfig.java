@@ -76,7 +76,7 @@ public record NodeConfig(
    * @throws ConfigurationException listing all problems
    */
   public static NodeConfig read(Path file) {
-    return new ApplicationFile(file).readOwn(reader -> reader.read(false));
+    return new ConfigFormat(file).readOwn(reader -> reader.read(false));
   }
 
   /**
@@ -85,7 +85,7 @@ public record NodeConfig(
    * @throws ConfigurationException listing all problems
    */
   public static NodeConfig readNodeOrWitness(Path file) {
-    return new ApplicationFile(file).readOwn(reader -> reader.read(true));
+    return new ConfigFormat(file).readOwn(reader -> reader.read(true));
   }
 
   /* Uses its own logger, because operator commands show only errors from the others. */
@@ -107,7 +107,7 @@ public record NodeConfig(
      * @throws ConfigurationException listing all problems
      */
     public static WitnessConfig read(Path file) {
-      return new ApplicationFile(file).readOwn(NodeConfigReader::readAsWitness);
+      return new ConfigFormat(file).readOwn(NodeConfigReader::readAsWitness);
     }
   }
 }

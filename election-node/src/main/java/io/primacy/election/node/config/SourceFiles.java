@@ -32,6 +32,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -186,20 +187,17 @@ final class SourceFiles implements ConfigIncluder, ConfigIncluderFile {
                     + syntaxError.sentence());
   }
 
-  /** Receives a warning about a key. */
-  interface Warnings {
-    void add(String key, Place place, String sentence);
-  }
-
-  /** Reports values that are probably mistakes. */
-  void reportWarnings(Warnings warnings) {
-    missing.forEach(file -> warnings.add("", file.place(), file.sentence()));
+  /** Reports values that are probably mistakes, below the top-level keys that are ours. */
+  void reportWarnings(ConfigProblems problems, Predicate<String> isOurs) {
+    missing.forEach(file -> problems.warnAt("", file.place(), file.sentence()));
     for (String name : names) {
       WrittenText written = texts.get(name);
       if (written != null) {
-        for (SuspiciousValues.Warning warning : SuspiciousValues.in(written)) {
+        for (SuspiciousValues.Warning warning : SuspiciousValues.in(written, problems::quoting)) {
           Place place = new Place(names.indexOf(name), name, warning.line());
-          warnings.add(warning.key(), place, warning.sentence());
+          if (isOurs.test(warning.key().split("\\.", 2)[0])) {
+            problems.warnAt(warning.key(), place, warning.sentence());
+          }
         }
       }
     }

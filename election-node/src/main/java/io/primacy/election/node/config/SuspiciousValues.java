@@ -7,6 +7,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.UnaryOperator;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -49,8 +50,8 @@ final class SuspiciousValues {
     return TYPOGRAPHIC.indexOf(letter) >= 0;
   }
 
-  /** The warnings for all values of a file. */
-  static List<Warning> in(WrittenText written) {
+  /** The warnings for all values of a file. The function may replace advice about quotes. */
+  static List<Warning> in(WrittenText written, UnaryOperator<String> quoting) {
     List<Warning> warnings = new ArrayList<>();
     Map<String, Integer> lists = new HashMap<>();
     Map<String, Value> texts = new HashMap<>();
@@ -62,7 +63,7 @@ final class SuspiciousValues {
       Optional<String> replaced = replaced(value, texts);
       Optional<String> oneProgram =
           isOnlyWord(before, value, next) ? Optional.of(ONE_PROGRAM) : Optional.empty();
-      about(value)
+      about(value, quoting)
           .or(() -> replaced)
           .or(() -> oneProgram)
           .ifPresent(why -> warnings.add(new Warning(name, value.line(), name + ": " + why)));
@@ -128,12 +129,13 @@ final class SuspiciousValues {
         && ARGUMENTS.matcher(value.text()).matches();
   }
 
-  private static Optional<String> about(Value value) {
+  private static Optional<String> about(Value value, UnaryOperator<String> quoting) {
     String text = value.text();
     if (value.isCut()) {
       return Optional.of(
-          "a # or // begins a comment, so the value ends before it. If it belongs to the value,"
-              + " write the value in double quotes (\"...\"); otherwise, put a space before it.");
+          "a # or // begins a comment, so the value ends before it. "
+              + quoting.apply(
+                  "If it belongs to the value, write the value in double quotes (\"...\"); otherwise, put a space before it."));
     }
     if (text.isEmpty()) {
       return Optional.empty();
@@ -148,25 +150,26 @@ final class SuspiciousValues {
     char last = text.charAt(text.length() - 1);
     if (first == '\'' || last == '\'') {
       return Optional.of(
-          "single quotes belong to the value. Write double quotes (\"...\") instead, or around"
-              + " them.");
+          "single quotes belong to the value. "
+              + quoting.apply("Write double quotes (\"...\") instead, or around them."));
     }
     if (isTypographic(first) || isTypographic(last)) {
       return Optional.of(
-          "typographic quotes belong to the value. Write straight double quotes (\"...\") instead,"
-              + " or around them.");
+          "typographic quotes belong to the value. "
+              + quoting.apply("Write straight double quotes (\"...\") instead, or around them."));
     }
     if (last == ';' && !value.isElement()) {
       return Optional.of(
-          "the semicolon at the end belongs to the value. Remove it, or write the value in double"
-              + " quotes (\"...\").");
+          "the semicolon at the end belongs to the value. "
+              + quoting.apply("Remove it, or write the value in double quotes (\"...\")."));
     }
     if (HOME.matcher(text).matches()) {
       return Optional.of("~ is not replaced. Write the path in full, or begin it with ${HOME}.");
     }
     if (VARIABLE.matcher(text).matches() && !COMMAND.matcher(value.key()).matches()) {
       return Optional.of(
-          "this is not replaced by a variable. Write ${NAME} without quotes if it is one.");
+          "this is not replaced by a variable. "
+              + quoting.apply("Write ${NAME} without quotes if it is one."));
     }
     if (value.isElement()
         && COMMAND.matcher(value.key()).matches()
@@ -174,7 +177,8 @@ final class SuspiciousValues {
       return Optional.of(
           "no shell reads this command, so the program gets "
               + text.replace("\"", "")
-              + " as an argument. For a shell, write [sh, -c, \"...\"].");
+              + " as an argument. "
+              + quoting.apply("For a shell, write [sh, -c, \"...\"]."));
     }
     boolean isOneWord = text.indexOf(' ') < 0 || text.indexOf(',') >= 0;
     if (HEALTH_COMMAND.matcher(value.key()).matches() && !value.isElement() && !isOneWord) {
@@ -183,7 +187,8 @@ final class SuspiciousValues {
     String quoted = value.isElement() ? "" : betweenQuotes(text);
     if (quoted.indexOf('}', Math.max(0, quoted.indexOf("${"))) > 0 && quoted.contains("${")) {
       return Optional.of(
-          "between quotes, ${...} is not replaced. Write it without quotes, or outside of them.");
+          "between quotes, ${...} is not replaced. "
+              + quoting.apply("Write it without quotes, or outside of them."));
     }
     if (quoted.contains("\\b") || quoted.contains("\\f") || quoted.contains("\\t")) {
       return Optional.of(

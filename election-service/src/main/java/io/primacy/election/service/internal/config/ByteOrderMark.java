@@ -57,7 +57,7 @@ public final class ByteOrderMark {
     return MARK.matcher(key).replaceFirst("");
   }
 
-  private static String warning(String key) {
+  public static String warning(String key) {
     return Excerpt.of(key)
         + " is ignored, because a byte-order mark precedes it. Save the file as UTF-8 without that mark."
         + MisplacedKeys.CAUTION;
@@ -71,13 +71,13 @@ public final class ByteOrderMark {
   }
 
   /** Reads the visible settings, or all of them if the reader refuses those. */
-  public <T> T read(Function<Map<String, Object>, T> reader, Consumer<String> warnings) {
+  public <T> T read(Function<Map<String, Object>, T> reader, Consumer<String> ignoredKeys) {
     if (hidden.isEmpty() || hidesEssential()) {
       return reader.apply(all());
     }
     try {
       T read = reader.apply(visible);
-      hidden.keySet().forEach(key -> warnings.accept(warning(key)));
+      hidden.keySet().forEach(ignoredKeys);
       return read;
     } catch (ConfigurationException e) {
       return reader.apply(all());

@@ -50,6 +50,11 @@ public final class Section {
     /** Reports a value that is valid but probably a mistake. */
     void warn(String key, @Nullable Object origin, String sentence);
 
+    /** Advice about quotes, or what replaces it in a format that it does not suit. */
+    default String quoting(String advice) {
+      return advice;
+    }
+
     /** The number of errors so far. */
     int count();
 
@@ -454,21 +459,12 @@ public final class Section {
       return written;
     }
     retyped.put(name, written);
-    problems.warn(full(name), value.origin, retyping(full(name), written, number));
+    String found = "%s = %s without quotes is the number %s, and the name is read as such. ";
+    String advice = "To keep it, write \"%3$s\". To change it to \"%2$s\", stop all nodes first.";
+    String sentence =
+        (found + problems.quoting(advice)).formatted(full(name), Excerpt.of(written), number);
+    problems.warn(full(name), value.origin, sentence);
     return number;
-  }
-
-  private static String retyping(String fullKey, String written, String number) {
-    return fullKey
-        + " = "
-        + Excerpt.of(written)
-        + " without quotes is the number "
-        + number
-        + ", and the name is read as such. To keep it, write \""
-        + number
-        + "\". To change it to \""
-        + Excerpt.of(written)
-        + "\", stop all nodes first.";
   }
 
   public static String withoutIndex(String name) {

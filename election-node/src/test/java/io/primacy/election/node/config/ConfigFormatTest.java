@@ -22,7 +22,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.slf4j.LoggerFactory;
 
-class ApplicationFileTest {
+class ConfigFormatTest {
 
   private static final String HOCON =
       """
@@ -343,6 +343,26 @@ class ApplicationFileTest {
         .singleElement()
         .asString()
         .contains("a.properties:6", "primacy.exec.command[1]", "spaces at the end");
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+      a.conf       | ! properties                  | HOCON
+      a.properties | primacy.elections = ledger    | BOTH
+      a.properties | primacy { unknown = 1 }       | HOCON
+      a.properties | ! properties                  | PROPERTIES
+      a.properties | primacy.elections[0].name = a | PROPERTIES
+      a.properties | server.port = 8080            | PROPERTIES
+      a.properties | primacy.elections = ${UNSET}  | MIXED
+      """)
+  void theNameAndOneLineDecideTheFormat(String name, String line, ConfigFormat.Format expected)
+      throws IOException {
+    Path file = Files.writeString(directory.resolve(name), BOTH_FORMATS + line);
+
+    assertThat(new ConfigFormat(file).detect()).isEqualTo(expected);
   }
 
   @Test

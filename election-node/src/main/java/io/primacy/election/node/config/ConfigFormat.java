@@ -27,7 +27,7 @@ import java.util.regex.Pattern;
  * Reads a file as HOCON or as Java properties. A command also accepts an application's own file. A
  * node accepts fewer files, but never reads one in another way than its commands do.
  */
-final class ApplicationFile {
+final class ConfigFormat {
 
   /** Not in a comment, and not after the = of a setting, whose value can begin with a brace. */
   private static final Pattern HOCON_OBJECT =
@@ -39,94 +39,79 @@ final class ApplicationFile {
 
   private static final Pattern LOOKS_INTERPRETED = Pattern.compile("\\$\\{|^\".*\"$");
 
-  /** What follows the first sentence of a warning, if that advises HOCON's quotes. */
-  private static final Pattern QUOTING_ADVICE = Pattern.compile("(?<=\\.) [A-Z].*(\"|quotes).*");
-
   private static final Pattern OF_STARTER =
       Pattern.compile("(?i)primacy\\.(candidate|lock[-_]?registry|test\\.isolated)");
-
-  /** Advice for a file that is valid both as HOCON and as properties. */
-  private static final String IF_PROPERTIES =
-      " This file is also valid HOCON, so standalone nodes and commands read it as such, unlike an"
-          + " application. If you mean properties, add no quotes, but add the comment line '! properties'."
-          + " If that changes a name for standalone nodes, stop all of them first.";
 
   /** The keys that only a standalone node has, except those that applications often have too. */
   private static final Pattern OF_NODE =
       Pattern.compile(
           "statistics\\.file|watchdog\\.(stall-limit|start-limit|device)|exec\\.(stop-)?command\\[0]");
 
+  enum Format {
+    HOCON,
+    PROPERTIES,
+    /** Nothing shows which is meant. It is read as HOCON. */
+    BOTH,
+    /** Properties for a command, but with values that make it HOCON for a node. */
+    MIXED
+  }
+
   private final Path file;
   private final Providers providers = InstalledBackends.providers();
 
-  ApplicationFile(Path file) {
+  ConfigFormat(Path file) {
     this.file = file;
   }
 
-  CommandConfig read() {
-    if (!mayBeProperties()) {
-      return read(reader(this::hocon), NodeConfigReader::readForCommands);
+  /* A node reads HOCON whatever the file is called, and its commands must agree with it. */
+  Format detect() {
+    if (!SourceFiles.isNamedProperties(file) || !Files.isRegularFile(file)) {
+      return Format.HOCON;
     }
+    String text = text();
+    if (HOCON_OBJECT.matcher(text).find()) {
+      return Format.HOCON;
+    }
+    // Otherwise a node that lacks a variable would take ${NAME} literally, and lead elsewhere.
+    boolean hasHoconValue =
+        HOCON_VALUE.matcher(text).find() && new ConfigFile(SourceFiles.of(file)).isWellFormed();
     try {
-      // A node reads HOCON whatever the file is called, and its commands must agree with it.
-      return read(reader(NodeConfigReader::wholeFile), NodeConfigReader::readForCommands);
-    } catch (ConfigurationException notOfNode) {
-      String text = SourceFiles.of(file).propertiesText();
-      return read(
-          HOCON_OBJECT.matcher(text).find() ? reader(this::hocon) : properties(text),
-          NodeConfigReader::readForCommands);
+      reader(NodeConfigReader::wholeFile, Format.HOCON).readForCommands();
+      return hasHoconValue ? Format.HOCON : Format.BOTH;
+    } catch (ConfigurationException invalid) {
+      return hasHoconValue ? Format.MIXED : Format.PROPERTIES;
     }
+  }
+
+  CommandConfig read() {
+    Format format = detect();
+    boolean isFlat = format == Format.PROPERTIES || format == Format.MIXED;
+    return read(
+        isFlat ? properties(text()) : reader(this::hocon, format),
+        NodeConfigReader::readForCommands);
   }
 
   /** Reads the file of a node or a witness, which has no other keys than ours. */
   <T> T readOwn(Function<NodeConfigReader, T> role) {
-    try {
-      return read(reader(NodeConfigReader::wholeFile), role);
-    } catch (ConfigurationException asHocon) {
-      if (!mayBeProperties()) {
-        throw asHocon;
-      }
-      String text = SourceFiles.of(file).propertiesText();
-      if (isHocon(text) || commandsAccept(reader(NodeConfigReader::wholeFile))) {
-        throw asHocon;
-      }
-      checkOwnProperties(text);
-      return read(properties(text), role);
+    Format format = detect();
+    if (format != Format.PROPERTIES) {
+      return read(reader(NodeConfigReader::wholeFile, format), role);
     }
+    checkOwnProperties(text());
+    return read(properties(text()), role);
   }
 
-  private boolean mayBeProperties() {
-    return SourceFiles.isNamedProperties(file) && Files.isRegularFile(file);
+  private String text() {
+    return SourceFiles.of(file).propertiesText();
   }
 
-  /* Otherwise a node that lacks a variable would take ${NAME} literally, and could lead elsewhere. */
-  private boolean isHocon(String text) {
-    return HOCON_OBJECT.matcher(text).find()
-        || (HOCON_VALUE.matcher(text).find()
-            && new ConfigFile(SourceFiles.of(file)).isWellFormed());
+  private NodeConfigReader reader(NodeConfigReader.Parser parser, Format format) {
+    return new NodeConfigReader(file, SourceFiles.of(file), () -> providers, parser, format);
   }
 
-  private static boolean commandsAccept(NodeConfigReader reader) {
-    try {
-      reader.readForCommands();
-      return true;
-    } catch (ConfigurationException e) {
-      return false;
-    }
-  }
-
-  private NodeConfigReader reader(NodeConfigReader.Format hocon) {
-    return new NodeConfigReader(file, SourceFiles.of(file), () -> providers, hocon, false);
-  }
-
-  private <T> T read(NodeConfigReader reader, Function<NodeConfigReader, T> role) {
+  private static <T> T read(NodeConfigReader reader, Function<NodeConfigReader, T> role) {
     T config = role.apply(reader);
-    for (String warning : reader.warnings()) {
-      boolean isAmbiguous =
-          !reader.isFlat() && mayBeProperties() && !isHocon(SourceFiles.of(file).propertiesText());
-      NodeConfig.warn(
-          isAmbiguous ? QUOTING_ADVICE.matcher(warning).replaceFirst(IF_PROPERTIES) : warning);
-    }
+    reader.warnings().forEach(NodeConfig::warn);
     return config;
   }
 
@@ -134,13 +119,7 @@ final class ApplicationFile {
     Map<String, Object> all = new TreeMap<>();
     SettingTree root = new ConfigFile(files).parseOurs(all::putAll);
     root.dropEmptyParts();
-    files.reportWarnings(
-        (key, place, sentence) -> {
-          String first = key.split("\\.", 2)[0];
-          if (first.equals(FlatSettings.ROOT) || !all.containsKey(first)) {
-            problems.warnAt(key, place, sentence);
-          }
-        });
+    files.reportWarnings(problems, key -> key.equals(FlatSettings.ROOT) || !all.containsKey(key));
     Map<String, Object> values = MisplacedKeys.flatten(all);
     Map<String, ConfigOrigin> origins = new HashMap<>();
     values.forEach((key, value) -> origins.put(key, ((ConfigValue) value).origin()));
@@ -156,7 +135,7 @@ final class ApplicationFile {
 
   private void checkOwnProperties(String text) {
     Map<String, ConfigOrigin> origins = origins(text);
-    ConfigProblems problems = new ConfigProblems(SourceFiles.of(file), true);
+    ConfigProblems problems = new ConfigProblems(SourceFiles.of(file), Format.PROPERTIES);
     load(ByteOrderMark.strip(text))
         .forEach(
             (name, value) -> {
@@ -224,17 +203,17 @@ final class ApplicationFile {
           }
           return flatReader(values, origins);
         },
-        warning -> NodeConfig.warn(file.getFileName() + ":1: " + warning));
+        key -> NodeConfig.warn(file.getFileName() + ":1: " + ByteOrderMark.warning(key)));
   }
 
   private NodeConfigReader flatReader(
       Map<String, Object> values, Map<String, ConfigOrigin> origins) {
-    NodeConfigReader.Format format =
+    NodeConfigReader.Parser flat =
         (files, problems) -> {
           reportMisplaced(values, origins, problems);
           return new FlatSettings(values, origins).root();
         };
-    return new NodeConfigReader(file, SourceFiles.of(file), () -> providers, format, true);
+    return reader(flat, Format.PROPERTIES);
   }
 
   /* It is an error if the command could act on other elections than the author meant. */
