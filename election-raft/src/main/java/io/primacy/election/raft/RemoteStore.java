@@ -265,7 +265,7 @@ final class RemoteStore implements RecordStore {
     lost.forEach(write -> write.answer.completeExceptionally(cause));
   }
 
-  void received(Frame frame) throws java.io.IOException {
+  void received(Frame frame) throws IOException {
     var in = frame.content();
     switch (frame.kind()) {
       case READING -> {
@@ -306,7 +306,7 @@ final class RemoteStore implements RecordStore {
         raiseFloor(in.readLong());
         watchers.hint(path, in.readLong());
       }
-      default -> throw new java.io.IOException("A voter must not send " + frame.kind());
+      default -> throw new IOException("A voter must not send " + frame.kind());
     }
   }
 

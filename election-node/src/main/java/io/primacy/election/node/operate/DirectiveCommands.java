@@ -46,7 +46,7 @@ public final class DirectiveCommands {
     }
 
     private List<String> names(OperatorSession operator) {
-      return election == null ? operator.names() : List.of(operator.knownOrFuture(election));
+      return election == null ? operator.names() : List.of(operator.requireElectionOrNew(election));
     }
 
     private OperatorSession open(CommandOptions options) {
@@ -104,7 +104,7 @@ public final class DirectiveCommands {
       List<String> elections = selection.names(operator);
       List<ElectionView> views = readable(operator, elections);
       Optional<String> named =
-          Optional.ofNullable(node).map(name -> operator.knownOrFutureNode(name, views));
+          Optional.ofNullable(node).map(name -> operator.requireNodeOrNew(name, views));
       if (warnIfNeverSeen(operator, named, views) && named.isPresent()) {
         warnIfNeverSeen(operator, Optional.empty(), views);
       }
@@ -189,7 +189,7 @@ public final class DirectiveCommands {
       List<String> elections = selection.names(operator);
       List<ElectionView> views = readable(operator, elections);
       Optional<String> named =
-          Optional.ofNullable(node).map(name -> operator.knownOrFutureNode(name, views));
+          Optional.ofNullable(node).map(name -> operator.requireNodeOrNew(name, views));
       if (warnIfNeverSeen(operator, named, views) && named.isPresent()) {
         warnIfNeverSeen(operator, Optional.empty(), views);
       }
@@ -258,7 +258,7 @@ public final class DirectiveCommands {
 
     @Override
     void execute(OperatorSession operator) {
-      ElectionView view = operator.view(operator.known(election));
+      ElectionView view = operator.view(operator.requireElection(election));
       if (node == null) {
         warnIfNeverSeen(operator, Optional.empty(), List.of(view));
         Optional<String> preferred =
@@ -268,7 +268,7 @@ public final class DirectiveCommands {
                 .flatMap(Directive::node);
         clear(operator, List.of(election), Directive.Kind.PREFER, preferred);
       } else {
-        String known = operator.knownNode(node, List.of(view));
+        String known = operator.requireNode(node, List.of(view));
         warnIfNeverSeen(operator, Optional.of(known), List.of(view));
         set(
             operator,
@@ -315,9 +315,9 @@ public final class DirectiveCommands {
 
     @Override
     void execute(OperatorSession operator) {
-      List<String> elections = List.of(operator.known(election));
+      List<String> elections = List.of(operator.requireElection(election));
       List<ElectionView> views = operator.views(elections);
-      String known = operator.knownNode(node, views);
+      String known = operator.requireNode(node, views);
       warnIfNeverSeen(operator, Optional.of(known), views);
       if (priority == null) {
         clear(operator, elections, Directive.Kind.PRIORITY, Optional.of(known));
@@ -346,7 +346,7 @@ public final class DirectiveCommands {
     @Override
     void execute(OperatorSession operator) {
       List<ElectionView> views = readable(operator, operator.names());
-      String known = operator.knownOrFutureNode(operator.nodeOrOwn(node), views);
+      String known = operator.requireNodeOrNew(operator.nodeOrOwn(node), views);
       warnIfNeverSeen(operator, Optional.of(known), views);
       clear(operator, operator.names(), Directive.Kind.DRAIN, Optional.of(known));
       new UnlistedGroups(operator).stillDrained(known).ifPresent(options::warn);

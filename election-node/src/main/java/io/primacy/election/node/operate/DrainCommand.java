@@ -56,7 +56,7 @@ public final class DrainCommand extends DirectiveCommand {
   void execute(OperatorSession operator) {
     List<ElectionView> views = readable(operator, operator.names());
     List<String> elections = views.stream().map(ElectionView::election).toList();
-    String name = operator.knownOrFutureNode(operator.nodeOrOwn(node), views);
+    String name = operator.requireNodeOrNew(operator.nodeOrOwn(node), views);
     boolean seen = warnIfNeverSeen(operator, Optional.of(name), views);
     new UnlistedGroups(operator).notDrained(name).ifPresent(options::warn);
     Actor actor = actor();

@@ -122,7 +122,7 @@ public final class DrillCommand implements Callable<Integer> {
       throw options.usage("--hold " + hold + ": write 0 to " + LONGEST + " seconds.");
     }
     try (OperatorSession operator = options.open()) {
-      ElectionView view = operator.view(operator.known(election));
+      ElectionView view = operator.view(operator.requireElection(election));
       Actor actor = confirmation.actor(options);
       if (view.leader().isEmpty()) {
         return finish(List.of(), election + " has no leader.");

@@ -54,8 +54,8 @@ public final class HandoverCommands {
     public Integer call() throws InterruptedException {
       waiter.check(options);
       try (OperatorSession operator = options.open()) {
-        ElectionView view = operator.view(operator.known(election));
-        String known = operator.knownNode(target, List.of(view));
+        ElectionView view = operator.view(operator.requireElection(election));
+        String known = operator.requireNode(target, List.of(view));
         Actor actor = confirmation.actor(options);
         String leader = leader(view);
         if (leader.equals(known)) {
@@ -129,7 +129,7 @@ public final class HandoverCommands {
         throw options.usage("--cool-down " + coolDown + ": write 0 to " + LONGEST + " seconds.");
       }
       try (OperatorSession operator = options.open()) {
-        ElectionView view = operator.view(operator.known(election));
+        ElectionView view = operator.view(operator.requireElection(election));
         Actor actor = confirmation.actor(options);
         if (view.leader().isEmpty()) {
           return print(options, operator, election, HandoverOutcome.NOT_LEADER, Optional.empty());

@@ -57,9 +57,9 @@ final class OperatorSession implements AutoCloseable {
    * A move or a snapshot gives up by itself when a store stops answering, so this only limits a
    * very slow one.
    */
-  private static final Duration LONGEST_WALK = Duration.ofHours(1);
+  private static final Duration FULL_SCAN_TIMEOUT = Duration.ofHours(1);
 
-  private final CommandConfig target;
+  private final CommandConfig commandConfig;
   private final Elections elections;
   private Duration wait;
   private Optional<StoreContents> contents;
@@ -69,11 +69,11 @@ final class OperatorSession implements AutoCloseable {
   /**
    * @param contents what the store contains, if it was asked already
    */
-  OperatorSession(CommandConfig target, Duration wait, Optional<StoreContents> contents) {
-    this.target = target;
+  OperatorSession(CommandConfig commandConfig, Duration wait, Optional<StoreContents> contents) {
+    this.commandConfig = commandConfig;
     this.wait = wait;
     this.contents = contents;
-    this.elections = Elections.open(target.store());
+    this.elections = Elections.open(commandConfig.store());
   }
 
   /** Returns this session. If the namespace has no elections, closes it and throws instead. */
@@ -128,18 +128,18 @@ final class OperatorSession implements AutoCloseable {
   }
 
   ElectionsConfig config() {
-    return target.store();
+    return commandConfig.store();
   }
 
   /** The configuration, from a file or a URL. */
-  CommandConfig target() {
-    return target;
+  CommandConfig commandConfig() {
+    return commandConfig;
   }
 
   /** The node of the command line, or else that of the file. */
   String nodeOrOwn(@Nullable String given) {
     return Optional.ofNullable(given)
-        .or(target::node)
+        .or(commandConfig::node)
         .orElseThrow(
             () ->
                 refused(
@@ -162,7 +162,7 @@ final class OperatorSession implements AutoCloseable {
   /** The elections of the file in its order, or else those that the store contains. */
   List<String> names() {
     if (names == null) {
-      names = target.elections().isEmpty() ? stored() : target.elections();
+      names = commandConfig.elections().isEmpty() ? stored() : commandConfig.elections();
     }
     return names;
   }
@@ -181,7 +181,7 @@ final class OperatorSession implements AutoCloseable {
         .map(found -> found.shardGroups(config().namespace()))
         .orElseGet(this::registered)
         .stream()
-        .filter(name -> !target.elections().contains(name))
+        .filter(name -> !commandConfig.elections().contains(name))
         .forEach(name -> asked.put(name, withRetries(() -> administration().plan(name))));
     Map<String, ShardPlan> plans = readable("read the shards of ", asked, damaged -> {});
     plans.values().removeIf(plan -> plan.owners().isEmpty());
@@ -207,8 +207,8 @@ final class OperatorSession implements AutoCloseable {
    * Lists the elections again, unless the file does. Does not wait, and fails if the store does.
    */
   CompletionStage<List<String>> listAgain() {
-    if (!target.elections().isEmpty()) {
-      return CompletableFuture.completedFuture(target.elections());
+    if (!commandConfig.elections().isEmpty()) {
+      return CompletableFuture.completedFuture(commandConfig.elections());
     }
     return list()
         .thenCompose(
@@ -233,7 +233,7 @@ final class OperatorSession implements AutoCloseable {
   }
 
   private CompletableFuture<Optional<StoreContents>> list() {
-    return StoreListing.askOn(backends(), target);
+    return StoreListing.askOn(backends(), commandConfig);
   }
 
   /** The number of node names in each namespace; empty if the store does not list its records. */
@@ -259,7 +259,7 @@ final class OperatorSession implements AutoCloseable {
   }
 
   boolean isWitness() {
-    return target.isWitness();
+    return commandConfig.isWitness();
   }
 
   /**
@@ -268,11 +268,11 @@ final class OperatorSession implements AutoCloseable {
    *
    * @throws CommandException otherwise, with the nearest name
    */
-  String known(String election) {
+  String requireElection(String election) {
     if (names().contains(requireValid("election", election))) {
       return election;
     }
-    boolean isListed = !target.elections().isEmpty();
+    boolean isListed = !commandConfig.elections().isEmpty();
     boolean mayBeShard =
         !isListed || names().stream().anyMatch(group -> election.startsWith(group + "."));
     if (mayBeShard && current(election).exists()) {
@@ -300,11 +300,13 @@ final class OperatorSession implements AutoCloseable {
   }
 
   /**
-   * Like {@link #known}, but if no file lists the elections, also accepts one that does not exist
-   * yet.
+   * Like {@link #requireElection}, but if no file lists the elections, also accepts one that does
+   * not exist yet.
    */
-  String knownOrFuture(String election) {
-    return target.elections().isEmpty() ? requireValid("election", election) : known(election);
+  String requireElectionOrNew(String election) {
+    return commandConfig.elections().isEmpty()
+        ? requireValid("election", election)
+        : requireElection(election);
   }
 
   /** Returns a valid name, which need not be in the configuration. */
@@ -324,7 +326,7 @@ final class OperatorSession implements AutoCloseable {
     if (isWitness()) {
       requireAnswer();
     }
-    return snapshotOf(isWitness() ? List.of() : names(), target.elections());
+    return snapshotOf(isWitness() ? List.of() : names(), commandConfig.elections());
   }
 
   /** Uses one reader for the whole report, so that it waits only once to see who is alive. */
@@ -351,7 +353,7 @@ final class OperatorSession implements AutoCloseable {
 
           @Override
           public <T> T await(CompletionStage<T> reads) {
-            return OperatorSession.this.await("read the elections", LONGEST_WALK, reads);
+            return OperatorSession.this.await("read the elections", FULL_SCAN_TIMEOUT, reads);
           }
         };
     return new Snapshots(elections, store, wait);
@@ -384,9 +386,8 @@ final class OperatorSession implements AutoCloseable {
     long begun = System.nanoTime();
     try {
       session(config().node());
-    } catch (
-        // The original message is about a session record, which a witness does not have.
-        CommandException e) {
+    } catch (CommandException e) {
+      // The original message is about a session record, which a witness does not have.
       Duration waited = Duration.ofNanos(System.nanoTime() - begun);
       throw new CommandException(ExitCode.UNAVAILABLE, noAnswer("read a record", waited));
     }
@@ -483,16 +484,16 @@ final class OperatorSession implements AutoCloseable {
    *
    * @throws CommandException otherwise, with the nearest name
    */
-  String knownNode(String name, List<ElectionView> views) {
-    return target.node().equals(Optional.of(name)) ? name : seenNode(name, views);
+  String requireNode(String name, List<ElectionView> views) {
+    return commandConfig.node().equals(Optional.of(name)) ? name : requireSeenNode(name, views);
   }
 
   /**
-   * Like {@link #knownNode}, but without a node's file, accepts any valid name, because the node
+   * Like {@link #requireNode}, but without a node's file, accepts any valid name, because the node
    * may start later.
    */
-  String knownOrFutureNode(String name, List<ElectionView> views) {
-    return target.isAnonymous() ? requireValid("node", name) : knownNode(name, views);
+  String requireNodeOrNew(String name, List<ElectionView> views) {
+    return commandConfig.isAnonymous() ? requireValid("node", name) : requireNode(name, views);
   }
 
   /**
@@ -500,7 +501,7 @@ final class OperatorSession implements AutoCloseable {
    *
    * @throws CommandException otherwise, with the nearest name
    */
-  String seenNode(String name, List<ElectionView> views) {
+  String requireSeenNode(String name, List<ElectionView> views) {
     Optional<String> why = neverSeen(Optional.of(requireValid("node", name)), views);
     if (why.isPresent()) {
       throw refused(why.get());
@@ -576,11 +577,11 @@ final class OperatorSession implements AutoCloseable {
   Optional<StoreMove> pendingMove() {
     return config().moveFrom().isEmpty()
         ? Optional.empty()
-        : await("show the state of the move", LONGEST_WALK, operations().pendingMove());
+        : await("show the state of the move", FULL_SCAN_TIMEOUT, operations().pendingMove());
   }
 
   void awaitMove(CompletionStage<Void> stage) {
-    await("move the records", LONGEST_WALK, stage);
+    await("move the records", FULL_SCAN_TIMEOUT, stage);
   }
 
   /** Waits for a handover, and starts again whenever it finds a live leader that is stopping. */
@@ -596,7 +597,7 @@ final class OperatorSession implements AutoCloseable {
     long begun = System.nanoTime();
     while (!await(
         "change the leader",
-        LONGEST_WALK,
+        FULL_SCAN_TIMEOUT,
         done.copy().completeOnTimeout(false, timing.lease().toNanos(), TimeUnit.NANOSECONDS))) {
       Optional<ElectionSnapshot> found = snapshots.electionIfPossible(election);
       found.map(ElectionSnapshot::view).ifPresent(polled);
@@ -679,13 +680,13 @@ final class OperatorSession implements AutoCloseable {
     try {
       reason =
           StoreProbe.whyUnavailable(
-              config(), Objects.requireNonNullElse(names, target.elections()));
+              config(), Objects.requireNonNullElse(names, commandConfig.elections()));
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       reason = Optional.of("the command was interrupted.");
     }
     return reason
-        .map(target::unusable)
+        .map(commandConfig::unusable)
         .orElse(
             "The store ("
                 + provider

@@ -65,7 +65,7 @@ public final class RecoveryCommands {
       try (OperatorSession operator = options.namespaces().openWithElectionsOrLocks()) {
         Clock clock = Clock.systemUTC();
         List<ElectionView> views = operator.views(operator.names());
-        String known = operator.seenNode(node, views);
+        String known = operator.requireSeenNode(node, views);
         long leading = // After a forged write, a recorded leader may have no session in the store.
             views.stream()
                 .flatMap(view -> view.leader().stream())
@@ -164,7 +164,7 @@ public final class RecoveryCommands {
           locks == null
               ? options.namespaces().openWithElectionsOrLocks()
               : options.openWithLocks()) {
-        if (lease == null && operator.target().guessesTimes()) {
+        if (lease == null && operator.commandConfig().guessesTimes()) {
           throw options.usage(
               "Without the configuration of a node, the lease is unknown, and a leader could outlast"
                   + " the wait. Write the longest lease of all nodes with --lease.");
@@ -246,7 +246,7 @@ public final class RecoveryCommands {
           // The configuration names no shards, but each has an election of its own.
           String name = OperatorSession.requireValid("election", String.valueOf(election));
           ElectionView view = operator.current(name);
-          throw readable("Election " + (view.exists() ? name : operator.known(name)));
+          throw readable("Election " + (view.exists() ? name : operator.requireElection(name)));
         }
         if (!operator.session(OperatorSession.requireValid("node", session)).exists()) {
           throw OperatorSession.refused("Node '" + session + "' has no session in this namespace.");

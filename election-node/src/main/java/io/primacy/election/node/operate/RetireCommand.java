@@ -63,7 +63,7 @@ public final class RetireCommand implements Callable<Integer> {
           "change " + election, operator.administration().retire(found.view(), actor));
       options.print(
           election + " is retired until a candidate joins it.", Json.done(election, "retire"));
-      if (operator.target().elections().contains(election)) {
+      if (operator.commandConfig().elections().contains(election)) {
         options.warn(
             "The file still lists " + election + ", so commands with this file expect a leader.");
       }

@@ -87,7 +87,7 @@ public final class ServeCommand implements Callable<Integer> {
   private Registration open(HttpConfig http, OperatorSession operator) {
     try {
       return StatusPageServer.open(
-          http, operator.elections(), operator.target().elections(), () -> names(operator));
+          http, operator.elections(), operator.commandConfig().elections(), () -> names(operator));
     } catch (ConfigurationException e) {
       // The server's errors name file settings, but this command has options instead.
       throw new ConfigurationException(

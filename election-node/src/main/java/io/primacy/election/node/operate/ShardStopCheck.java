@@ -4,7 +4,7 @@ import io.primacy.election.ElectionView.Candidate;
 import io.primacy.election.ShardGroupView;
 import io.primacy.election.internal.Plural;
 import io.primacy.election.internal.ShardMembers;
-import io.primacy.election.node.operate.StopCheckCommand.Finding;
+import io.primacy.election.node.operate.StopCheckCommand.StopVerdict;
 import io.primacy.election.service.internal.ShardGroupSnapshot;
 import java.util.List;
 import java.util.Optional;
@@ -18,14 +18,14 @@ record ShardStopCheck(ShardGroupSnapshot group, String node) {
   private static final int MAX_NAMED = 10;
 
   /** Present if even the last planner may stop, because a rollback needs that and no work ends. */
-  Optional<Finding> needsNoPlanner() {
+  Optional<StopVerdict> needsNoPlanner() {
     boolean failsHere =
         group.troubled().stream()
             .anyMatch(
                 shard -> shard.view().candidate(node).filter(shard::failedToStart).isPresent());
     return failsHere && group.working() == 0
         ? Optional.of(
-            new Finding(
+            new StopVerdict(
                 group.name(),
                 true,
                 group.name()
@@ -38,8 +38,8 @@ record ShardStopCheck(ShardGroupSnapshot group, String node) {
   /**
    * One for the group, and one for each shard that is paused or whose standby is likely to fail.
    */
-  List<Finding> findings() {
-    List<Finding> shards =
+  List<StopVerdict> findings() {
+    List<StopVerdict> shards =
         Stream.concat(group.troubled().stream(), group.paused().stream())
             .map(SuccessionPreview::new)
             .filter(shard -> shard.isLedBy(node))
@@ -51,7 +51,7 @@ record ShardStopCheck(ShardGroupSnapshot group, String node) {
         .toList();
   }
 
-  private Finding ofGroup(int atRisk) {
+  private StopVerdict ofGroup(int atRisk) {
     Set<String> failing = group.retriedBy(node);
     List<String> orphans =
         group.view().problems().stream()
@@ -109,8 +109,8 @@ record ShardStopCheck(ShardGroupSnapshot group, String node) {
     return ShardMembers.failedChecks(member).isEmpty();
   }
 
-  private Finding finding(boolean harmless, String text) {
-    return new Finding(
+  private StopVerdict finding(boolean harmless, String text) {
+    return new StopVerdict(
         group.name(),
         harmless,
         Plural.of(group.ownedBy(node), "shard") + " of " + group.name() + ": " + text + ".");

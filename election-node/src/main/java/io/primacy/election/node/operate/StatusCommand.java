@@ -144,7 +144,9 @@ public final class StatusCommand implements Callable<Integer> {
     try {
       return wanted.isEmpty()
           ? operator.snapshot()
-          : operator.snapshots().everything(wanted.stream().map(operator::known).toList(), wanted);
+          : operator
+              .snapshots()
+              .everything(wanted.stream().map(operator::requireElection).toList(), wanted);
     } catch (CommandException e) {
       throw VoterReport.explain(e, () -> VoterReport.readIfPossible(operator));
     }

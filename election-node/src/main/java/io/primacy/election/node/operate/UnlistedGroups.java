@@ -24,11 +24,11 @@ record UnlistedGroups(OperatorSession operator) {
 
   /** For {@code doctor}: the state of the groups in which the nodes of these elections work. */
   List<Finding> findings(ClusterSnapshot listed) {
-    if (operator.target().elections().isEmpty() && !operator.isWitness()) {
+    if (operator.commandConfig().elections().isEmpty() && !operator.isWitness()) {
       return List.of();
     }
     Set<String> nodes = new HashSet<>(listed.sessions().keySet());
-    operator.target().node().ifPresent(nodes::add);
+    operator.commandConfig().node().ifPresent(nodes::add);
     ClusterSnapshot snapshot;
     try {
       snapshot = operator.snapshotOf(groupsOf(nodes), List.of());
@@ -71,7 +71,7 @@ record UnlistedGroups(OperatorSession operator) {
   }
 
   private Optional<String> warning(Predicate<ElectionView> applies, String format) {
-    if (operator.target().elections().isEmpty()) {
+    if (operator.commandConfig().elections().isEmpty()) {
       return Optional.empty();
     }
     try {

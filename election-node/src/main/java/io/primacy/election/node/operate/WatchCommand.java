@@ -73,7 +73,9 @@ public final class WatchCommand implements Callable<Integer> {
   public Integer call() throws InterruptedException {
     try (OperatorSession operator = options.open()) {
       List<String> names =
-          elections.isEmpty() ? operator.names() : elections.stream().map(operator::known).toList();
+          elections.isEmpty()
+              ? operator.names()
+              : elections.stream().map(operator::requireElection).toList();
       operator.views(names); // Fails if the store does not answer.
       names.forEach(name -> observe(operator, name));
       operator.waitAtMost(operator.config().timing().lease());

@@ -202,7 +202,7 @@ class FailedWorkTest {
         .collect(Collectors.joining("\n"));
   }
 
-  private StopCheckCommand.Finding stopCheck(String node) {
+  private StopCheckCommand.StopVerdict stopCheck(String node) {
     return StopCheckCommand.check(preview(), node);
   }
 }

@@ -196,7 +196,7 @@ final class SimulatedWorkers implements AutoCloseable {
     ClusterSnapshot snapshot = snapshot();
     return StopCheckCommand.check(snapshot.elections(), snapshot.shardGroups(), node).stream()
         .filter(finding -> !finding.harmless())
-        .map(StopCheckCommand.Finding::sentence)
+        .map(StopCheckCommand.StopVerdict::sentence)
         .toList();
   }
 

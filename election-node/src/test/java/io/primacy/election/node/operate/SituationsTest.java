@@ -183,7 +183,7 @@ class SituationsTest {
           "\n", new ExplainCommand.Explanation(preview(), status.config().timing()).sentences());
     }
 
-    StopCheckCommand.Finding stopCheck(String node) {
+    StopCheckCommand.StopVerdict stopCheck(String node) {
       return StopCheckCommand.check(preview(), node);
     }
 
