@@ -25,6 +25,22 @@ jobs:
           cache: maven
       - run: ./mvnw verify
 
+  slow:
+    runs-on: ubuntu-latest
+    timeout-minutes: 45
+    strategy:
+      fail-fast: false
+      matrix:
+        java: [17, 21, 25]
+    steps:
+      - uses: actions/checkout@v5
+      - uses: actions/setup-java@v5
+        with:
+          distribution: temurin
+          java-version: ${{ matrix.java }}
+          cache: maven
+      - run: ./mvnw verify -Dservice -Dgroups='slow & !service'
+
   lint:
     runs-on: ubuntu-latest
     timeout-minutes: 30

@@ -21,10 +21,12 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What happens when a watch request outlives its timeout. The tests run that timer by hand. */
+@Tag("slow")
 final class WatchTimeoutTest {
 
   private final Queue<Runnable> timeouts = new ConcurrentLinkedQueue<>(); // One for each request.

@@ -15,6 +15,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -26,6 +27,7 @@ class RedactionTest {
   private static final String URL = "postgres://shop:" + MARK + "@127.0.0.1/app?password=" + MARK;
 
   @ParameterizedTest
+  @Tag("slow")
   @ValueSource(
       strings = {
         "postgres://shop:MARK@127.0.0.1:x/app",
@@ -59,6 +61,7 @@ class RedactionTest {
   }
 
   @ParameterizedTest
+  @Tag("slow")
   @ValueSource(strings = {"--password ", "--password=", "-p", "-p ", "--sett password="})
   void anOptionOfAnotherTool(String option) {
     assertRefusedWithoutPassword(("doctor " + option + MARK).split(" "));
@@ -90,6 +93,7 @@ class RedactionTest {
   }
 
   @ParameterizedTest
+  @Tag("slow")
   @ValueSource(
       strings = {
         "postgres://shop@db1:5432/app",
@@ -101,6 +105,7 @@ class RedactionTest {
   }
 
   @Test
+  @Tag("slow")
   void theLogsOfPrimacyAndOfADriver() throws Exception {
     Process process =
         JavaCommand.of(Logging.class)

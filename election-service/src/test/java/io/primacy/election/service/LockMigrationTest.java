@@ -30,6 +30,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -54,6 +55,7 @@ class LockMigrationTest {
   }
 
   @Test
+  @Tag("slow")
   void thereAreNeverTwoLeadersForwardAndBack() {
     for (int seed = 1; seed <= RUNS; seed++) {
       Rollout rollout = new Rollout(seed);
@@ -67,6 +69,7 @@ class LockMigrationTest {
   }
 
   @Test
+  @Tag("slow")
   void aLostOldLockEndsTheWorkAtOnce() {
     for (int seed = 1; seed <= RUNS; seed++) {
       Rollout rollout = new Rollout(seed);
@@ -83,6 +86,7 @@ class LockMigrationTest {
   }
 
   @Test
+  @Tag("slow")
   void withoutTheReleaseBetweenThereAreTwoLeaders() {
     Rollout rollout = new Rollout(1);
     rollout.start(Release.OLD_LOCK);
@@ -92,6 +96,7 @@ class LockMigrationTest {
   }
 
   @Test
+  @Tag("slow")
   void aLeadershipStaysOverWhenTheOldLockReturns() {
     boolean[] oldLock = {true};
     LockMigration migration = start(() -> oldLock[0]);
@@ -109,6 +114,7 @@ class LockMigrationTest {
   }
 
   @Test
+  @Tag("slow")
   void anOldLockThatFailsIsNotHeld() {
     boolean[] broken = {false};
     LockMigration migration =
@@ -128,6 +134,7 @@ class LockMigrationTest {
   }
 
   @Test
+  @Tag("slow")
   void theWorkStopsWhileTheOldLockDoesNotAnswer() throws InterruptedException {
     try (HangingLock lock = new HangingLock()) {
       assertTrue(lock.revoked.await(SOON.toSeconds(), TimeUnit.SECONDS));
@@ -135,6 +142,7 @@ class LockMigrationTest {
   }
 
   @Test
+  @Tag("slow")
   void closingDoesNotWaitForTheOldLock() throws Exception {
     try (HangingLock lock = new HangingLock()) {
       lock.migration.closeAsync().toCompletableFuture().get(SOON.toSeconds(), TimeUnit.SECONDS);
@@ -143,6 +151,7 @@ class LockMigrationTest {
   }
 
   @Test
+  @Tag("slow")
   void theLeaseCanExpireWhileTheOldLockAnswers() {
     boolean[] slow = {false};
     LockMigration migration =
@@ -187,6 +196,7 @@ class LockMigrationTest {
   }
 
   @Test
+  @Tag("slow")
   void theWorkStopsAsSoonAsTheApplicationFindsThatTheOldLockIsLost() {
     boolean[] oldLock = {true};
     LockMigration migration = start(() -> oldLock[0]);
@@ -204,6 +214,7 @@ class LockMigrationTest {
   }
 
   @Test
+  @Tag("slow")
   void anotherContenderStaysACandidate() {
     boolean[] oldLock = {true};
     LeaderElection election = elections.election("ledger");
@@ -225,6 +236,7 @@ class LockMigrationTest {
   }
 
   @Test
+  @Tag("slow")
   void theWorkStartsWhenAnotherContenderHasLeft() {
     LeaderElection election = elections.election("ledger");
     var unused = election.campaign(Candidacy.plain());

@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** One application that runs as web instances without jobs, and as workers. */
@@ -40,6 +41,7 @@ class WorkPlacementTest {
   }
 
   @Test
+  @Tag("slow")
   void theLeadershipPassesFromWorkerToWorker() {
     start("worker-1", priority(0), "pay");
     start("web", priority(500));
@@ -53,6 +55,7 @@ class WorkPlacementTest {
   }
 
   @Test
+  @Tag("slow")
   void prioritiesOrderTheInstancesWithoutWorkAfterTheLastWorkerHasCrashed() {
     start("worker", priority(0), "pay");
     start("web-1", priority(1));
@@ -66,6 +69,7 @@ class WorkPlacementTest {
 
   /* Failback would refuse after twelve moves. */
   @Test
+  @Tag("slow")
   void aWorkerLeadsAfterEachOfManyRestarts() {
     start("web", priority(0));
     for (int i = 0; i < 14; i++) {
@@ -77,6 +81,7 @@ class WorkPlacementTest {
   }
 
   @Test
+  @Tag("slow")
   void aNodeOfAnEarlierReleaseIsNotTakenForAWorker() {
     start("web", priority(0));
     nodes.put("old", store.elections("old"));
@@ -85,6 +90,7 @@ class WorkPlacementTest {
   }
 
   @Test
+  @Tag("slow")
   void theHandoverWaitsForTheEndOfAPause() {
     start("web", priority(0));
     set(Directive.pause(Optional.empty(), Duration.ofMinutes(2), OPERATOR, now()));
@@ -95,6 +101,7 @@ class WorkPlacementTest {
   }
 
   @Test
+  @Tag("slow")
   void anOperatorCanPreferAnInstanceWithoutWork() {
     start("web", priority(0));
     set(Directive.prefer("web", OPERATOR, now()));
@@ -103,6 +110,7 @@ class WorkPlacementTest {
   }
 
   @Test
+  @Tag("slow")
   void differentJobsAreReportedAfterTheTimeOfADeployment() {
     start("web", priority(0));
     start("old", priority(0), "pay");
@@ -117,6 +125,7 @@ class WorkPlacementTest {
   }
 
   @Test
+  @Tag("slow")
   void aFinishedDeploymentIsNotReported() {
     start("old", priority(0), "pay");
     start("new-1", priority(0), "pay", "remind");

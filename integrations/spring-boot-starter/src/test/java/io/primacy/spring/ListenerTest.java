@@ -18,6 +18,7 @@ import org.apache.kafka.clients.consumer.MockConsumer;
 import org.apache.kafka.clients.consumer.OffsetResetStrategy;
 import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
@@ -36,6 +37,7 @@ import org.springframework.kafka.core.DefaultKafkaConsumerFactory;
 
 /** Kafka listeners, with a simulated consumer. */
 @ExtendWith(OutputCaptureExtension.class)
+@Tag("slow")
 final class ListenerTest {
 
   private final SimulatedStore store = SimulatedStore.in(Environment.system());

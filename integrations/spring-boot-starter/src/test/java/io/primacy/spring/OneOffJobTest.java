@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -63,6 +64,7 @@ final class OneOffJobTest {
   }
 
   @ParameterizedTest
+  @Tag("slow")
   @ValueSource(
       strings = {"period=P3650D", "period=2147483647", "period=9223372036854775807", "delay=500"})
   void theNextStartSkipsItAndSaysSo(String setting, CapturedOutput output) {
@@ -85,6 +87,7 @@ final class OneOffJobTest {
   }
 
   @Test
+  @Tag("slow")
   void itStillRunsIfTheFirstLeaderLeftDuringTheInitialDelay(CapturedOutput output) {
     try (Instance first = Instance.start(store, "n1", Bonus.class, "delay=PT1H")) {
       var history = first.bean(LeaderElection.class).jobs(Set.of("bonus"));

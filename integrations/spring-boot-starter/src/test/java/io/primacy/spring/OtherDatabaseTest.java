@@ -14,6 +14,7 @@ import io.primacy.spring.internal.lifecycle.PrimacyLifecycle;
 import java.util.List;
 import java.util.function.Function;
 import javax.sql.DataSource;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.springframework.beans.factory.annotation.Autowired;
@@ -38,6 +39,7 @@ import org.springframework.transaction.annotation.Transactional;
 
 /** A test class that existed before its application used Primacy: it knows nothing of elections. */
 @SpringBootTest
+@Tag("slow")
 class OtherDatabaseTest {
 
   @Configuration

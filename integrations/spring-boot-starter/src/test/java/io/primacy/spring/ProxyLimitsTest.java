@@ -21,6 +21,7 @@ import kotlin.coroutines.Continuation;
 import kotlinx.coroutines.flow.Flow;
 import org.aopalliance.intercept.MethodInterceptor;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
@@ -52,6 +53,7 @@ import reactor.core.publisher.ConnectableFlux;
 import reactor.core.publisher.Mono;
 
 /** Each method with the annotation is either guarded on a standby, or refused with the reason. */
+@Tag("slow")
 final class ProxyLimitsTest {
 
   private final SimulatedStore store = SimulatedStore.in(Environment.system());

@@ -18,11 +18,13 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The application can block the common pool, so the library must not use it. */
+@Tag("slow")
 class CommonPoolTest {
 
   /* The JDK's methods that use it, unless they are given an executor. */

@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -29,6 +30,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * Checks the direction of the dependencies between a module's internal packages. The rules are the
  * "May use" sentences in each package-info, so those cannot become outdated.
  */
+@Tag("slow")
 class InternalPackagesTest {
 
   private static final Pattern MAY_USE = Pattern.compile("May use (.*?})\\.");

@@ -12,6 +12,7 @@ import java.nio.file.attribute.FileTime;
 import java.time.Instant;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -67,6 +68,7 @@ class LauncherTest {
   }
 
   @Test
+  @Tag("slow")
   @NeedsLinux("the options of script")
   void onlyProgramsGetTheStatesOfTheWorkByDefault() throws Exception {
     String run = "bash " + launcher + " run";
@@ -78,6 +80,7 @@ class LauncherTest {
   }
 
   @ParameterizedTest
+  @Tag("slow")
   @NeedsLinux("GNU env")
   @CsvSource({
     "'', run, true",
@@ -113,6 +116,7 @@ class LauncherTest {
   }
 
   @ParameterizedTest
+  @Tag("slow")
   @CsvSource({"java/bin/java, -60", "java/bin/java, 60", "lib/a.jar, 60"})
   void theClassDataArchiveIsWrittenAgainAfterAnUpdate(String file, int seconds) throws Exception {
     assertThat(createArchive()).contains("is up to date");
@@ -129,6 +133,7 @@ class LauncherTest {
 
   /* Otherwise a measurement or a test of faults would run the code from before a change. */
   @ParameterizedTest
+  @Tag("slow")
   @CsvSource({
     "status, election-raft, true",
     "status, integrations/spring-boot-starter, false",
@@ -155,6 +160,7 @@ class LauncherTest {
   }
 
   @ParameterizedTest
+  @Tag("slow")
   @CsvSource({
     "demo, -Donly.store=zookeeper -Dwith.server.zookeeper -pl tools/lab",
     "demo --backend mysql, -Donly.store=mysql -Dwith.server.mysql -pl tools/lab",
@@ -179,6 +185,7 @@ class LauncherTest {
   }
 
   @ParameterizedTest
+  @Tag("slow")
   @CsvSource({"status, true", "status -c n1.conf, false", "run, false", "backends, false"})
   void theVariableSelectsTheStoreUnlessAFileCanNameAnother(String command, boolean selects)
       throws Exception {
@@ -192,6 +199,7 @@ class LauncherTest {
   }
 
   @Test
+  @Tag("slow")
   void aBuildForAnotherStoreKeepsTheFilesOfARunningDemo() throws Exception {
     String inTree = launcherOfASourceTree();
     assertThat(run("bash", inTree, "demo")).contains("first use");

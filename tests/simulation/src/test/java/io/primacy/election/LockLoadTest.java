@@ -34,6 +34,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What many locks cost the store, the heap and the session. */
+@Tag("slow")
 class LockLoadTest {
 
   private static final Duration LEASE = SimulatedStore.LEASE;

@@ -15,9 +15,11 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CountDownLatch;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Many elections, many observers. */
+@Tag("slow")
 class ScaleTest {
 
   private final ThreadedCluster cluster = new ThreadedCluster();

@@ -36,6 +36,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * Each setting gets the same difficult values in each form of a file. Either the text arrives as it
  * is written, or a message names the setting and its line.
  */
+@Tag("slow")
 class DifficultValuesTest {
 
   private static final Path VALUES =
@@ -245,7 +246,6 @@ class DifficultValuesTest {
 
   /** A JVM cannot change its own environment, so this starts one with all values in it. */
   @Test
-  @Tag("slow")
   void aVariableCanContainTheSameValues() throws Exception {
     StringBuilder script = new StringBuilder("export LC_ALL=C.UTF-8\n");
     for (int i = 0; i < values().size(); i++) {

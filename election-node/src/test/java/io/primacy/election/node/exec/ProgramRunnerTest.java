@@ -88,6 +88,7 @@ class ProgramRunnerTest {
   }
 
   @ParameterizedTest
+  @Tag("slow")
   @ValueSource(strings = {"", "exec.stop-command = [sh, -c, \"kill $PRIMACY_PID\"]"})
   void aServiceBehindAStartScriptGetsSigterm(String stopCommand) throws Exception {
     Files.writeString(directory.resolve("service"), "trap 'touch saved; exit' TERM; " + WORK);
@@ -103,6 +104,7 @@ class ProgramRunnerTest {
   }
 
   @ParameterizedTest
+  @Tag("slow")
   @CsvSource({
     "true, 20s, 0.3, true, program-ended",
     "true, 500ms, 600, false, program-stopping",
@@ -139,6 +141,7 @@ class ProgramRunnerTest {
   }
 
   @Test
+  @Tag("slow")
   void theChildrenOfAJobDoNotOutliveTheLease() throws Exception {
     options = new OnceOptions(true, Optional.empty(), Duration.ZERO, Optional.empty(), 0);
     settings = "election.timing.drain-limit = 10m";
@@ -153,6 +156,7 @@ class ProgramRunnerTest {
   }
 
   @Test
+  @Tag("slow")
   void childrenAreLeftAloneWhileTheirParentStops() throws Exception {
     settings = "election.timing.drain-limit = 20s";
     ProgramRunner runner =
@@ -166,6 +170,7 @@ class ProgramRunnerTest {
   }
 
   @ParameterizedTest
+  @Tag("slow")
   @ValueSource(
       strings = {
         "dump | cat | upload",
@@ -184,6 +189,7 @@ class ProgramRunnerTest {
   }
 
   @ParameterizedTest
+  @Tag("slow")
   @CsvSource({"0, dump | upload &, 1", "1, dump | upload &, 0", "0, nap;, 0"})
   void anAbortIsReportedIfTheExitCodeHidesIt(int code, String work, int lines) throws Exception {
     String script = bash("trap 'exit " + code + "' TERM; " + work + " wait");
@@ -203,6 +209,7 @@ class ProgramRunnerTest {
   }
 
   @ParameterizedTest
+  @Tag("slow")
   @CsvSource({"'', true", "exec.stop-mode = together, false"})
   void theStopModeDecidesWhetherThePipelineOfAServiceFinishes(String mode, boolean finishes)
       throws Exception {
@@ -214,6 +221,7 @@ class ProgramRunnerTest {
   }
 
   @ParameterizedTest
+  @Tag("slow")
   @ValueSource(
       strings = {
         "job | tee log",
@@ -228,6 +236,7 @@ class ProgramRunnerTest {
   }
 
   @ParameterizedTest
+  @Tag("slow")
   @ValueSource(
       strings = {
         "trap 'exit 0' TERM; nap; wait",
@@ -243,6 +252,7 @@ class ProgramRunnerTest {
   }
 
   @Test
+  @Tag("slow")
   void aSleepThatKeepsTheInputOpenLastsUntilTheServerHasSaved() throws Exception {
     String server =
         """
@@ -295,6 +305,7 @@ class ProgramRunnerTest {
   }
 
   @Test
+  @Tag("slow")
   void aSingleRunIsPublished() throws Exception {
     assertThat(once("true", new CountDownLatch(1)).adjust(Candidacy.plain()).attributes())
         .containsEntry("primacy.once", "true");
@@ -303,6 +314,7 @@ class ProgramRunnerTest {
   }
 
   @Test
+  @Tag("slow")
   void aProgramThatDoesNotStopIsKilledAfterTheDrainLimit() throws Exception {
     ProgramRunner runner = runner("trap '' TERM; " + WORK);
     runner.granted(leadership);
@@ -324,23 +336,27 @@ class ProgramRunnerTest {
   }
 
   @Test
+  @Tag("slow")
   void aProcessOfTheProgramIsKilledAfterItsParentHasEnded() throws Exception {
     assertKilled("setsid sleep 600 & echo $! >started; exit 3");
   }
 
   @Test
+  @Tag("slow")
   void aProcessWithoutTheEnvironmentOfTheProgramIsKilled() throws Exception {
     assertKilled("setsid env -i sleep 600 & echo $! >started; " + PAUSE);
   }
 
   /* Servers that show a title overwrite their environment, which has the same effect. */
   @Test
+  @Tag("slow")
   void aProcessWithoutEnvironmentAndParentIsKilled() throws Exception {
     assertKilled("(setsid env -i sleep 600 & echo $! >started); " + PAUSE);
   }
 
   /* For example, with "su - postgres". Its parent ends before a search can find it. */
   @Test
+  @Tag("slow")
   void aDetachedProcessOfAnotherUserIsKilledIfThisNodeIsRoot() throws Exception {
     assumeNamespaces();
     assertKilled(
@@ -351,6 +367,7 @@ class ProgramRunnerTest {
 
   /* A service can start such a command with sudo. */
   @Test
+  @Tag("slow")
   void aNodeOfRootIgnoresADetachedCommandWithCopiedMarks() throws Exception {
     assumeNamespaces();
     ProgramRunner runner = runner(WORK);
@@ -388,6 +405,7 @@ class ProgramRunnerTest {
   }
 
   @Test
+  @Tag("slow")
   void aSearchForProcessesDoesNotDelayTheKill() throws Exception {
     Process program = new ProcessBuilder("sleep", "600").start();
     group.add(program.toHandle());
@@ -398,6 +416,7 @@ class ProgramRunnerTest {
   }
 
   @Test
+  @Tag("slow")
   void theExitCodeIsPassedOnUnlessTheSignalEndedTheProgram() throws Exception {
     settings = "election.timing.drain-limit = 20s";
     ProgramRunner runner = runner("trap 'exit 7' TERM; " + WORK);
@@ -415,6 +434,7 @@ class ProgramRunnerTest {
   }
 
   @Test
+  @Tag("slow")
   void aNodeWhoseProgramEndedMustNotLead() throws Exception {
     ProgramRunner runner = runner("exit 3");
     assertTrue(runner.check(Duration.ZERO).healthy());
@@ -429,6 +449,7 @@ class ProgramRunnerTest {
   }
 
   @Test
+  @Tag("slow")
   void aProgramThatSucceededIsNoFailedCheckAndIsAnnouncedToStartAgain() throws Exception {
     ProgramRunner runner = runner("exit 0");
     BlockingQueue<Boolean> eligible = new LinkedBlockingQueue<>();
@@ -444,6 +465,7 @@ class ProgramRunnerTest {
   }
 
   @ParameterizedTest
+  @Tag("slow")
   @CsvSource({"exit 0, 0", "exit 7, 7", "kill -TERM $$, 143"})
   void aSingleRunEndsTheNodeWithTheCodeOfTheProgram(String script, int code) throws Exception {
     CountDownLatch exit = new CountDownLatch(1);
@@ -461,6 +483,7 @@ class ProgramRunnerTest {
   }
 
   @Test
+  @Tag("slow")
   void aSingleRunThatNeverBeganOrWasCutShortIsNoSuccess() throws Exception {
     CountDownLatch exit = new CountDownLatch(1);
     ProgramRunner runner = once(WORK, exit);
@@ -475,6 +498,7 @@ class ProgramRunnerTest {
   }
 
   @Test
+  @Tag("slow")
   void aDelayedCheckDoesNotStopTheProgram() {
     VirtualTime time = VirtualTime.seeded(1);
     HealthCheck delayed =
@@ -516,6 +540,7 @@ class ProgramRunnerTest {
   }
 
   @Test
+  @Tag("slow")
   void withoutAConfirmationOfTheSupervisorNoProgramStarts() throws Exception {
     supervisor.suspend();
     ProgramRunner runner = runner(WORK);
@@ -528,6 +553,7 @@ class ProgramRunnerTest {
   }
 
   @Test
+  @Tag("slow")
   void aProgramDoesNotStartWhenTheLeaseIsAlmostOver() throws Exception {
     leadership.remaining = Duration.ofMillis(1_999);
     ProgramRunner runner = runner(WORK);
@@ -539,6 +565,7 @@ class ProgramRunnerTest {
   }
 
   @Test
+  @Tag("slow")
   void aCrashIsRememberedUntilAnOperatorEndsItAndThePause() throws Exception {
     try (SimulatedStore store = SimulatedStore.in(Environment.system());
         Elections node = store.elections("n1")) {

@@ -20,6 +20,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -65,6 +66,7 @@ class ProgramGuardTest {
   }
 
   @Test
+  @Tag("slow")
   void aProgramIsKilledBeforeTheLeaseEnds() throws Exception {
     long end = lease(Duration.ofSeconds(3), Duration.ofSeconds(3));
     assertEquals(
@@ -96,6 +98,7 @@ class ProgramGuardTest {
   }
 
   @Test
+  @Tag("slow")
   void aSearchForProcessesDoesNotDelayTheKill() throws Exception {
     lease(Duration.ofSeconds(4), Duration.ofSeconds(4));
     guard.handleMessage("program " + program.pid());
@@ -105,6 +108,7 @@ class ProgramGuardTest {
   }
 
   @Test
+  @Tag("slow")
   void aRenewedLeaseKeepsTheProgram() throws Exception {
     lease(Duration.ofMillis(2_600), Duration.ofMillis(2_600));
     guard.handleMessage("program " + program.pid());
@@ -123,6 +127,7 @@ class ProgramGuardTest {
   }
 
   @Test
+  @Tag("slow")
   void aWallClockThatIsSetForwardDoesNotCountIfTheUptimeIsKnown() throws Exception {
     lease(LEASE, LEASE);
     guard.handleMessage("program " + program.pid());
@@ -140,6 +145,7 @@ class ProgramGuardTest {
   }
 
   @Test
+  @Tag("slow")
   void noProgramIsConfirmedWithoutTimeToKillIt() {
     assertEquals(Optional.empty(), guard.handleMessage("program " + program.pid()), "no lease");
     lease(Duration.ofMillis(1_900), LEASE);

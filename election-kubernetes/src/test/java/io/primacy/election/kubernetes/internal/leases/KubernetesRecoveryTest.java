@@ -29,6 +29,7 @@ import java.util.Set;
 import java.util.concurrent.CompletionException;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -76,6 +77,7 @@ final class KubernetesRecoveryTest {
   }
 
   @Test
+  @Tag("slow")
   void versionsContinueJustAboveTheFloorAlsoForEarlierReleases() {
     kubernetes.skip(100_000);
     long floor = loseAWrite() + 50_000;
@@ -93,6 +95,7 @@ final class KubernetesRecoveryTest {
   }
 
   @Test
+  @Tag("slow")
   void aProcessThatHasSeenMoreThanTheFloorStillRefuses() {
     long lost = loseAWrite();
 
@@ -114,6 +117,7 @@ final class KubernetesRecoveryTest {
   }
 
   @Test
+  @Tag("slow")
   void stepsAfterAnOutdatedInspectionLeaveTheProgress() {
     long floor = loseAWrite() + 50_000;
     Inspection unmarked = inspect(store);
@@ -129,6 +133,7 @@ final class KubernetesRecoveryTest {
   }
 
   @Test
+  @Tag("slow")
   void theFloorIncludesABumpedRevision() {
     long lost = loseAWrite();
     kubernetes.skip(100_000);
@@ -139,6 +144,7 @@ final class KubernetesRecoveryTest {
   }
 
   @Test
+  @Tag("slow")
   void onlyAnotherOffsetLeaseMeansAnotherCluster() {
     loseAWrite();
     assertEquals(Set.of(), inspect(store).findings().servers().previous());
@@ -151,6 +157,7 @@ final class KubernetesRecoveryTest {
   }
 
   @Test
+  @Tag("slow")
   void aRunningNodeLeadsAgainWithAHigherToken() throws Exception {
     Elections node = processes.node("n1", "when-safe");
     long before = RecoveringNodes.lead(node);

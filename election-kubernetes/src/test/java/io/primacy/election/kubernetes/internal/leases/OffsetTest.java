@@ -29,10 +29,12 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Versions keep rising when Leases are deleted or restored, on an imitated API server. */
+@Tag("slow")
 final class OffsetTest {
 
   private static final String OFFSET = LeaseObject.name("default");

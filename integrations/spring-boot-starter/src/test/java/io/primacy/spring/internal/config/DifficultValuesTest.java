@@ -35,6 +35,7 @@ import java.util.regex.Pattern;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -54,6 +55,7 @@ import org.yaml.snakeyaml.Yaml;
  * Each property gets the same difficult values in each form that Spring accepts. Either the text
  * arrives as it is written, or a message names the property.
  */
+@Tag("slow")
 final class DifficultValuesTest {
 
   private static final Path RESOURCES =

@@ -25,6 +25,7 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeSet;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -35,6 +36,7 @@ import org.springframework.scheduling.support.CronTrigger;
  * A year of one job, with deployments, crashes, outages, clock skew and daylight saving changes.
  * Every due run happens exactly once, or is reported with the reason.
  */
+@Tag("slow")
 final class JobYearTest {
 
   private static final long SECOND = 1_000;

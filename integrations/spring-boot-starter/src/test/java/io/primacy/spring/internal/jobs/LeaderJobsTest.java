@@ -30,6 +30,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.springframework.beans.factory.annotation.Autowired;
@@ -123,6 +124,7 @@ public final class LeaderJobsTest {
   }
 
   @Test
+  @Tag("slow")
   void aDailyJobRunsAtTheFirstStartAndNotAgainOnTheNextLeaderOfTheSameDay() throws Exception {
     try (Instance first = Instance.start(store, "n1", Application.class)) {
       Reports reports = first.bean(Reports.class);
@@ -198,6 +200,7 @@ public final class LeaderJobsTest {
   static class WithRepeated {}
 
   @Test
+  @Tag("slow")
   void aRunThatEndsWhileItsInstanceStopsIsRecorded() throws Exception {
     try (Instance first = Instance.start(store, "n1", WithPayments.class).onceLeading();
         Instance second = Instance.start(store, "n2", WithPayments.class)) {
@@ -319,6 +322,7 @@ public final class LeaderJobsTest {
   }
 
   @Test
+  @Tag("slow")
   void eachScheduleOfEachBeanIsAJobWithItsOwnName() throws Exception {
     String elections = "primacy.elections=payments,cleaning";
     try (Instance instance = Instance.start(store, "n1", WithManyJobs.class, elections)) {
@@ -368,6 +372,7 @@ public final class LeaderJobsTest {
   }
 
   @Test
+  @Tag("slow")
   void tasksOfAnInterfaceAreNotMistakenForThoseOfAnotherBean() throws Exception {
     try (Instance instance =
         Instance.start(
@@ -400,6 +405,7 @@ public final class LeaderJobsTest {
   static class WithLibrary {}
 
   @Test
+  @Tag("slow")
   void aLibraryThatSetsTheSchedulerDoesNotHideTheJobs() throws Exception {
     try (Instance instance = Instance.start(store, "n1", WithLibrary.class)) {
       assertThat(instance.bean(PrimacyLifecycle.class).jobs("payments").names())
@@ -419,6 +425,7 @@ public final class LeaderJobsTest {
   static class WithNightly {}
 
   @Test
+  @Tag("slow")
   void aTimeThatTheClocksSkipIsReportedAtTheStart(CapturedOutput output) {
     Instance.start(store, "n1", WithNightly.class).close();
     assertThat(output).contains("Job nightly.run of payments: It will", "in Europe/Zurich");
@@ -435,6 +442,7 @@ public final class LeaderJobsTest {
   static class WithUnnamed {}
 
   @Test
+  @Tag("slow")
   void aWrongNameOfAJobPreventsTheStart() {
     Exception refused =
         assertThrows(Exception.class, () -> Instance.start(store, "n1", WithUnnamed.class).close());
@@ -442,6 +450,7 @@ public final class LeaderJobsTest {
   }
 
   @Test
+  @Tag("slow")
   void anApplicationWithoutLongPeriodsHasNoRecord() throws Exception {
     try (Instance instance =
         Instance.start(store, "n1", Application.class, "reports.period=PT0.1S")) {

@@ -23,6 +23,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.springframework.beans.factory.annotation.Autowired;
@@ -49,6 +50,7 @@ import reactor.core.publisher.Mono;
 
 /** One instance of an application behaves the same with and without {@link LeaderOnly}. */
 @ExtendWith(OutputCaptureExtension.class)
+@Tag("slow")
 final class SameAsSpringTest {
 
   private static final Set<String> RUN_SOON =

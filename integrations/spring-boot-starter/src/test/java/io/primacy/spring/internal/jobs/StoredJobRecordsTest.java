@@ -36,6 +36,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -48,6 +49,7 @@ import org.springframework.stereotype.Component;
  * An application continues with the jobs that it ran with a released version, which was killed
  * while {@code pay} ran. The script {@code stored/write} in {@code tests/system} wrote the records.
  */
+@Tag("slow")
 final class StoredJobRecordsTest {
 
   private static final Path STORED = Path.of("../../tests/system/src/test/resources/stored");

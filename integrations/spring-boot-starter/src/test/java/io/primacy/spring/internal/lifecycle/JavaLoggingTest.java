@@ -11,11 +11,13 @@ import io.primacy.testing.JavaCommand;
 import java.io.File;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
 import org.springframework.context.annotation.Configuration;
 
 /** An application that logs with java.util.logging, as Primacy does. */
+@Tag("slow")
 final class JavaLoggingTest {
 
   @Configuration

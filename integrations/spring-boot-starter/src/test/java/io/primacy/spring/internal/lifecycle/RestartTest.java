@@ -15,6 +15,7 @@ import io.primacy.spring.internal.jobs.LeaderJobsTest;
 import io.primacy.spring.internal.jobs.LeaderJobsTest.Reports;
 import java.time.Duration;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Configuration;
@@ -22,6 +23,7 @@ import org.springframework.context.annotation.Import;
 import org.springframework.util.ClassUtils;
 
 /** A context can stop and start again, as it does for a CRaC checkpoint or between test classes. */
+@Tag("slow")
 final class RestartTest {
 
   @AutoClose private final SimulatedStore store = SimulatedStore.in(Environment.system());

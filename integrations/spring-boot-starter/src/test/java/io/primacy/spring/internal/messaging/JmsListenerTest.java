@@ -22,6 +22,7 @@ import org.apache.activemq.broker.BrokerRegistry;
 import org.apache.activemq.broker.BrokerService;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -185,6 +186,7 @@ final class JmsListenerTest {
   }
 
   @ParameterizedTest
+  @Tag("slow")
   @ValueSource(
       classes = {
         Managed.class,
@@ -216,6 +218,7 @@ final class JmsListenerTest {
   }
 
   @ParameterizedTest
+  @Tag("slow")
   @ValueSource(classes = {Managed.class, Recipe.class})
   void aMessageThatOutlastsTheDrainLimitGoesToTheNextLeader(Class<?> application) throws Exception {
     send("a", "b");
@@ -248,6 +251,7 @@ final class JmsListenerTest {
   }
 
   @Test
+  @Tag("slow")
   void theListenerOfALazyBeanStartsOnlyOnTheLeader() throws Exception {
     try (Instance leader = start("n1", LazilyManaged.class)) {
       leader.awaitLeadership();
@@ -262,6 +266,7 @@ final class JmsListenerTest {
   }
 
   @Test
+  @Tag("slow")
   void aListenerWithoutAutoStartupFollowsTheElectionOnceItIsStarted(CapturedOutput output)
       throws Exception {
     try (Instance instance = start("n1", Managed.class, OFF)) {
@@ -279,6 +284,7 @@ final class JmsListenerTest {
   }
 
   @Test
+  @Tag("slow")
   void aBrokerThatIsDownHoldsUpNeitherOtherWorkNorAHandover() throws Exception {
     String waiting = "broker=vm://payouts?create=false&waitForStart=600000";
     BrokerRegistry.getInstance().unbind("payouts");
@@ -300,6 +306,7 @@ final class JmsListenerTest {
   }
 
   @Test
+  @Tag("slow")
   void settingsThatCanLoseMessagesAreReported(CapturedOutput output) {
     start("n1", Managed.class, "safe=false").close();
     assertThat(output)

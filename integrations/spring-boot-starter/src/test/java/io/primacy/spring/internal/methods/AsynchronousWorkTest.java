@@ -47,6 +47,7 @@ import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Schedulers;
 
 /** Work that goes on after its method has returned belongs to the leadership, too. */
+@Tag("slow")
 final class AsynchronousWorkTest {
 
   private final SimulatedStore store = SimulatedStore.in(Environment.system());
@@ -197,7 +198,6 @@ final class AsynchronousWorkTest {
 
   @ParameterizedTest
   @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "COMPLETABLE_FUTURE")
-  @Tag("slow")
   void theWorkIsInterruptedWhenTheLeadershipIsLost(Kind kind) throws Exception {
     Work work = new Work();
     try (Instance instance = startLeader()) {

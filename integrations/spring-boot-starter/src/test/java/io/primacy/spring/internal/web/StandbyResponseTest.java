@@ -21,6 +21,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.beans.factory.support.AbstractBeanDefinition;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
@@ -199,6 +200,7 @@ final class StandbyResponseTest {
   }
 
   @Test
+  @Tag("slow")
   void aStandbyWithWebFluxAnswersThatTheServiceIsUnavailable() throws Exception {
     runStandby(
         joins ->

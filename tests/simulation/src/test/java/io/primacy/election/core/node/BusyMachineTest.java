@@ -14,9 +14,11 @@ import io.primacy.election.tck.sim.TestProvider;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The elections of a node start on a machine that needs longer for that than the lease. */
+@Tag("slow")
 class BusyMachineTest {
 
   private static final int ELECTIONS = 1_000;

@@ -23,6 +23,7 @@ import org.junit.jupiter.api.Test;
  *
  * <p>{@code -Dsimulation.first=N -Dsimulation.seeds=1} replays one run.
  */
+@Tag("slow")
 class MoveSimulationTest {
 
   private static final long FEW = 16;

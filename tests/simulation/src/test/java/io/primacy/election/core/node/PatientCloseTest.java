@@ -10,6 +10,7 @@ import io.primacy.election.core.safety.RecoverySafety;
 import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A node that ends during a switchover must not leave a session that blocks the recovery. */
@@ -35,6 +36,7 @@ class PatientCloseTest {
   }
 
   @Test
+  @Tag("slow")
   void othersLeadAgainWheneverTheNodeEnds() {
     for (int step = 0; step < 40; step++) {
       cluster = new RecoveryCluster(step, RecoverySafety.CHECKS);
@@ -58,6 +60,7 @@ class PatientCloseTest {
   }
 
   @Test
+  @Tag("slow")
   void aLoneNodeRecoversTheStoreWithoutLeadingAgain() {
     Instance job = start("job");
     cluster.isolate(cluster.newest());
@@ -72,6 +75,7 @@ class PatientCloseTest {
   }
 
   @Test
+  @Tag("slow")
   void theSessionOfALaterProcessWithTheSameNameStaysOpen() {
     Instance job = start("job");
     job.unreachable.add(cluster.newest());
@@ -97,6 +101,7 @@ class PatientCloseTest {
   }
 
   @Test
+  @Tag("slow")
   void thereIsNoDelayWithAWorkingStoreOrWithoutASession() {
     Instance cutOff = cluster.start("cut-off", Set.of(cluster.newest()));
     CompletableFuture<Boolean> first = close(start("job"));

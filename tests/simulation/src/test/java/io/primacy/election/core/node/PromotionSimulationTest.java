@@ -38,6 +38,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * Promotions that may or may not have lost writes: what a raise of the versions protects, and when
  * jobs may continue after a recovery. Each premise has a scenario that fails without it.
  */
+@Tag("slow")
 class PromotionSimulationTest {
 
   enum Scenario {
@@ -73,7 +74,6 @@ class PromotionSimulationTest {
 
   @ParameterizedTest
   @MethodSource
-  @Tag("slow")
   void eachWrongPremiseIsFound(Scenario scenario, RecoverySafety wrong) {
     assertThrows(
         Unsafe.class,

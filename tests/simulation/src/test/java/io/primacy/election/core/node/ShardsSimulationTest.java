@@ -41,6 +41,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * <p>{@code -Dsimulation.seeds=100000} runs more seeds, {@code -Dsimulation.first=N
  * -Dsimulation.seeds=1} replays one.
  */
+@Tag("slow")
 class ShardsSimulationTest {
 
   private static final Duration LEASE = Duration.ofNanos(Simulation.LEASE);
@@ -205,7 +206,6 @@ class ShardsSimulationTest {
   }
 
   @Test
-  @Tag("slow")
   void afterFailingChecksAndWorkEveryShardWorksAndTheMovesStop() {
     requireSound(
         Long.getLong("simulation.first", 1),
@@ -214,7 +214,6 @@ class ShardsSimulationTest {
   }
 
   @Test
-  @Tag("slow")
   void aCheckThatFailsUnderLoadDoesNotKeepTheShardsMoving() {
     requireSound(
         Long.getLong("simulation.first", 1),
@@ -313,7 +312,6 @@ class ShardsSimulationTest {
   }
 
   @Test
-  @Tag("slow")
   void shardsMoveOnlyWhenTheyMust() {
     for (long seed : PROMISE_SEEDS) {
       assertThat(firstBrokenPromise(seed, ShardRules.RULES)).as("seed " + seed).isEmpty();
@@ -387,7 +385,6 @@ class ShardsSimulationTest {
    * becomes a standby only after it has its own shards.
    */
   @Test
-  @Tag("slow")
   void aNodeTakesOverTwoShardsAtATime() {
     ShardCluster cluster = settledCluster(120);
     cluster.store.faults.latency = Duration.ofMillis(1).toNanos();
@@ -399,7 +396,6 @@ class ShardsSimulationTest {
    * still be stopping its work. With a mean latency of 5 ms, some takeovers last that long.
    */
   @Test
-  @Tag("slow")
   void onlyASlowTakeoverLetsAThirdOneStart() {
     ShardCluster cluster = settledCluster(120);
     cluster.store.faults.latency = Duration.ofMillis(5).toNanos();
@@ -509,7 +505,6 @@ class ShardsSimulationTest {
 
   @ParameterizedTest(name = "{0}")
   @MethodSource
-  @Tag("slow")
   void eachWrongDecisionBreaksAPromise(ShardRules wrong, Set<String> promises) {
     boolean detected =
         PROMISE_SEEDS.stream()

@@ -18,6 +18,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * Checks the limits that the manual gives for a slow SQL store, with real nodes whose renewals
  * compete with other writes for one connection.
  */
+@Tag("slow")
 class SlowWritesSimulationTest {
 
   private static final Timing TIMING = Timing.ofLease(Duration.ofSeconds(10));
@@ -78,7 +79,6 @@ class SlowWritesSimulationTest {
     }
   }
 
-  @Tag("slow")
   @ParameterizedTest
   @CsvSource({
     "0, 100, 0.5, 3",
