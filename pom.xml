@@ -7,7 +7,7 @@
   <version>0.1.0-SNAPSHOT</version>
   <packaging>pom</packaging>
   <name>Primacy</name>
-  <description>Master election for Java services, on any store that can compare-and-set</description>
+  <description>Leader election for Java services, on any store that can compare-and-set</description>
   <url>${public.url}</url>
 
   <licenses>

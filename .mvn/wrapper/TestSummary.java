@@ -4,6 +4,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Locale;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import javax.xml.parsers.DocumentBuilderFactory;
@@ -12,11 +13,13 @@ import org.w3c.dom.NodeList;
 
 /**
  * Sums up the Surefire reports that a file lists: why tests were skipped, which ones failed, and in
- * CI, the ten slowest. Writes the time of each test class to a second file.
+ * CI, the ten slowest. Writes the time of each test class to a second file. A third argument says
+ * whether only untagged tests ran, whose classes should be quick.
  */
 class TestSummary {
 
   private static final int MAX_DETAIL = 400;
+  private static final int SLOW_SECONDS = 10;
 
   private record Result(String test, double seconds, String skipped, String failure) {}
 
@@ -46,6 +49,11 @@ class TestSummary {
           .forEach(result -> System.out.printf("%7.1f s  %s%n", result.seconds(), result.test()));
     }
 
+    if (Boolean.parseBoolean(arguments[2])) {
+      printSlowClasses(classes);
+    }
+    printKitSamples(results);
+
     var reasons =
         results.stream()
             .filter(result -> result.skipped() != null)
@@ -65,6 +73,39 @@ class TestSummary {
     System.out.printf(
         "%n%d passed, %d failed, %d skipped%n",
         results.size() - failed.size() - skipped, failed.size(), skipped);
+  }
+
+  private static void printSlowClasses(List<ClassTime> classes) {
+    List<ClassTime> slow =
+        classes.stream()
+            .filter(each -> each.seconds() > SLOW_SECONDS)
+            .sorted(Comparator.comparingDouble(ClassTime::seconds).reversed())
+            .toList();
+    if (!slow.isEmpty()) {
+      System.out.printf("%nClasses that took over %d s and are not tagged slow:%n", SLOW_SECONDS);
+    }
+    for (ClassTime each : slow) {
+      System.out.printf("%7.0f s  %s%n", each.seconds(), each.name().replaceFirst("\t.*\\.", " "));
+    }
+  }
+
+  private static void printKitSamples(List<Result> results) {
+    List<String> lines = new ArrayList<>();
+    for (String store : List.of("ZooKeeper", "Raft", "Atomix")) {
+      String test = "election-" + store.toLowerCase(Locale.ROOT) + " KitSampleTest.";
+      List<Result> rules = results.stream().filter(each -> each.test().startsWith(test)).toList();
+      long passed =
+          rules.stream().filter(each -> each.skipped() == null && each.failure() == null).count();
+      if (!rules.isEmpty()) {
+        lines.add("  %-10s %d of %d passed".formatted(store, passed, rules.size()));
+      }
+    }
+    if (!lines.isEmpty()) {
+      System.out.println("\nThe compatibility kit's basic rules on records and hints:");
+      lines.forEach(System.out::println);
+      System.out.println("  This is no certificate, because it injects no faults.");
+      System.out.println("  The results of the whole kit are in docs/vendors/results.md.");
+    }
   }
 
   private static void writeTimes(List<ClassTime> classes, Path file) throws IOException {

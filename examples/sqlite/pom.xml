@@ -10,7 +10,7 @@
   </parent>
 
   <artifactId>primacy-example-backend</artifactId>
-  <name>Primacy example of a backend</name>
+  <name>Primacy example with SQLite</name>
   <description>Election records in one SQLite file, the example of docs/vendors/write-a-store.md</description>
 
   <properties>

@@ -24,6 +24,8 @@
     <mysql-driver.version>9.7.0</mysql-driver.version>
     <slf4j.version>2.0.18</slf4j.version>
     <tests.processes>4</tests.processes>
+    <!-- Otherwise the JVM warns about class sharing when Mockito loads its agent. -->
+    <tests.opens>-XX:-PrintWarnings</tests.opens>
     <automatic.module.name>io.primacy.spring</automatic.module.name>
     <allowed.modules>
       io.primacy:primacy-election-service,
@@ -181,21 +183,6 @@
       <artifactId>primacy-election-kubernetes</artifactId>
       <scope>test</scope>
     </dependency>
-    <!-- A test runs the node's commands in a separate process. It is declared only so that Maven builds it
-         first. -->
-    <dependency>
-      <groupId>io.primacy</groupId>
-      <artifactId>primacy-election-node</artifactId>
-      <version>${project.version}</version>
-      <type>pom</type>
-      <scope>test</scope>
-      <exclusions>
-        <exclusion>
-          <groupId>*</groupId>
-          <artifactId>*</artifactId>
-        </exclusion>
-      </exclusions>
-    </dependency>
     <dependency>
       <groupId>org.apache.activemq</groupId>
       <artifactId>activemq-broker</artifactId>
@@ -257,4 +244,78 @@
       </plugin>
     </plugins>
   </build>
+
+  <!-- A test that is tagged 'service' runs the node's commands, so Maven must build the node first. Other runs do not
+       wait for that. A profile can depend on only one property. -->
+  <profiles>
+    <profile>
+      <id>service</id>
+      <activation>
+        <property>
+          <name>service</name>
+        </property>
+      </activation>
+      <dependencies>
+        <dependency>
+          <groupId>io.primacy</groupId>
+          <artifactId>primacy-election-node</artifactId>
+          <version>${project.version}</version>
+          <type>pom</type>
+          <scope>test</scope>
+          <exclusions>
+            <exclusion>
+              <groupId>*</groupId>
+              <artifactId>*</artifactId>
+            </exclusion>
+          </exclusions>
+        </dependency>
+      </dependencies>
+    </profile>
+    <profile>
+      <id>soak</id>
+      <activation>
+        <property>
+          <name>soak</name>
+        </property>
+      </activation>
+      <dependencies>
+        <dependency>
+          <groupId>io.primacy</groupId>
+          <artifactId>primacy-election-node</artifactId>
+          <version>${project.version}</version>
+          <type>pom</type>
+          <scope>test</scope>
+          <exclusions>
+            <exclusion>
+              <groupId>*</groupId>
+              <artifactId>*</artifactId>
+            </exclusion>
+          </exclusions>
+        </dependency>
+      </dependencies>
+    </profile>
+    <profile>
+      <id>one-test</id>
+      <activation>
+        <property>
+          <name>test</name>
+        </property>
+      </activation>
+      <dependencies>
+        <dependency>
+          <groupId>io.primacy</groupId>
+          <artifactId>primacy-election-node</artifactId>
+          <version>${project.version}</version>
+          <type>pom</type>
+          <scope>test</scope>
+          <exclusions>
+            <exclusion>
+              <groupId>*</groupId>
+              <artifactId>*</artifactId>
+            </exclusion>
+          </exclusions>
+        </dependency>
+      </dependencies>
+    </profile>
+  </profiles>
 </project>

@@ -10,7 +10,7 @@
   </parent>
 
   <artifactId>primacy-simulation-tests</artifactId>
-  <name>Simulation of the core</name>
+  <name>Primacy simulation tests</name>
   <description>Runs the election core on simulated clocks and stores. Its tests are in the packages of the core, so they
     can use package-private classes.</description>
 

@@ -10,7 +10,7 @@
   </parent>
 
   <artifactId>primacy-sql-recovery-tests</artifactId>
-  <name>Recovery of the SQL stores</name>
+  <name>Primacy SQL recovery tests</name>
   <description>The same failovers and restores on real servers of PostgreSQL, MariaDB and MySQL</description>
 
   <properties>

@@ -40,6 +40,11 @@
       <artifactId>junit-jupiter-api</artifactId>
       <scope>provided</scope>
     </dependency>
+    <dependency>
+      <groupId>org.junit.platform</groupId>
+      <artifactId>junit-platform-launcher</artifactId>
+      <scope>provided</scope>
+    </dependency>
     <!-- Unpacks PostgreSQL. -->
     <dependency>
       <groupId>org.tukaani</groupId>

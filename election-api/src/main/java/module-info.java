@@ -1,4 +1,4 @@
-/** Master election that is not tied to one coordination service: API, SPI and the core. */
+/** Leader election that is not tied to one coordination service: API, SPI and the core. */
 module io.primacy.election {
   requires static transitive java.sql; // Only for stores in a database.
   requires static org.jspecify;

@@ -1,5 +1,5 @@
 /**
- * Master election for Spring Boot. Add {@link io.primacy.spring.LeaderOnly} to the methods that
+ * Leader election for Spring Boot. Add {@link io.primacy.spring.LeaderOnly} to the methods that
  * only one instance may run.
  *
  * <p>To read the implementation, start at {@code PrimacyAutoConfiguration}, which creates the beans

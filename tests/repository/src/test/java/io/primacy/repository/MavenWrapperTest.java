@@ -56,6 +56,17 @@ class MavenWrapperTest {
     assertThat(directory.resolve("target/maven.log")).content().contains("Compiling");
   }
 
+  @Test
+  void onlyARunOfUntaggedTestsDoesWithoutDatabaseServers() throws Exception {
+    script("bin/mvn", "echo Arguments \"$@\"");
+
+    assertThat(mvnw(0, "verify")).contains("-Dpostgres.type=pom", "-Dmariadb.type=pom");
+    assertThat(mvnw(0, "verify -Dsoak")).doesNotContain("type=pom");
+    assertThat(mvnw(1, "verify -Dservice")).doesNotContain("type=pom");
+    assertThat(mvnw(1, "test -Dtest=RecordsTest")).doesNotContain("type=pom");
+    assertThat(mvnw(0, "package")).doesNotContain("type=pom");
+  }
+
   private void script(String name, String commands) throws IOException {
     Path file = directory.resolve(name);
     Files.createDirectories(file.getParent());
@@ -63,8 +74,9 @@ class MavenWrapperTest {
         Files.writeString(file, "#!/bin/sh\n" + commands + "\n").toFile().setExecutable(true));
   }
 
-  private String mvnw(int expectedCode, String goal) throws Exception {
-    ProcessBuilder start = new ProcessBuilder("bash", directory.resolve("mvnw").toString(), goal);
+  private String mvnw(int expectedCode, String arguments) throws Exception {
+    ProcessBuilder start = new ProcessBuilder("bash", directory.resolve("mvnw").toString());
+    start.command().addAll(List.of(arguments.split(" ")));
     start.environment().put("PATH", directory.resolve("bin") + ":" + System.getenv("PATH"));
     start.environment().put("MAVEN_USER_HOME", directory.toString());
     start.environment().remove("MVNW_REPOURL");

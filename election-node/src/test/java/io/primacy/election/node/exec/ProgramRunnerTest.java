@@ -230,7 +230,7 @@ class ProgramRunnerTest {
         "exec > >(cat >log); (job); true"
       })
   void theTrapOfAnAbortedJobCanStillPrint(String script) throws Exception {
-    stopOnceStarted(once(bash(script), new CountDownLatch(1)));
+    stopOnceStarted(once(bash("exec >console 2>&1; " + script), new CountDownLatch(1)));
 
     assertThat(directory.resolve("log")).content().contains("cleaned");
   }
