@@ -33,7 +33,8 @@ record Claim(String title, String measurement, String quantity, String peer) {
   /**
    * The few rows of the project's README. They show what Primacy costs as well as what it gains.
    */
-  static final List<Claim> HEADLINES = List.of(ZOOKEEPER_FAILOVER, ADVISORY_FAILOVER);
+  static final List<Claim> HEADLINES =
+      List.of(ZOOKEEPER_FAILOVER, RAFT_FAILOVER, ATOMIX_FAILOVER, TWO_LEADERS, ADVISORY_FAILOVER);
 
   /** All rows in their order. */
   static final List<Claim> ALL =
