@@ -805,6 +805,7 @@
               <!-- These do not inherit from this POM, because users copy them. -->
               <include>examples/corda/src/**/*.java</include>
               <include>examples/hot-cold/src/**/*.java</include>
+              <include>examples/hot-cold/production/*.java</include>
               <include>examples/spring-boot/src/**/*.java</include>
             </includes>
             <googleJavaFormat>

@@ -9,7 +9,7 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * Checks recorded events against the properties in {@code docs/internals/histories.md}, in O(n log
+ * Checks recorded events against the properties in {@code docs/internals/testing.md}, in O(n log
  * n).
  *
  * <p>Each violation is proven by recorded events. Events that were not recorded never cause a

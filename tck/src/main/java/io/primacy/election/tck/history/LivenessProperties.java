@@ -17,7 +17,7 @@ import java.util.TreeMap;
 
 /**
  * Checks the properties of one election that have time limits. Except for S10 they apply in quiet
- * times only. The numbers are those of {@code docs/internals/histories.md}.
+ * times only. The numbers are those of {@code docs/internals/testing.md}.
  */
 final class LivenessProperties {
 

@@ -12,7 +12,7 @@ import java.util.TreeMap;
 
 /**
  * Checks the safety properties of one election. The numbers are those of {@code
- * docs/internals/histories.md}.
+ * docs/internals/testing.md}.
  */
 final class SafetyProperties {
 

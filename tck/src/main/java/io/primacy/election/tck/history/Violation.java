@@ -5,7 +5,7 @@ import java.util.List;
 /**
  * A property that a history violates.
  *
- * @param property the number of the property in {@code docs/internals/histories.md}, for example
+ * @param property the number of the property in {@code docs/internals/testing.md}, for example
  *     {@code S2}
  * @param sentence what is wrong
  * @param excerpt the events that prove it and the faults during that time, in their order

@@ -4,7 +4,7 @@
  * <p>Each process appends its {@linkplain io.primacy.election.tck.history.Event events} to a {@link
  * io.primacy.election.tck.history.HistoryFile}. {@link
  * io.primacy.election.tck.history.HistoryChecker} reads the merged events and reports the
- * properties that they violate. {@code docs/internals/histories.md} lists the properties.
+ * properties that they violate. {@code docs/internals/testing.md} lists the properties.
  *
  * <p>All times are {@link java.lang.System#nanoTime()}. Processes on one Linux kernel share this
  * clock, also in containers. Histories from different machines cannot be merged.

@@ -141,7 +141,8 @@ class OperationsWalkTest {
         .replaceAll("\\b(\\d+ min )?\\d+(\\.\\d)? m?s\\b", "DURATION")
         .replaceAll("(token|Incarnation|TIME) \\d+", "$1 NUMBER")
         .replaceAll("[\\w.-]+@[\\w.-]+", "WHO@HOST")
-        .replaceAll("(namespace demo on|good store:) \\w+", "$1 STORE");
+        .replaceAll("namespace \\S+ on \\w+", "namespace NAME on STORE")
+        .replaceAll("good store: \\w+", "good store: STORE");
   }
 
   private Path config(String node, ClusterStore store, String options) throws IOException {
@@ -162,14 +163,22 @@ class OperationsWalkTest {
     boolean inside = false;
     List<String> lines = new ArrayList<>();
     for (String page : List.of("maintenance.md", "runbooks.md")) {
-      lines.addAll(Files.readAllLines(Path.of("..", "..", "docs", "operate", page)));
+      // The test stores know the nodes by other names than the hot/cold example does.
+      Files.readAllLines(Path.of("..", "..", "docs", "operate", page))
+          .forEach(
+              line ->
+                  lines.add(line.replaceAll("\\bbig\\b", "n1").replaceAll("\\bsmall\\b", "n2")));
     }
     for (String line : lines) {
       if (line.startsWith("```")) {
         inside = line.equals("```console");
-      } else if (inside && line.startsWith("$ ./primacy ")) {
-        String[] parts = line.substring("$ ./primacy ".length()).split("  # ", -1);
-        steps.add(new Step(split(parts[0]), parts.length > 1 ? parts[1] : "0", new ArrayList<>()));
+      } else if (inside && line.startsWith("$ primacy ")) {
+        String[] parts = line.substring("$ primacy ".length()).split("  # ", -1);
+        steps.add(
+            new Step(
+                split(parts[0].replace(" --config operators.conf", "") + " --config n1.conf"),
+                parts.length > 1 ? parts[1] : "0",
+                new ArrayList<>()));
       } else if (inside) {
         steps.get(steps.size() - 1).lines().add(line);
       }

@@ -43,7 +43,6 @@ class FencingGuideTest {
       import com.google.inject.*; import io.primacy.election.*; import io.primacy.election.service.*;
       import io.primacy.fence.jdbc.*; import io.primacy.guice.*; import java.sql.*;
       import java.util.concurrent.*; import javax.sql.DataSource; import org.postgresql.ds.*;
-      import static io.primacy.fence.jdbc.JdbcFence.migrate;
       """;
 
   @AutoClose private static PostgresServer postgres;
@@ -58,14 +57,10 @@ class FencingGuideTest {
             .replace("Path file", "DataSource file")
             .replace(
                 "Ledger.class).toInstance(new Ledger(file)", "DataSource.class).toInstance(file");
-    String test = source("test", "FailoverTest");
     String adapted =
-        test.substring(0, test.indexOf("  @TempDir"))
-            + Snippet.find(GUIDE, "@Test")
-                .text()
-                .replace("System.getenv(\"TEST_DATABASE_URL\")", '"' + postgres.url() + '"')
-            + test.substring(test.indexOf("  private static PrimacyService node"))
-                .replace("Path ledger", "DataSource ledger");
+        Snippet.read(Snippet.FILES.resolve("FailoverTest.java"))
+            .replaceFirst("package .*;", "")
+            .replace("System.getenv(\"TEST_DATABASE_URL\")", '"' + postgres.url() + '"');
     example =
         Template.PLAIN.compile(
             directory, IMPORTS + adapted + module + Snippet.find(GUIDE, "class Bookkeeper").text());

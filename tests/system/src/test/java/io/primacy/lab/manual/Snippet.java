@@ -16,6 +16,10 @@ record Snippet(Path file, String text) {
 
   static final Path ROOT = Path.of("..", "..");
 
+  /** Examples that the pages link to, because they are too long to print. */
+  static final Path FILES = ROOT.resolve("examples/hot-cold/production");
+
+  private static final Pattern WHOLE_FILE = Pattern.compile("(?s)(.+)");
   private static final Pattern IN_PAGE = Pattern.compile("(?s)```java\n(.*?)```");
   private static final Pattern IN_JAVADOC =
       Pattern.compile("(?s)<pre>\\s*\\{@code(.*?)}\\s*</pre>");
@@ -37,7 +41,8 @@ record Snippet(Path file, String text) {
     if (!isPage && !path.toString().endsWith(".java")) {
       return List.of();
     }
-    return (isPage ? IN_PAGE : IN_JAVADOC)
+    Pattern inJava = path.startsWith(FILES) ? WHOLE_FILE : IN_JAVADOC;
+    return (isPage ? IN_PAGE : inJava)
         .matcher(read(path))
         .results()
         .map(found -> found.group(1).replaceAll("(?m)^ +\\*|^(import|package) .*", ""))

@@ -114,14 +114,14 @@ public record Check(String claim, boolean held, String found) {
             : "missing: " + missing.iterator().next());
   }
 
-  /** Checks the safety properties of docs/internals/histories.md on a recorded history. */
+  /** Checks the safety properties of docs/internals/testing.md on a recorded history. */
   public static Check ofSafety(Path history) throws IOException {
     List<Event> events = HistoryFile.read(List.of(history));
     return ofSafety(events, HistoryChecker.check(events));
   }
 
   /**
-   * Checks the safety and liveness properties of docs/internals/histories.md on a recorded history.
+   * Checks the safety and liveness properties of docs/internals/testing.md on a recorded history.
    */
   public static List<Check> ofHistory(Path history, Bounds bounds) throws IOException {
     return ofHistory(HistoryFile.read(List.of(history)), bounds);

@@ -18,7 +18,7 @@ import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 
-/** Checks the safety properties of docs/internals/histories.md while the simulation runs. */
+/** Checks the safety properties of docs/internals/testing.md while the simulation runs. */
 final class SafetyChecker {
 
   private static final int KEPT_NOTES = 100;
