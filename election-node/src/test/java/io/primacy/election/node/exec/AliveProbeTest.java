@@ -73,6 +73,19 @@ class AliveProbeTest {
   }
 
   @Test
+  void aCheckThatCannotStartOnlyWarns() {
+    AliveProbe probe = start(PASSES);
+    repeat(
+        20,
+        limit -> {
+          throw new AliveChecks.NotRunException(new IOException("no such file"));
+        });
+
+    assertThat(probe.hang()).isEmpty();
+    assertThat(warnings).singleElement().asString().contains("cannot run", "no such file");
+  }
+
+  @Test
   void aPauseSparesTheProgramUntilItFailsAgainAfterwards() {
     AliveProbe probe = start(PASSES);
     paused = true;

@@ -1,0 +1,96 @@
+package io.primacy.election.node.exec;
+
+import io.primacy.election.service.health.CheckConfig;
+import io.primacy.election.service.health.HealthCheck;
+import io.primacy.election.service.health.HealthCheck.Result;
+import io.primacy.election.service.health.NamedCheck;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.HttpURLConnection;
+import java.net.URI;
+import java.time.Duration;
+import java.util.Set;
+
+/** The two types of {@code primacy.exec.alive}. Neither may harm a healthy program. */
+final class AliveChecks {
+
+  private static final int MAX_BODY = 1 << 20;
+
+  /** The check itself could not start, which says nothing about the program. */
+  static final class NotRunException extends Exception {
+    private static final long serialVersionUID = 1L;
+
+    NotRunException(IOException cause) {
+      super(cause.getMessage(), cause);
+    }
+  }
+
+  private AliveChecks() {}
+
+  static NamedCheck open(CheckConfig config) {
+    HealthCheck check =
+        config.type().name().equals("http")
+            ? http((URI) setting(config, "url"), (Set<?>) setting(config, "status"))
+            : script(config.open().check());
+    return new NamedCheck(config.name(), config.elections(), config.schedule(), check);
+  }
+
+  private static Object setting(CheckConfig config, String name) {
+    return config
+        .settings()
+        .get(
+            config.type().settings().stream()
+                .filter(each -> each.name().equals(name))
+                .findFirst()
+                .orElseThrow());
+  }
+
+  private static HealthCheck script(HealthCheck script) {
+    return limit -> {
+      try {
+        return script.check(limit);
+      } catch (IOException e) {
+        throw new NotRunException(e);
+      }
+    };
+  }
+
+  private static HealthCheck http(URI url, Set<?> expected) {
+    return limit -> {
+      int status = get(url, limit);
+      String answer = url.getAuthority() + " answered " + status;
+      return expected.contains(status)
+          ? Result.healthy(answer)
+          : Result.unhealthy(answer + " to GET, expected " + expected);
+    };
+  }
+
+  /*
+   * Not with the health check's HttpClient, which cannot close its connection. That would occupy a
+   * server with one thread for good, and keep others from stopping.
+   */
+  private static int get(URI url, Duration limit) throws IOException {
+    HttpURLConnection request = (HttpURLConnection) url.toURL().openConnection();
+    try {
+      int millis = (int) Math.min(Integer.MAX_VALUE, Math.max(1, limit.toMillis()));
+      request.setConnectTimeout(millis);
+      request.setReadTimeout(millis);
+      request.setInstanceFollowRedirects(false);
+      request.setRequestProperty("Connection", "close");
+      request.setRequestProperty("Accept", "*/*");
+      int status = request.getResponseCode();
+      // An unread answer would be a broken pipe for the program.
+      try (InputStream body =
+          status < HttpURLConnection.HTTP_BAD_REQUEST
+              ? request.getInputStream()
+              : request.getErrorStream()) {
+        if (body != null) {
+          body.readNBytes(MAX_BODY);
+        }
+      }
+      return status;
+    } finally {
+      request.disconnect();
+    }
+  }
+}
