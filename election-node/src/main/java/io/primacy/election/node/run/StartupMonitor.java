@@ -2,14 +2,17 @@ package io.primacy.election.node.run;
 
 import io.primacy.election.ElectionException;
 import io.primacy.election.SessionView;
+import io.primacy.election.internal.Internals;
 import io.primacy.election.node.config.NodeConfig;
 import io.primacy.election.node.console.EventSink;
 import io.primacy.election.node.console.NodeEvents;
 import io.primacy.election.service.NodeStatus;
+import io.primacy.election.spi.ElectionBackend;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.HashSet;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -35,6 +38,7 @@ final class StartupMonitor {
 
   // All confined to the thread that waits.
   private boolean failing;
+  private boolean hadSession;
   private long waitsSince = System.nanoTime();
   private SessionView.State reportedState = SessionView.State.NONE;
   // The reasons already reported, with their changing numbers masked.
@@ -97,6 +101,7 @@ final class StartupMonitor {
   private void checkSession() throws InterruptedException {
     SessionView session = node.session();
     long now = System.nanoTime();
+    hadSession |= session.state() == SessionView.State.OPEN;
     if (session.state() == SessionView.State.REFUSED) {
       if (reportedState != session.state()) {
         reportedState = session.state();
@@ -112,12 +117,24 @@ final class StartupMonitor {
       waitsSince = now;
       reportedState = session.state();
       String detail = session.detail().replaceFirst("\\.$", "");
-      String why = StoreProbe.whyNoSession(config.asVisitor()).orElse("It is " + detail + ".");
+      String why = whyNoSession().orElse("It is " + detail + ".");
       // The session may have opened while the store was asked.
       if (node.session().state() == SessionView.State.OPENING && reasons.add(withoutNumbers(why))) {
         events.accept(NodeEvents.waiting(why));
       }
     }
+  }
+
+  /* A new connection would accept a server that the node refuses because of what it has seen. */
+  private Optional<String> whyNoSession() throws InterruptedException {
+    if (hadSession && config.elections().moveFrom().isEmpty()) {
+      ElectionBackend own = Internals.administration(node.elections()).rawBackends().store();
+      Optional<String> why = StoreProbe.whyUnavailable(own, config.elections());
+      if (why.isPresent()) {
+        return why;
+      }
+    }
+    return StoreProbe.whyNoSession(config.asVisitor());
   }
 
   private static String withoutNumbers(String text) {
