@@ -7,6 +7,7 @@ import io.primacy.election.Candidacy;
 import io.primacy.election.Contender;
 import io.primacy.election.Elections;
 import io.primacy.election.ElectionsConfig;
+import io.primacy.election.Timing;
 import io.primacy.election.node.config.NodeConfig;
 import io.primacy.election.node.console.NodeEvent;
 import io.primacy.election.service.ElectionService;
@@ -18,6 +19,7 @@ import java.time.Duration;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -39,16 +41,7 @@ class StartupMonitorTest {
       ElectionService service =
           ElectionService.builder(second).candidate("ledger", Candidacy.plain()).build();
       service.start();
-      Thread monitor =
-          new Thread(
-              () -> {
-                try {
-                  new StartupMonitor(service.status(), config, events::add).awaitFailure();
-                } catch (InterruptedException e) {
-                  // The test has ended.
-                }
-              });
-      monitor.start();
+      Thread monitor = monitor(service, config, events);
       try {
         NodeEvent event = assertInstanceOf(NodeEvent.class, events.poll(1, TimeUnit.MINUTES));
         assertThat(event.kind()).isEqualTo("waiting");
@@ -62,6 +55,48 @@ class StartupMonitorTest {
         monitor.join();
       }
     }
+  }
+
+  @Test
+  @Tag("slow")
+  void aLostSessionIsExplainedWithoutANewConnection() throws Exception {
+    NodeConfig config = read("n1, timing.lease = 1s");
+    BlockingQueue<NodeEvent> events = new LinkedBlockingQueue<>();
+    try (SimulatedStore store = SimulatedStore.in(Environment.system());
+        Elections elections = store.elections("n1", Timing.ofLease(Duration.ofSeconds(3)))) {
+      ElectionService service =
+          ElectionService.builder(elections).candidate("ledger", Candidacy.plain()).build();
+      service.start();
+      var unused = elections.election("ledger").awaitLeadership(Duration.ofMinutes(1));
+      Thread monitor = monitor(service, config, events);
+      try {
+        store.disconnect("n1");
+
+        NodeEvent event = assertInstanceOf(NodeEvent.class, events.poll(1, TimeUnit.MINUTES));
+        assertThat(event.kind()).isEqualTo("waiting");
+        // A new connection would go to the file's ZooKeeper, and name it.
+        assertThat(event.sentence()).doesNotContain("127.0.0.1");
+      } finally {
+        store.reconnect("n1");
+        monitor.interrupt();
+        monitor.join();
+      }
+    }
+  }
+
+  private static Thread monitor(
+      ElectionService service, NodeConfig config, BlockingQueue<NodeEvent> events) {
+    Thread monitor =
+        new Thread(
+            () -> {
+              try {
+                new StartupMonitor(service.status(), config, events::add).awaitFailure();
+              } catch (InterruptedException e) {
+                // The test has ended.
+              }
+            });
+    monitor.start();
+    return monitor;
   }
 
   private static Elections elections(NodeConfig config, SimulatedStore store) {
