@@ -154,6 +154,9 @@ final class SlowWrites {
       served.removeAll(committed.keySet());
       served.addAll(committed.keySet());
       served.subList(0, Math.max(0, served.size() - MAX_SERVED)).clear();
+    } else if (cost == Cost.PER_BATCH && renewed.isPresent()) {
+      // The next renewal is not due before its interval, normally a quarter of the lease, is over.
+      renewalExpectedBy += Math.max(0, leaseNanos / 4 - tookNanos);
     }
   }
 

@@ -86,6 +86,15 @@ class SlowWritesTest {
   }
 
   @Test
+  void aSharedBatchWaitsUntilTheRenewalIsDue() {
+    commit(2_000, RENEWAL);
+    commit(2_000, RENEWAL, CLAIM);
+
+    assertEquals(400 + 300, slow.delayNanos(List.of(JOB), now));
+    assertEquals(0, slow.delayNanos(List.of(JOB, RENEWAL), now));
+  }
+
+  @Test
   void sharedBatchesShrinkAfterOneThatTookTooLong() {
     commit(1_400, RENEWAL);
     commit(1_400, fullBatch());
