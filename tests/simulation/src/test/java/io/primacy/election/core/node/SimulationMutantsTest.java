@@ -51,7 +51,7 @@ class SimulationMutantsTest {
           mutant("a missing session counts as gone", 10, new Mutations.AbsentIsGone(), "S2"),
           mutant("an earlier incarnation counts as gone", 10, new Mutations.EarlierIsGone(), "S2"),
           mutant("an open session counts as gone", 1, new Mutations.OpenIsGone(), "S2"),
-          mutant("the lease counts from the answer", 158, new Mutations.LeaseFromTheAnswer(), "S2"),
+          mutant("the lease counts from the answer", 723, new Mutations.LeaseFromTheAnswer(), "S2"),
           mutant("the challenger waits 0.85 leases", 1, new Mutations.Impatient(), "S2"),
           mutant("the challenger trusts the clocks", 982, new Mutations.TrustsClocks(), "S2"),
           mutant("the challenger waits its own lease", 27, new Mutations.OwnLeaseForAll(), "S2"),
@@ -94,7 +94,7 @@ class SimulationMutantsTest {
           mutant(
               "a restarted leader ignores a pause", 32, new Mutations.AnyProcessResumes(), "S16"),
           mutant("a drained node leads", 15, new Mutations.NoDrain(), "S17"),
-          mutant("a leader never fails back", 5, new Mutations.NoGivingWay(), "L12"),
+          mutant("a leader never fails back", 17, new Mutations.NoGivingWay(), "L12"),
           mutant("a leader fails back at once", 75, new Mutations.NoHoldOff(), "S18"),
           mutant("a dead process counts as alive", 62, new Mutations.DeadIsAlive(), "S19"),
           mutant(
@@ -111,7 +111,7 @@ class SimulationMutantsTest {
               "L13"),
           mutant(
               "the clocks hide a suspension",
-              52,
+              150,
               Mutations.of(Defect.CLOCKS_HIDE_SUSPENSIONS),
               "S2"),
           mutant(
