@@ -16,6 +16,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -50,8 +51,9 @@ final class Readmission {
 
   private final CompletableFuture<Void> usable = new CompletableFuture<>();
 
-  // Only the loop changes the next three fields.
+  // Only the loop changes the next four fields.
   private final Map<MemberId, LogPosition> answers = new ConcurrentHashMap<>();
+  private final Map<MemberId, CompletableFuture<?>> lastQuestions = new HashMap<>();
   private final ReconnectPause pause = new ReconnectPause(Duration.ofMillis(100));
   private int earlyQuestions; // How many more early queries are allowed during this pause.
 
@@ -192,37 +194,42 @@ final class Readmission {
     if (answers.size() > (others + 1) / 2 && usable.complete(null)) {
       LOG.log(Level.WARNING, "This process uses the store, but does not vote: " + describeVoters());
     }
-    askOrAdmit(admit);
-  }
-
-  /*
-   * Asks again immediately: a query from another voter means that it has just started, so there is
-   * no need to wait out the backoff.
-   */
-  private void askEarly(Runnable admit) {
-    if (!closed && asking && earlyQuestions > 0) {
-      earlyQuestions--;
-      askOrAdmit(admit);
-    }
-  }
-
-  private void askOrAdmit(Runnable admit) {
-    missing().forEach(other -> ask(other, admit));
+    missing().forEach(other -> lastQuestions.put(other, ask(other, admit)));
     admitIfAllAnswered(admit);
   }
 
-  private void ask(MemberId other, Runnable admit) {
+  /*
+   * A query from another voter means that it has just started, so there is no need to wait out the
+   * backoff. An open question must end first, or two new voters would use up their early questions
+   * on each other.
+   */
+  private void askEarly(Runnable admit) {
+    if (asking && earlyQuestions > 0) {
+      earlyQuestions--;
+      lastQuestions.replaceAll((other, last) -> last.thenCompose(ended -> ask(other, admit)));
+    }
+  }
+
+  /* Completes normally and on the loop, with or without an answer. */
+  private CompletableFuture<?> ask(MemberId other, Runnable admit) {
+    if (closed || answers.containsKey(other)) {
+      return CompletableFuture.completedFuture(null);
+    }
+    CompletableFuture<Void> ended = new CompletableFuture<>();
     network
         .ask(other, SUBJECT, new byte[0])
-        .thenAccept(
-            bytes -> {
-              LogPosition reached = LogPosition.parse(new String(bytes, StandardCharsets.UTF_8));
-              loop.execute(
-                  () -> {
-                    answers.put(other, reached);
-                    admitIfAllAnswered(admit);
-                  });
-            });
+        .thenApply(bytes -> LogPosition.parse(new String(bytes, StandardCharsets.UTF_8)))
+        .whenComplete(
+            (reached, error) ->
+                loop.execute(
+                    () -> {
+                      if (error == null) {
+                        answers.put(other, reached);
+                        admitIfAllAnswered(admit);
+                      }
+                      ended.complete(null);
+                    }));
+    return ended;
   }
 
   private void admitIfAllAnswered(Runnable admit) {

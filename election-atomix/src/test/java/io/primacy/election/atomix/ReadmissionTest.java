@@ -177,8 +177,10 @@ final class ReadmissionTest {
     }
   }
 
-  @Test
-  void newVotersWaitForNoPauseAfterTheLastOneHasStarted(@TempDir Path directory) throws Exception {
+  @ParameterizedTest
+  @ValueSource(ints = {0, 200})
+  void newVotersWaitForNoPauseAfterTheLastOneHasStarted(int answerMillis, @TempDir Path directory)
+      throws Exception {
     List<VoterAddress> all =
         Stream.of("a", "b", "c")
             .map(id -> new VoterAddress(id, "127.0.0.1", FreePorts.one()))
@@ -200,6 +202,9 @@ final class ReadmissionTest {
         networks.add(network);
         TermFile file = new TermFile(Files.createDirectory(directory.resolve(self.id())));
         file.write(""); // The directory is new.
+        // This thread answers the questions. While it is busy, they cross each other.
+        raft.getThreadContext()
+            .execute(() -> LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(answerMillis)));
         new Readmission(network, file, new VoteGuard(0), new EndlessPauses(loop))
             .begin(raft, admitted::countDown);
         LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(300)); // Its first questions fail.
