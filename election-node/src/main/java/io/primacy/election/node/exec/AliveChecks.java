@@ -79,14 +79,14 @@ final class AliveChecks {
       request.setRequestProperty("Connection", "close");
       request.setRequestProperty("Accept", "*/*");
       int status = request.getResponseCode();
-      // An unread answer would be a broken pipe for the program.
-      try (InputStream body =
+      // An unread answer would be a broken pipe for the program. It is left to disconnect() to
+      // close, or the JDK could keep the connection for reuse.
+      InputStream body =
           status < HttpURLConnection.HTTP_BAD_REQUEST
               ? request.getInputStream()
-              : request.getErrorStream()) {
-        if (body != null) {
-          body.readNBytes(MAX_BODY);
-        }
+              : request.getErrorStream();
+      if (body != null) {
+        body.readNBytes(MAX_BODY);
       }
       return status;
     } finally {

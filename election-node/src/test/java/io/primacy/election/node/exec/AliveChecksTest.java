@@ -48,6 +48,7 @@ class AliveChecksTest {
         client.getOutputStream().write(answer.getBytes(US_ASCII));
 
         assertThat(result.get().healthy()).isEqualTo(passes);
+        client.setSoTimeout(2_000); // The JDK closes an idle connection by itself after 5 s.
         assertThat(request.read()).isEqualTo(-1);
       }
     }
