@@ -25,13 +25,13 @@ class UpgradeTestCommandTest {
     int exitCode =
         new CommandLine(new UpgradeTestCommand())
             .setErr(new PrintWriter(errors))
-            .execute("--from", build.toString(), "--backend", "mysql");
+            .execute("--from", build.toString(), "--backend", "raft");
 
     assertEquals(CommandLine.ExitCode.USAGE, exitCode);
     String expected =
-        "--backend = mysql: the build in "
+        "--backend = raft: the build in "
             + build
-            + " does not have this store. Run './primacy demo --backend mysql --help' there, or"
+            + " does not have this store. Run './primacy demo --backend raft --help' there, or"
             + " name a later version.";
     assertThat(errors.toString()).contains(expected);
   }
