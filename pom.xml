@@ -94,6 +94,8 @@
     <tests.logging>${java.home}/conf/logging.properties</tests.logging>
     <!-- How many test classes of a module run at once. Modules whose tests mostly wait raise it. -->
     <tests.processes>1</tests.processes>
+    <!-- The value for the node and the starter. Their untagged tests hardly wait, and each JVM takes seconds to warm up. -->
+    <tests.heavy.processes>1</tests.heavy.processes>
     <!-- The tags of the tests that run, see CONTRIBUTING.md. The profiles 'service', 'soak' and 'one-test' change them. -->
     <excludedGroups>slow | service | soak | containers | alone</excludedGroups>
     <!-- What tests print goes to target/surefire-reports. -->
@@ -934,6 +936,7 @@
         <groups>slow | service</groups>
         <excludedGroups>soak</excludedGroups>
         <simulation.jit>4</simulation.jit>
+        <tests.heavy.processes>4</tests.heavy.processes>
       </properties>
     </profile>
     <!-- -Dsoak runs all tests, also those that are long by design. -->
@@ -950,6 +953,7 @@
       <properties>
         <excludedGroups>containers | alone</excludedGroups>
         <simulation.jit>4</simulation.jit>
+        <tests.heavy.processes>4</tests.heavy.processes>
       </properties>
     </profile>
     <!-- -Dtest=... runs the named tests whatever their tags are, and shows their output.
@@ -968,6 +972,7 @@
         <groups />
         <excludedGroups />
         <simulation.jit>4</simulation.jit>
+        <tests.heavy.processes>4</tests.heavy.processes>
         <maven.test.redirectTestOutputToFile>false</maven.test.redirectTestOutputToFile>
       </properties>
     </profile>

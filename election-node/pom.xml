@@ -19,7 +19,7 @@
     <backends.atomix>${project.build.directory}/dist-atomix</backends.atomix>
     <backends.of.only.store>${backends}</backends.of.only.store>
     <allowed.modules>io.primacy:primacy-election-service</allowed.modules>
-    <tests.processes>4</tests.processes>
+    <tests.processes>${tests.heavy.processes}</tests.processes>
   </properties>
 
   <dependencies>

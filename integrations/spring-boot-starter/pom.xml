@@ -23,7 +23,7 @@
     <micrometer.version>1.15.12</micrometer.version>
     <mysql-driver.version>9.7.0</mysql-driver.version>
     <slf4j.version>2.0.18</slf4j.version>
-    <tests.processes>4</tests.processes>
+    <tests.processes>${tests.heavy.processes}</tests.processes>
     <!-- Otherwise the JVM warns about class sharing when Mockito loads its agent. -->
     <tests.opens>-XX:-PrintWarnings</tests.opens>
     <automatic.module.name>io.primacy.spring</automatic.module.name>
