@@ -1,4 +1,27 @@
-/** The commands for operators. */
+/**
+ * The commands for operators, in the classes named {@code ...Command} and {@code ...Commands}.
+ * Start with {@code StatusCommand}.
+ *
+ * <h2>What a command works on</h2>
+ *
+ * <ul>
+ *   <li>The store: {@code CommandOptions}, {@code StoreOptions}, {@code StoreUrl}
+ *   <li>Its namespaces: {@code Namespaces}, {@code StoreListing}, {@code StoreContents}
+ *   <li>One namespace: {@code OperatorSession}, {@code Snapshots}
+ * </ul>
+ *
+ * <h2>What it concludes</h2>
+ *
+ * <ul>
+ *   <li>Who leads next, and why: {@code SuccessionPreview}, {@code FailedWork}, {@code IdleLeader},
+ *       {@code LostLeaders}, {@code PendingFailback}
+ *   <li>Whether a node may stop: {@code MajorityCheck}, {@code ShardStopCheck}, {@code ShardDrain}
+ *   <li>The checks of {@code doctor}: {@code Diagnosis}, {@code ElectionDiagnosis}, {@code
+ *       ShardDiagnosis}, {@code VoterDiagnosis}
+ *   <li>Output: {@code StatusReport}, {@code LockReport}, {@code MoveReport}, {@code VoterReport},
+ *       {@code Texts}
+ * </ul>
+ */
 @NullMarked
 package io.primacy.election.node.operate;
 
