@@ -97,8 +97,9 @@ final class ConfigFormat {
     if (format != Format.PROPERTIES) {
       return read(reader(NodeConfigReader::wholeFile, format), role);
     }
-    checkOwnProperties(text());
-    return read(properties(text()), role);
+    String text = text();
+    checkOwnProperties(text);
+    return read(properties(text), role);
   }
 
   private String text() {
