@@ -1,7 +1,6 @@
 package io.primacy.election.node;
 
 import io.primacy.election.node.console.CommandException;
-import io.primacy.election.node.console.ExitCode;
 import io.primacy.election.node.exec.OnceOptions;
 import io.primacy.election.node.operate.Seconds;
 import java.time.Duration;
@@ -83,7 +82,7 @@ final class OnceArguments {
 
   private static void require(boolean condition, String sentence) {
     if (!condition) {
-      throw new CommandException(ExitCode.USAGE, sentence);
+      throw CommandException.refused(sentence);
     }
   }
 }

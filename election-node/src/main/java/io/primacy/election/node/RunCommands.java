@@ -211,8 +211,8 @@ final class RunCommands {
       try {
         return StopMode.parse(text);
       } catch (IllegalArgumentException e) {
-        throw new CommandException(
-            ExitCode.USAGE, "--stop-mode '" + Excerpt.of(text) + "': " + e.getMessage() + ".");
+        throw CommandException.refused(
+            "--stop-mode '" + Excerpt.of(text) + "': " + e.getMessage() + ".");
       }
     }
 
@@ -259,8 +259,7 @@ final class RunCommands {
      */
     private static void requireFixedLease(NodeConfig node) {
       if (node.elections().shortestLease().isPresent()) {
-        throw new CommandException(
-            ExitCode.USAGE,
+        throw CommandException.refused(
             "'exec' needs a fixed lease, because it kills the program before the lease ends: replace"
                 + " primacy.election.timing.lease = auto by a length, for example 10s.");
       }
@@ -269,8 +268,7 @@ final class RunCommands {
     private void requireOneElection(NodeConfig node) {
       List<String> names = node.candidacies().stream().map(CandidacyConfig::election).toList();
       if (!names.equals(List.of(election))) {
-        throw new CommandException(
-            ExitCode.USAGE,
+        throw CommandException.refused(
             "The file lists the elections "
                 + String.join(", ", names)
                 + ". A node that runs a program takes part in one election: list only '"
@@ -281,8 +279,7 @@ final class RunCommands {
 
     private void requireProgram(List<String> program) {
       if (program.isEmpty()) {
-        throw new CommandException(
-            ExitCode.USAGE,
+        throw CommandException.refused(
             "There is no program. Append it to the command (-- java -jar node.jar), or write"
                 + " primacy.exec.command = [java, -jar, node.jar].");
       }
@@ -293,8 +290,7 @@ final class RunCommands {
               : Stream.of(System.getenv().getOrDefault("PATH", "").split(":"))
                   .anyMatch(directory -> isExecutable(Path.of(directory, name)));
       if (!found) {
-        throw new CommandException(
-            ExitCode.USAGE,
+        throw CommandException.refused(
             "The program '"
                 + name
                 + "' does not exist or is not executable. Write its full path, or add its directory"

@@ -7,7 +7,6 @@ import io.primacy.election.Actor;
 import io.primacy.election.internal.Advice;
 import io.primacy.election.node.config.CommandConfig;
 import io.primacy.election.node.console.CommandException;
-import io.primacy.election.node.console.ExitCode;
 import io.primacy.election.node.console.Json;
 import io.primacy.election.node.console.Output;
 import io.primacy.election.node.console.ShortLines;
@@ -262,18 +261,18 @@ public final class CommandOptions {
 
     static void ask(CommandOptions options, String whatWillHappen) {
       if (options.json()) {
-        throw new CommandException(ExitCode.USAGE, whatWillHappen + " To confirm, add --yes.");
+        throw CommandException.refused(whatWillHappen + " To confirm, add --yes.");
       }
       options.out().print(options.completeAdvice(whatWillHappen) + " Continue? [y/N] ");
       options.out().flush();
       try {
         String answer = new ShortLines(System.in).next();
         if (answer == null) {
-          throw new CommandException(
-              ExitCode.USAGE, "The command needs a confirmation: add --yes. Nothing was changed.");
+          throw CommandException.refused(
+              "The command needs a confirmation: add --yes. Nothing was changed.");
         }
         if (!answer.strip().toLowerCase(Locale.ROOT).startsWith("y")) {
-          throw new CommandException(ExitCode.USAGE, "Nothing was changed.");
+          throw CommandException.refused("Nothing was changed.");
         }
       } catch (IOException e) {
         throw new UncheckedIOException(e);

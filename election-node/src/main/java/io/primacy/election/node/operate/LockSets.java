@@ -37,11 +37,11 @@ final class LockSets {
               "read the locks of " + set,
               operator.withRetries(() -> operator.operations().locks(set)));
     } catch (IllegalArgumentException e) {
-      throw OperatorSession.refused(String.valueOf(e.getMessage()));
+      throw CommandException.refused(String.valueOf(e.getMessage()));
     }
     Optional<List<String>> known = view.keys().isEmpty() ? operator.lockSets() : Optional.empty();
     if (known.isPresent() && !known.get().contains(set)) {
-      throw OperatorSession.refused(
+      throw CommandException.refused(
           "The set of locks '%s' has never been used in namespace '%s'.%s"
               .formatted(set, operator.config().namespace(), Texts.closest(set, known.get())));
     }

@@ -3,6 +3,7 @@ package io.primacy.election.node.operate;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.primacy.election.LockSetView;
 import io.primacy.election.NodeView;
+import io.primacy.election.node.console.CommandException;
 import io.primacy.election.node.console.ExitCode;
 import io.primacy.election.node.console.Json;
 import java.time.Clock;
@@ -60,7 +61,7 @@ public final class LocksCommand implements Callable<Integer> {
             .lockSets()
             .orElseThrow(
                 () ->
-                    OperatorSession.refused(
+                    CommandException.refused(
                         "The store ("
                             + operator.config().provider().name()
                             + ") did not list its records. Name a SET."));

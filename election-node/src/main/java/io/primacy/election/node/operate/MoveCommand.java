@@ -122,7 +122,7 @@ public final class MoveCommand implements Callable<Integer> {
           "The file names the old store as primacy.election.move-from: leave out --from.");
     }
     if (from == null && !isInFile) {
-      throw OperatorSession.refused(
+      throw CommandException.refused(
           "Name the old store with --from URL, or as primacy.election.move-from in the file. All nodes need"
               + " primacy.election.move-from before the move.");
     }
@@ -133,7 +133,7 @@ public final class MoveCommand implements Callable<Integer> {
     return config.movingFrom(
         fromNamespace == null
             ? old
-            : old.inNamespace(OperatorSession.requireValid("namespace", fromNamespace)));
+            : old.inNamespace(CommandException.requireValid("namespace", fromNamespace)));
   }
 
   private StoreMove awaitNodes(OperatorSession operator) throws InterruptedException {

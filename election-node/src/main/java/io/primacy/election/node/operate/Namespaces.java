@@ -74,7 +74,7 @@ record Namespaces(CommandConfig config, Duration limit, Optional<StoreContents> 
       return List.of(config.store().namespace());
     }
     if (contents.isEmpty()) {
-      throw OperatorSession.refused(
+      throw CommandException.refused(
           "The store ("
               + config.store().provider().name()
               + ") cannot list its namespaces. Name one with --namespace.");
@@ -121,7 +121,7 @@ record Namespaces(CommandConfig config, Duration limit, Optional<StoreContents> 
   private OperatorSession openUnlessEmpty() {
     if (!config.hasNamespace()
         && contents.filter(found -> found.namespacesWithWork().isEmpty()).isPresent()) {
-      throw OperatorSession.refused(noElections());
+      throw CommandException.refused(noElections());
     }
     return openOnly();
   }
@@ -167,7 +167,7 @@ record Namespaces(CommandConfig config, Duration limit, Optional<StoreContents> 
 
   private OperatorSession openOnly(List<String> names) {
     if (names.size() > 1) {
-      throw OperatorSession.refused(
+      throw CommandException.refused(
           "The store contains several namespaces: "
               + Texts.some(names)
               + ". Choose one with --namespace.");

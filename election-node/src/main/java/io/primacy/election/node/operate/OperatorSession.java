@@ -1,11 +1,13 @@
 package io.primacy.election.node.operate;
 
+import static io.primacy.election.node.console.CommandException.refused;
+import static io.primacy.election.node.console.CommandException.requireValid;
+
 import io.primacy.election.DamagedRecordException;
 import io.primacy.election.ElectionException;
 import io.primacy.election.ElectionView;
 import io.primacy.election.Elections;
 import io.primacy.election.ElectionsConfig;
-import io.primacy.election.Names;
 import io.primacy.election.NodeView;
 import io.primacy.election.Operations;
 import io.primacy.election.StoreMove;
@@ -307,15 +309,6 @@ final class OperatorSession implements AutoCloseable {
     return commandConfig.elections().isEmpty()
         ? requireValid("election", election)
         : requireElection(election);
-  }
-
-  /** Returns a valid name, which need not be in the configuration. */
-  static String requireValid(String what, String name) {
-    try {
-      return Names.requireValid(what, name);
-    } catch (IllegalArgumentException e) {
-      throw refused(String.valueOf(e.getMessage()));
-    }
   }
 
   /**
@@ -695,10 +688,6 @@ final class OperatorSession implements AutoCloseable {
                 + " within "
                 + limit.toSeconds()
                 + " s, but answers now: repeat the command.");
-  }
-
-  static CommandException refused(String sentence) {
-    return new CommandException(ExitCode.USAGE, sentence);
   }
 
   @Override

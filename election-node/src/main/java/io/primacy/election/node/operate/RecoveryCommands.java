@@ -244,12 +244,13 @@ public final class RecoveryCommands {
       try {
         if (session == null) {
           // The configuration names no shards, but each has an election of its own.
-          String name = OperatorSession.requireValid("election", String.valueOf(election));
+          String name = CommandException.requireValid("election", String.valueOf(election));
           ElectionView view = operator.current(name);
           throw readable("Election " + (view.exists() ? name : operator.requireElection(name)));
         }
-        if (!operator.session(OperatorSession.requireValid("node", session)).exists()) {
-          throw OperatorSession.refused("Node '" + session + "' has no session in this namespace.");
+        if (!operator.session(CommandException.requireValid("node", session)).exists()) {
+          throw CommandException.refused(
+              "Node '" + session + "' has no session in this namespace.");
         }
         throw readable("The session of " + session);
       } catch (DamagedRecordException e) {

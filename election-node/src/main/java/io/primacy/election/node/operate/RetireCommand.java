@@ -37,9 +37,9 @@ public final class RetireCommand implements Callable<Integer> {
       Actor actor = confirmation.actor(options);
       // The file need not list it: an unused election has usually been removed from there.
       ElectionSnapshot found =
-          operator.preview(OperatorSession.requireValid("election", election)).election();
+          operator.preview(CommandException.requireValid("election", election)).election();
       if (!found.view().exists()) {
-        throw OperatorSession.refused(
+        throw CommandException.refused(
             "Election '"
                 + election
                 + "' has never been seen in this namespace."

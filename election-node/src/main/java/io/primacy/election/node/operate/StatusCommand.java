@@ -109,8 +109,8 @@ public final class StatusCommand implements Callable<Integer> {
       wanted.put(namespace, asked.stream().filter(stored::contains).toList());
     }
     for (String election : asked) {
-      if (!all.contains(OperatorSession.requireValid("election", election))) {
-        throw OperatorSession.refused(
+      if (!all.contains(CommandException.requireValid("election", election))) {
+        throw CommandException.refused(
             "Election '"
                 + election
                 + "' has never been seen in this store."

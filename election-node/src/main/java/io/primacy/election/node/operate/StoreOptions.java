@@ -81,13 +81,13 @@ public final class StoreOptions {
             ? Optional.ofNullable(config)
             : variable(environment, "PRIMACY_CONFIG").map(Path::of);
     if (address.isPresent() && file.isPresent()) {
-      throw OperatorSession.refused(
+      throw CommandException.refused(
           hasOption
               ? "Write either --url or --config."
               : "Both PRIMACY_URL and PRIMACY_CONFIG are set. Unset one, or choose with --url or --config.");
     }
     if (file.isPresent() && (user != null || !settings.isEmpty())) {
-      throw OperatorSession.refused(
+      throw CommandException.refused(
           "--user and --set apply only to a URL. If you use a file, put these settings in"
               + " it.");
     }
@@ -117,10 +117,10 @@ public final class StoreOptions {
               .orElseThrow(StoreOptions::noStore);
       return inNamespace(
               CommandConfig.of(parse(address, environment).keys(), InstalledBackends.providers()))
-          .asNodeOf(OperatorSession.requireValid("election", election));
+          .asNodeOf(CommandException.requireValid("election", election));
     }
     if (url != null || user != null || namespace != null || !settings.isEmpty()) {
-      throw OperatorSession.refused(
+      throw CommandException.refused(
           "'exec' cannot combine a configuration file with --url, --user, --set or --namespace. Put these settings in the file.");
     }
     return NodeConfig.read(file.get());
@@ -134,14 +134,14 @@ public final class StoreOptions {
   }
 
   private static CommandException noStore() {
-    return OperatorSession.refused(
+    return CommandException.refused(
         "Name the store with --url URL or --config FILE, or set PRIMACY_URL or PRIMACY_CONFIG.");
   }
 
   private CommandConfig inNamespace(CommandConfig read) {
     return namespace == null
         ? read
-        : read.inNamespace(OperatorSession.requireValid("namespace", namespace));
+        : read.inNamespace(CommandException.requireValid("namespace", namespace));
   }
 
   private static Optional<String> variable(Map<String, String> environment, String name) {

@@ -1,5 +1,6 @@
 package io.primacy.election.node.operate;
 
+import io.primacy.election.node.console.CommandException;
 import java.net.URL;
 import java.util.List;
 import java.util.Map;
@@ -67,7 +68,7 @@ record StoreUrl(String provider, Map<String, String> settings) {
   private static StoreUrl other(String text) {
     Matcher url = URL.matcher(text);
     if (!url.matches()) {
-      throw OperatorSession.refused(
+      throw CommandException.refused(
           "The URL does not name a store. Write jdbc:postgresql://HOST/DATABASE,"
               + " jdbc:mysql://HOST/DATABASE, zookeeper://HOST:PORT, kubernetes://NAMESPACE or"
               + " raft://HOST:PORT.");
@@ -83,7 +84,7 @@ record StoreUrl(String provider, Map<String, String> settings) {
     for (String parameter : query.isEmpty() ? new String[0] : query.split("&", -1)) {
       int equals = parameter.indexOf('=');
       if (equals < 1) {
-        throw OperatorSession.refused("Write each parameter of the URL as SETTING=VALUE.");
+        throw CommandException.refused("Write each parameter of the URL as SETTING=VALUE.");
       }
       settings.put(
           parameter.substring(0, equals), UrlLogin.decoded(parameter.substring(equals + 1)));
@@ -167,7 +168,7 @@ record StoreUrl(String provider, Map<String, String> settings) {
     if (provider.equals(ZOOKEEPER) && own.containsKey(USER) && own.containsKey(PASSWORD)) {
       own.put("auth", own.remove(USER) + ":" + own.remove(PASSWORD));
     } else if (provider.equals(ZOOKEEPER) && own.containsKey(USER)) {
-      throw OperatorSession.refused("A ZooKeeper user needs a password. Set PRIMACY_PASSWORD.");
+      throw CommandException.refused("A ZooKeeper user needs a password. Set PRIMACY_PASSWORD.");
     }
     if (provider.equals(MYSQL)) {
       own.computeIfPresent("url", (key, url) -> MysqlTlsMode.makeExplicit(url));

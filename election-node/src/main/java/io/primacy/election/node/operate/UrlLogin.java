@@ -1,5 +1,6 @@
 package io.primacy.election.node.operate;
 
+import io.primacy.election.node.console.CommandException;
 import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
@@ -71,7 +72,7 @@ record UrlLogin(String url, Optional<String> user, Optional<String> password) {
     try {
       return URLDecoder.decode(text.replace("+", "%2B"), StandardCharsets.UTF_8);
     } catch (IllegalArgumentException e) {
-      throw OperatorSession.refused("The URL contains an incomplete escape. Write % as %25.");
+      throw CommandException.refused("The URL contains an incomplete escape. Write % as %25.");
     }
   }
 

@@ -163,9 +163,7 @@ public final class BenchCommand implements Callable<Integer> {
     List<String> unknown =
         only.stream().filter(name -> !names.contains(name) && !REMOVED.contains(name)).toList();
     if (!unknown.isEmpty()) {
-      throw new CommandException(
-          ExitCode.USAGE,
-          "Unknown measurement "
+      throw CommandException.refused("Unknown measurement "
               + String.join(", ", unknown)
               + ". Known measurements: "
               + String.join(", ", names)
@@ -189,7 +187,7 @@ public final class BenchCommand implements Callable<Integer> {
     for (String name : chosen()) {
       Optional<String> missing = Measurements.named(name).missing();
       if (missing.isPresent() && only.contains(name)) {
-        throw new CommandException(ExitCode.USAGE, missing.get());
+        throw CommandException.refused(missing.get());
       }
       if (missing.isPresent()) {
         System.err.println("primacy: skipping measurement " + name + ". " + missing.get());
@@ -203,11 +201,10 @@ public final class BenchCommand implements Callable<Integer> {
   /** Measures another build and this one in alternation, and prints the comparison. */
   private int measureAgainst(Path checkout) throws IOException, InterruptedException {
     if (!Files.isExecutable(checkout.resolve("primacy"))) {
-      throw new CommandException(
-          ExitCode.USAGE, checkout + " is not a source tree of Primacy: it has no file primacy.");
+      throw CommandException.refused(checkout + " is not a source tree of Primacy: it has no file primacy.");
     }
     if (rounds < 1) {
-      throw new CommandException(ExitCode.USAGE, "--rounds must be at least 1.");
+      throw CommandException.refused("--rounds must be at least 1.");
     }
     if (only.isEmpty()) {
       only = BuildComparison.MEASUREMENTS;
@@ -242,12 +239,11 @@ public final class BenchCommand implements Callable<Integer> {
               ? new ResultFolder(path, chosen()).read()
               : List.of(ResultFolder.readFile(path));
       if (results.isEmpty()) {
-        throw new CommandException(ExitCode.USAGE, "Folder " + path + " contains no results.");
+        throw CommandException.refused("Folder " + path + " contains no results.");
       }
       return results;
     } catch (IOException e) {
-      throw new CommandException(
-          ExitCode.USAGE, "The results in " + path + " cannot be read: " + e.getMessage());
+      throw CommandException.refused("The results in " + path + " cannot be read: " + e.getMessage());
     }
   }
 }
