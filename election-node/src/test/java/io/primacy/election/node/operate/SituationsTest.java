@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.primacy.election.ElectionView;
 import io.primacy.election.service.internal.ElectionSnapshot;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
@@ -96,6 +97,26 @@ class SituationsTest {
       assertThat(answers.doctor()).contains("without small, the work depends on big");
       assertThat(answers.texts()).noneMatch(text -> text.matches("(?s).*(is|have) no leader.*"));
       assertThat(pair.isReplaced("small")).isTrue();
+    }
+  }
+
+  /* The cool-down is shorter than the interval at which the table is checked. */
+  @Test
+  void stopCheckNamesAStandbyThatIsCoolingDown() {
+    try (SimulatedPair pair =
+        new SimulatedPair(List.of("big"), SimulatedPair.Fault.WORK_DIES_LATE)) {
+      List<String> refusals = new ArrayList<>();
+      for (int second = 90; second <= 110; second++) {
+        pair.advanceTo(second);
+        var verdict = new Answers(pair.status()).stopCheck("small");
+        if (!verdict.harmless()) {
+          refusals.add(verdict.sentence());
+        }
+      }
+
+      assertThat(refusals)
+          .isNotEmpty()
+          .allMatch(text -> text.contains("no other node may lead yet. big is cooling down until"));
     }
   }
 
