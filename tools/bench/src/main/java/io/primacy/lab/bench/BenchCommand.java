@@ -163,7 +163,8 @@ public final class BenchCommand implements Callable<Integer> {
     List<String> unknown =
         only.stream().filter(name -> !names.contains(name) && !REMOVED.contains(name)).toList();
     if (!unknown.isEmpty()) {
-      throw CommandException.refused("Unknown measurement "
+      throw CommandException.refused(
+          "Unknown measurement "
               + String.join(", ", unknown)
               + ". Known measurements: "
               + String.join(", ", names)
@@ -201,7 +202,8 @@ public final class BenchCommand implements Callable<Integer> {
   /** Measures another build and this one in alternation, and prints the comparison. */
   private int measureAgainst(Path checkout) throws IOException, InterruptedException {
     if (!Files.isExecutable(checkout.resolve("primacy"))) {
-      throw CommandException.refused(checkout + " is not a source tree of Primacy: it has no file primacy.");
+      throw CommandException.refused(
+          checkout + " is not a source tree of Primacy: it has no file primacy.");
     }
     if (rounds < 1) {
       throw CommandException.refused("--rounds must be at least 1.");
@@ -243,7 +245,8 @@ public final class BenchCommand implements Callable<Integer> {
       }
       return results;
     } catch (IOException e) {
-      throw CommandException.refused("The results in " + path + " cannot be read: " + e.getMessage());
+      throw CommandException.refused(
+          "The results in " + path + " cannot be read: " + e.getMessage());
     }
   }
 }
