@@ -148,7 +148,7 @@ final class SlowWrites {
     if (tookRows == 1) {
       oneRowNanos = tookNanos;
     } else if (cost == Cost.PER_BATCH) {
-      resizeSharedBatches(previousNanos);
+      resizeSharedBatches(previousNanos, isOneStatement(batch) ? 0 : oneRowNanos);
     }
     if (cost == Cost.PER_ROW) {
       served.removeAll(committed.keySet());
@@ -177,14 +177,16 @@ final class SlowWrites {
   /*
    * Rows that cost little beside the commit still add up, and one fast commit makes them look free.
    * So batches grow in steps, by what the longer of the last two has to spare. They shrink only if
-   * they are far too long, because commits vary.
+   * they are far too long, because commits vary. The second commit that a new record can take is
+   * not the fault of the rows.
    */
-  private void resizeSharedBatches(long previousNanos) {
+  private void resizeSharedBatches(long previousNanos, long secondCommitNanos) {
     long nanos = Math.max(previousNanos, tookNanos);
     long rowNanos = Math.max(1, (nanos - oneRowNanos) / (tookRows - 1));
     long targetNanos = Math.max(leaseNanos / 4, oneRowNanos + leaseNanos / 32);
     long rows = Math.min(MAX_GROWTH * tookRows, tookRows + (targetNanos - nanos) / rowNanos);
-    sharedRows = Math.max(tookNanos > longestBatchNanos() ? 2 : sharedRows, rows);
+    boolean isFarTooLong = tookNanos - secondCommitNanos > longestBatchNanos();
+    sharedRows = Math.max(isFarTooLong ? 2 : sharedRows, rows);
   }
 
   /* After this time, the node gives up waiting for a renewal and sends it again. */

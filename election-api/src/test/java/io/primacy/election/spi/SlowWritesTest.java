@@ -104,6 +104,28 @@ class SlowWritesTest {
   }
 
   @Test
+  void theSecondCommitForANewRecordDoesNotShrinkSharedBatches() {
+    commit(2_000, RENEWAL);
+    commit(2_000, fullBatch());
+    commit(2_000, fullBatch());
+
+    commit(2 * 2_000, RENEWAL, NEW_JOB);
+
+    assertEquals(18, fullBatch().length);
+  }
+
+  @Test
+  void slowRowsShrinkSharedBatchesAlsoBesideANewRecord() {
+    commit(1_400, RENEWAL);
+    commit(1_400, fullBatch());
+
+    commit(2 * 1_400 + 3 * 800, RENEWAL, CLAIM, JOB, NEW_JOB);
+    commit(1_400, RENEWAL);
+
+    assertEquals(2, fullBatch().length);
+  }
+
+  @Test
   void sharedBatchesShrinkAfterATimeout() {
     commit(1_400, RENEWAL);
     commit(1_400, fullBatch());
