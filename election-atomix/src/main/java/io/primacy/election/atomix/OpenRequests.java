@@ -1,0 +1,76 @@
+package io.primacy.election.atomix;
+
+import io.atomix.protocols.raft.RaftError;
+import io.atomix.protocols.raft.RaftServer.Role;
+import io.atomix.protocols.raft.impl.RaftContext;
+import io.atomix.protocols.raft.protocol.RaftResponse;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
+
+/**
+ * Answers the clients' open requests with an error when this voter stops leading. Thread-safe.
+ *
+ * <p>The library fails only those that already wait for its followers. It never answers one that is
+ * still queued for one of its threads, or a read that waits for an entry of the next leader.
+ *
+ * <p>The next leader may still commit such a write. That is safe, because {@link VoterClient} takes
+ * every error for an unknown outcome, and never resends a write.
+ */
+final class OpenRequests {
+
+  private final Set<Request<?>> open = ConcurrentHashMap.newKeySet();
+  private boolean leads; // Confined to the library's thread.
+
+  private record Request<R extends RaftResponse>(
+      CompletableFuture<R> answer, Supplier<RaftResponse.Builder<?, R>> response) {
+
+    void fail() {
+      answer.complete(
+          response
+              .get()
+              .withStatus(RaftResponse.Status.ERROR)
+              .withError(RaftError.Type.NO_LEADER)
+              .build());
+    }
+  }
+
+  /** Passes a request to the library, and returns its answer or the error, whichever is first. */
+  <R extends RaftResponse> CompletableFuture<R> track(
+      Supplier<CompletableFuture<R>> handler, Supplier<RaftResponse.Builder<?, R>> response) {
+    CompletableFuture<R> answer = new CompletableFuture<>();
+    Request<R> request = new Request<>(answer, response);
+    open.add(request); // Before the library sees it, because the leader may step down at once.
+    answer.whenComplete((value, error) -> open.remove(request));
+    handler
+        .get()
+        .whenComplete(
+            (value, error) -> {
+              if (error == null) {
+                answer.complete(value);
+              } else {
+                answer.completeExceptionally(error);
+              }
+            });
+    return answer;
+  }
+
+  /** Call this before the voter can lead. */
+  void watch(RaftContext raft) {
+    raft.addRoleChangeListener(
+        role -> {
+          if (leads) {
+            failSoon(List.copyOf(open), raft);
+          }
+          leads = role == Role.LEADER;
+        });
+  }
+
+  /* A committed write passes both of these queues, so it still gets its real answer. */
+  private static void failSoon(List<Request<?>> requests, RaftContext raft) {
+    Runnable fail = () -> requests.forEach(Request::fail);
+    raft.getThreadContext().execute(() -> raft.getServiceManager().executor().execute(fail));
+  }
+}
