@@ -21,7 +21,10 @@ public record VoterStatus(String name, Optional<String> node, State state, Strin
     /** It works with the present leader of the voters, has caught up, and may vote. */
     UP_TO_DATE,
 
-    /** It runs, but is catching up, is cut off from the others, or has left them. */
+    /**
+     * It runs, but is catching up, is cut off from the others, has left them, or has an expired
+     * certificate.
+     */
     NOT_READY,
 
     /** It does not answer. */
