@@ -143,6 +143,19 @@ class MoveCommandTest {
   }
 
   @Test
+  void onlyAStoreWithAServiceForTheLeaderGetsAWarning() {
+    ElectionsConfig.Builder old =
+        ElectionsConfig.builder()
+            .node("n1")
+            .provider(InstalledBackends.providers().get("kubernetes"));
+    assertThat(MoveCommand.lostService(old.build())).isEmpty();
+
+    old.set("election.kubernetes.endpoint-slice", "payments-leader");
+    assertThat(MoveCommand.lostService(old.build()).orElseThrow())
+        .contains("EndpointSlice payments-leader without an address");
+  }
+
+  @Test
   void theOldStoreMustBeNamedOnce() throws IOException {
     expect(2, "Name the old store with --from URL", "move", "--url", url);
     expect(2, "belong to --from URL", "move", "--url", url, "--from-user", "ann");
