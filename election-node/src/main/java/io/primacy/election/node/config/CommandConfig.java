@@ -163,7 +163,7 @@ public final class CommandConfig {
   }
 
   /** Whether the file is that of a voter without elections. */
-  public boolean isWitness() {
+  public boolean mayBeWitness() {
     return elections().isEmpty() && node().isPresent() && isVoter(store);
   }
 
