@@ -84,6 +84,26 @@ class CheckTest {
     assertEquals(InetSocketAddress.createUnresolved(host, port), Addresses.parse(text));
   }
 
+  /* A program that serves WebSockets refuses every other upgrade. */
+  @Test
+  void httpAsksForNoUpgrade() throws Exception {
+    HttpServer server =
+        HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 1);
+    server.createContext(
+        "/",
+        exchange ->
+            exchange.sendResponseHeaders(
+                exchange.getRequestHeaders().containsKey("Upgrade") ? 400 : 200, -1));
+    server.start();
+    String host = "127.0.0.1:" + server.getAddress().getPort();
+    try {
+      assertEquals(
+          HealthCheck.Result.healthy(host + " answered 200"), http(host + "/", 200).check(LIMIT));
+    } finally {
+      server.stop(0);
+    }
+  }
+
   @Test
   void httpExpectsAStatus() throws Exception {
     HttpServer server =
