@@ -10,12 +10,18 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /** The result of the demo as an HTML page that needs no other file. */
 final class HtmlReport {
+
+  private static final Pattern COLOUR = Pattern.compile("(--\\w+): (#\\w+)");
+  private static final Pattern PAINT = Pattern.compile("(fill|stroke): var\\((--\\w+)\\)");
 
   private HtmlReport() {}
 
@@ -66,7 +72,17 @@ final class HtmlReport {
   static String diagram(DemoResult result) {
     return TimelineSvg.of(result)
         .replace("<svg ", "<svg xmlns='http://www.w3.org/2000/svg' ")
-        .replace("<defs>", "<style>\n" + css() + "</style>\n<defs>");
+        .replace("<defs>", "<style>\n" + withPlainColours(css()) + "</style>\n<defs>");
+  }
+
+  /* Some viewers ignore CSS variables, and fall back on the colour before them: the light one. */
+  private static String withPlainColours(String css) {
+    Map<String, String> colours = new HashMap<>();
+    COLOUR
+        .matcher(css)
+        .results()
+        .forEach(each -> colours.putIfAbsent(each.group(1), each.group(2)));
+    return PAINT.matcher(css).replaceAll(use -> "$1: " + colours.get(use.group(2)) + "; $0");
   }
 
   private static String summary(DemoResult result) {

@@ -85,6 +85,11 @@ class DemoOutputTest {
   }
 
   @Test
+  void theDiagramHasColoursWithoutCssVariables() {
+    assertThat(HtmlReport.diagram(result())).contains("fill: #2563b0; fill: var(--n0)");
+  }
+
+  @Test
   void theTableFitsEightyColumns() {
     StringWriter text = new StringWriter();
     DemoOutput output = DemoOutput.text(new PrintWriter(text), Ansi.OFF);
