@@ -27,7 +27,7 @@ final class AdvisoryLockFailover extends Measurement {
   private static final int ROUNDS = 7;
 
   private enum Fault {
-    KILLED("Killed process"),
+    KILLED("Crash"),
     FROZEN("Frozen process"),
     CUT_OFF("Lost network");
 

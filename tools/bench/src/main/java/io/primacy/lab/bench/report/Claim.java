@@ -19,8 +19,7 @@ record Claim(String title, String measurement, String quantity, String peer) {
   private static final String LATE_WRITES = "writes after another one led";
 
   private static final Claim ADVISORY_FAILOVER =
-      new Claim(
-          "Failover after a killed process, PostgreSQL", "advisory", "Killed process: failover");
+      new Claim("Failover after a crash, PostgreSQL", "advisory", "Crash: failover");
   private static final Claim TWO_LEADERS =
       new Claim("Two leaders after a frozen one resumes, ZooKeeper", "belief", "frozen");
   private static final Claim ZOOKEEPER_FAILOVER =
