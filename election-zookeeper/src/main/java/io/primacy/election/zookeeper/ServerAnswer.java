@@ -18,11 +18,11 @@ sealed interface ServerAnswer {
     /** It has not stated its role. */
     UNKNOWN,
     /** It runs standalone, and the other servers have yet to answer. */
-    STANDALONE,
+    STANDALONE_UNCHECKED,
     /** It runs standalone, and no other server answers as part of an ensemble. */
-    ALONE,
+    STANDALONE_WITHOUT_ENSEMBLE,
     /** It runs standalone, although another server is part of an ensemble. */
-    OUTSIDER;
+    STANDALONE_BESIDE_ENSEMBLE;
 
     boolean isStandalone() {
       return this != MEMBER && this != UNKNOWN;

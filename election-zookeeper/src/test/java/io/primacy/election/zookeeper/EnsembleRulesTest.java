@@ -32,9 +32,9 @@ final class EnsembleRulesTest {
           "resumed",
           "MEMBER",
           "UNKNOWN",
-          "STANDALONE",
-          "ALONE",
-          "OUTSIDER",
+          "STANDALONE_UNCHECKED",
+          "STANDALONE_WITHOUT_ENSEMBLE",
+          "STANDALONE_BESIDE_ENSEMBLE",
           "read-1",
           "read-2",
           "read-none",
@@ -50,17 +50,17 @@ final class EnsembleRulesTest {
       delimiter = '|',
       textBlock =
           """
-          new                                    | START_SURVEY_TIMER ASK_SERVER
-          new-only                               | ACCEPT ASK_SERVER
-          new MEMBER read-none                   | ACCEPT
-          new STANDALONE                         | ASK_OTHERS
-          new STANDALONE OUTSIDER                | REFUSE_STANDALONE
-          new STANDALONE ALONE                   | READ_NAMESPACE ASK_OTHERS_LATER
-          new STANDALONE ALONE read-1            | ACCEPT WARN_STANDALONE
-          new timeout read-1 STANDALONE ALONE    | WARN_STANDALONE ASK_OTHERS_LATER
-          new timeout read-1 STANDALONE OUTSIDER | REFUSE_STANDALONE
-          new UNKNOWN                            | READ_NAMESPACE ASK_SERVER_LATER
-          new UNKNOWN read-1 UNKNOWN             | WARN_UNKNOWN_ROLE ASK_SERVER_LATER
+          new                                                                 | START_SURVEY_TIMER ASK_SERVER
+          new-only                                                            | ACCEPT ASK_SERVER
+          new MEMBER read-none                                                | ACCEPT
+          new STANDALONE_UNCHECKED                                            | ASK_OTHERS
+          new STANDALONE_UNCHECKED STANDALONE_BESIDE_ENSEMBLE                 | REFUSE_STANDALONE
+          new STANDALONE_UNCHECKED STANDALONE_WITHOUT_ENSEMBLE                | READ_NAMESPACE ASK_OTHERS_LATER
+          new STANDALONE_UNCHECKED STANDALONE_WITHOUT_ENSEMBLE read-1         | ACCEPT WARN_STANDALONE
+          new timeout read-1 STANDALONE_UNCHECKED STANDALONE_WITHOUT_ENSEMBLE | WARN_STANDALONE ASK_OTHERS_LATER
+          new timeout read-1 STANDALONE_UNCHECKED STANDALONE_BESIDE_ENSEMBLE  | REFUSE_STANDALONE
+          new UNKNOWN                                                         | READ_NAMESPACE ASK_SERVER_LATER
+          new UNKNOWN read-1 UNKNOWN                                          | WARN_UNKNOWN_ROLE ASK_SERVER_LATER
           """)
   void aNodeThatStarts(String answers, String actions) {
     requireLastActions(answers, actions);
@@ -71,18 +71,18 @@ final class EnsembleRulesTest {
       delimiter = '|',
       textBlock =
           """
-          new MEMBER read-1                              | ACCEPT
-          new MEMBER denied                              | ACCEPT
-          new MEMBER read-2                              | REFUSE_OTHER_NAMESPACE
-          new-only MEMBER read-none                      | REFUSE_OTHER_NAMESPACE
-          watched-none new MEMBER read-2                 | ACCEPT
-          new STANDALONE                                 | REFUSE_STANDALONE
-          new STANDALONE new MEMBER read-1               | ACCEPT
-          new STANDALONE new MEMBER read-2               | REFUSE_OTHER_NAMESPACE
-          resumed                                        | ACCEPT ASK_SERVER
-          resumed STANDALONE                             | REFUSE_STANDALONE
-          resumed watched-2 STANDALONE new MEMBER read-1 | INVALIDATE_VERSIONS ACCEPT
-          resumed watched-2 STANDALONE new MEMBER read-2 | REFUSE_OTHER_NAMESPACE
+          new MEMBER read-1                                        | ACCEPT
+          new MEMBER denied                                        | ACCEPT
+          new MEMBER read-2                                        | REFUSE_OTHER_NAMESPACE
+          new-only MEMBER read-none                                | REFUSE_OTHER_NAMESPACE
+          watched-none new MEMBER read-2                           | ACCEPT
+          new STANDALONE_UNCHECKED                                 | REFUSE_STANDALONE
+          new STANDALONE_UNCHECKED new MEMBER read-1               | ACCEPT
+          new STANDALONE_UNCHECKED new MEMBER read-2               | REFUSE_OTHER_NAMESPACE
+          resumed                                                  | ACCEPT ASK_SERVER
+          resumed STANDALONE_UNCHECKED                             | REFUSE_STANDALONE
+          resumed watched-2 STANDALONE_UNCHECKED new MEMBER read-1 | INVALIDATE_VERSIONS ACCEPT
+          resumed watched-2 STANDALONE_UNCHECKED new MEMBER read-2 | REFUSE_OTHER_NAMESPACE
           """)
   void aNodeThatHasUsedAnEnsemble(String answers, String actions) {
     requireLastActions("new MEMBER read-1 watched-1 " + answers, actions);
@@ -93,15 +93,17 @@ final class EnsembleRulesTest {
       delimiter = '|',
       textBlock =
           """
-          OUTSIDER                         | REFUSE_STANDALONE
-          OUTSIDER new timeout read-2      | INVALIDATE_VERSIONS ACCEPT
-          new MEMBER read-2                | INVALIDATE_VERSIONS ACCEPT
-          new MEMBER read-2 new STANDALONE | REFUSE_STANDALONE
-          new STANDALONE ALONE read-1      | INVALIDATE_VERSIONS ACCEPT WARN_STANDALONE
-          new STANDALONE ALONE read-none   | REFUSE_OTHER_NAMESPACE
+          STANDALONE_BESIDE_ENSEMBLE                                     | REFUSE_STANDALONE
+          STANDALONE_BESIDE_ENSEMBLE new timeout read-2                  | INVALIDATE_VERSIONS ACCEPT
+          new MEMBER read-2                                              | INVALIDATE_VERSIONS ACCEPT
+          new MEMBER read-2 new STANDALONE_UNCHECKED                     | REFUSE_STANDALONE
+          new STANDALONE_UNCHECKED STANDALONE_WITHOUT_ENSEMBLE read-1    | INVALIDATE_VERSIONS ACCEPT WARN_STANDALONE
+          new STANDALONE_UNCHECKED STANDALONE_WITHOUT_ENSEMBLE read-none | REFUSE_OTHER_NAMESPACE
           """)
   void aNodeThatHasStartedOnAStandaloneServer(String answers, String actions) {
-    requireLastActions("new STANDALONE ALONE read-1 watched-1 " + answers, actions);
+    requireLastActions(
+        "new STANDALONE_UNCHECKED STANDALONE_WITHOUT_ENSEMBLE read-1 watched-1 " + answers,
+        actions);
   }
 
   /* Extends each sequence by each possible answer, until that leads to no new situation. */
@@ -188,7 +190,9 @@ final class EnsembleRulesTest {
     private static Optional<Action> questionFor(ServerAnswer answer) {
       if (answer instanceof Role found) {
         return Optional.of(
-            found == Role.ALONE || found == Role.OUTSIDER ? Action.ASK_OTHERS : Action.ASK_SERVER);
+            found == Role.STANDALONE_WITHOUT_ENSEMBLE || found == Role.STANDALONE_BESIDE_ENSEMBLE
+                ? Action.ASK_OTHERS
+                : Action.ASK_SERVER);
       }
       if (answer instanceof NamespaceRead || answer == Missing.NO_READ_PERMISSION) {
         return Optional.of(Action.READ_NAMESPACE);
@@ -238,7 +242,8 @@ final class EnsembleRulesTest {
 
     private void checkDecision(ServerAnswer answer) {
       boolean accepts = actions.contains(Action.ACCEPT);
-      boolean isOutside = role == Role.OUTSIDER || (role.isStandalone() && usedMember);
+      boolean isOutside =
+          role == Role.STANDALONE_BESIDE_ENSEMBLE || (role.isStandalone() && usedMember);
       require(
           actions.contains(Action.REFUSE_STANDALONE) == isOutside,
           "a standalone server is refused exactly if an ensemble is known");
@@ -278,7 +283,8 @@ final class EnsembleRulesTest {
           noteUse();
         }
         case INVALIDATE_VERSIONS -> require(!isInUse, "versions are invalidated before any use");
-        case WARN_STANDALONE -> require(isInUse && role == Role.ALONE, "the warning is true");
+        case WARN_STANDALONE ->
+            require(isInUse && role == Role.STANDALONE_WITHOUT_ENSEMBLE, "the warning is true");
         case WARN_UNKNOWN_ROLE -> require(role == Role.UNKNOWN, "the warning is true");
       }
     }
