@@ -60,6 +60,15 @@ public record Instance(ConfigurableApplicationContext context, String name)
     return context.getBean(type);
   }
 
+  /** The actuator's answer. Its types are in another package in Spring Boot 4. */
+  public Object health(String path) throws ReflectiveOperationException {
+    Object endpoint = context.getBean("healthEndpoint");
+    return endpoint
+        .getClass()
+        .getMethod("healthForPath", String[].class)
+        .invoke(endpoint, (Object) new String[] {path});
+  }
+
   public boolean leads() {
     return bean(Leadership.class).isHeld();
   }

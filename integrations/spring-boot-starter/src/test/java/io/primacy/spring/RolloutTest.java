@@ -125,10 +125,12 @@ final class RolloutTest {
         JavaCommand.of(Payments.class)
             .options("-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC")
             .classPath(classPath())
-            .arguments(
-                "--spring.application.name=payments", "--primacy.election.provider=kubernetes")
+            .arguments("--spring.application.name=payments")
             .toList();
     ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true);
+    builder.environment().putAll(Manifest.variables());
+    // Spring Boot detects this in a real pod, and then offers the readiness state.
+    builder.environment().put("SPRING_MAIN_CLOUDPLATFORM", "kubernetes");
     builder.environment().put("KUBECONFIG", directory.resolve("pod.yaml").toString());
     Pod pod = new Pod(builder.redirectOutput(log.toFile()).start(), log);
     pods.add(pod);

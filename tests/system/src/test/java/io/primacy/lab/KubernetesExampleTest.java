@@ -9,18 +9,27 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.exc.UnrecognizedPropertyException;
 import com.fasterxml.jackson.databind.introspect.Annotated;
 import com.fasterxml.jackson.databind.introspect.JacksonAnnotationIntrospector;
+import io.fabric8.kubernetes.api.model.ConfigMap;
+import io.fabric8.kubernetes.api.model.EnvVar;
 import io.fabric8.kubernetes.api.model.KubernetesResource;
+import io.fabric8.kubernetes.api.model.PodSpec;
+import io.fabric8.kubernetes.api.model.Probe;
 import io.fabric8.kubernetes.api.model.ServiceAccount;
 import io.fabric8.kubernetes.api.model.apps.Deployment;
+import io.fabric8.kubernetes.api.model.apps.DeploymentSpec;
 import io.fabric8.kubernetes.api.model.policy.v1.PodDisruptionBudget;
 import io.fabric8.kubernetes.api.model.rbac.Role;
 import io.fabric8.kubernetes.api.model.rbac.RoleBinding;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.yaml.snakeyaml.Yaml;
 
 /** Kubernetes knows each field of the examples. It ignores the others, or refuses the file. */
@@ -30,6 +39,7 @@ class KubernetesExampleTest {
       Map.of(
           "apps/v1 Deployment", Deployment.class,
           "policy/v1 PodDisruptionBudget", PodDisruptionBudget.class,
+          "v1 ConfigMap", ConfigMap.class,
           "v1 ServiceAccount", ServiceAccount.class,
           "rbac.authorization.k8s.io/v1 Role", Role.class,
           "rbac.authorization.k8s.io/v1 RoleBinding", RoleBinding.class);
@@ -56,6 +66,41 @@ class KubernetesExampleTest {
       resources.add(STRICT.convertValue(resource, KINDS.get(kind)));
     }
     return resources;
+  }
+
+  private static DeploymentSpec deployment(String example) throws IOException {
+    return read(Files.readString(Path.of("../../examples/kubernetes", example + ".yaml"))).stream()
+        .filter(Deployment.class::isInstance)
+        .map(Deployment.class::cast)
+        .findFirst()
+        .orElseThrow()
+        .getSpec();
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "payments, MANAGEMENT_ENDPOINT_HEALTH_GROUP_READINESS_INCLUDE, 'readinessState,primacy'",
+    "payments-without-database, MANAGEMENT_ENDPOINT_HEALTH_GROUP_READINESS_INCLUDE, 'readinessState,primacy'",
+    "payments-without-database, PRIMACY_ELECTION_PROVIDER, kubernetes"
+  })
+  void applicationsHaveTheVariablesThatProtectARollout(String example, String name, String value)
+      throws IOException {
+    assertThat(deployment(example).getTemplate().getSpec().getContainers().get(0).getEnv())
+        .contains(new EnvVar(name, value, null));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"payments", "payments-without-database", "sidecar"})
+  void aRolloutWaitsLongerThanThreeFailedProbes(String example) throws IOException {
+    DeploymentSpec deployment = deployment(example);
+    PodSpec pod = deployment.getTemplate().getSpec();
+    Probe probe =
+        pod.getInitContainers().stream()
+            .findFirst()
+            .orElse(pod.getContainers().get(0))
+            .getReadinessProbe();
+
+    assertThat(deployment.getMinReadySeconds()).isGreaterThan(3 * probe.getPeriodSeconds());
   }
 
   @Test
