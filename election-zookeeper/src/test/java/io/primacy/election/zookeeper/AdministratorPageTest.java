@@ -111,15 +111,28 @@ final class AdministratorPageTest {
 
   private void startEnsemble() throws Exception {
     Certificates certificates = new Certificates(directory);
-    for (String name : List.of("server", "payments", "reports")) {
-      certificates.issued(
-          name, "CN=" + name, "-validity", "365", "-ext", "SAN=IP:127.0.0.1,DNS:localhost");
+    certificates.issued("server", "CN=server", serverExtensions());
+    for (String tenant : List.of("payments", "reports")) {
+      certificates.issued(tenant, "CN=" + tenant, "-validity", "365");
     }
     certificates.trustStore("trusted", Certificates.CA);
     for (int server = 0; server < 3; server++) {
       start(server);
     }
     awaitServing();
+  }
+
+  /** The options of keytool that the page asks for, for a server on this machine. */
+  private static String[] serverExtensions() throws IOException {
+    return Pattern.compile("`(-ext .*?)`")
+        .matcher(Files.readString(PAGE))
+        .results()
+        .findFirst()
+        .orElseThrow()
+        .group(1)
+        .replace("HOST", "localhost")
+        .replace("ADDRESS", "127.0.0.1")
+        .split(" ", -1);
   }
 
   private void start(int server) throws Exception {
@@ -137,7 +150,7 @@ final class AdministratorPageTest {
       config =
           config.replace(
               "zk" + (i + 1) + ".example.com:2888:3888",
-              "127.0.0.1:" + peerPorts.get(2 * i) + ":" + peerPorts.get(2 * i + 1));
+              "localhost:" + peerPorts.get(2 * i) + ":" + peerPorts.get(2 * i + 1));
     }
     assertThat(config).doesNotContain("example.com");
     Path file =
