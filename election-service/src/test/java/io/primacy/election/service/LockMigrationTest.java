@@ -18,6 +18,8 @@ import io.primacy.election.spi.Environment;
 import io.primacy.election.spi.EventLoop;
 import io.primacy.election.tck.sim.SimulatedStore;
 import io.primacy.election.tck.sim.VirtualTime;
+import io.primacy.testing.Seeds;
+import io.primacy.testing.ShiftInFailures;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -32,17 +34,19 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 
 /**
  * Two nodes are updated one after the other, from an old lock to Primacy and back, while both write
  * whenever they may. Time is virtual, and the number of leaders is checked after every event.
  */
+@ExtendWith(ShiftInFailures.class)
 class LockMigrationTest {
 
   private static final int RUNS = 50;
   private static final Duration SOON = Duration.ofSeconds(30);
 
-  private final VirtualTime time = VirtualTime.seeded(1);
+  private final VirtualTime time = VirtualTime.seeded(Seeds.shifted(1));
   private final SimulatedStore store = SimulatedStore.in(time);
   private final Elections elections = store.elections("n1");
   private final Recorder contender = new Recorder();
@@ -339,9 +343,9 @@ class LockMigrationTest {
     private boolean twoLeaders;
 
     Rollout(int seed) {
-      time = VirtualTime.seeded(seed);
+      time = VirtualTime.seeded(Seeds.shifted(seed));
       store = SimulatedStore.in(time);
-      random = new SplittableRandom(seed);
+      random = new SplittableRandom(Seeds.shifted(seed));
       nodes = new Node[] {new Node("n1", this), new Node("n2", this)};
     }
 

@@ -22,6 +22,8 @@ import io.primacy.election.tck.internal.timing.LoadMeter;
 import io.primacy.election.tck.internal.timing.MachineLoad;
 import io.primacy.election.tck.sim.SimulatedStore;
 import io.primacy.election.tck.sim.VirtualTime;
+import io.primacy.testing.Seeds;
+import io.primacy.testing.ShiftInFailures;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -38,6 +40,7 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -45,6 +48,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.junit.platform.testkit.engine.EngineExecutionResults;
 
 /** Reports and failures of the kit. */
+@ExtendWith(ShiftInFailures.class)
 class KitTest {
 
   @TempDir Path reports;
@@ -58,7 +62,7 @@ class KitTest {
   @ValueSource(longs = {2, 3, 4, 5, 6, 7, 8, 9, 10})
   @Tag("slow")
   void theSimulatedStorePassesInVirtualTimeWhateverTheSeed(long seed) throws Exception {
-    Whole.seed = seed;
+    Whole.seed = Seeds.shifted(seed);
 
     run(Whole.class, "*");
 

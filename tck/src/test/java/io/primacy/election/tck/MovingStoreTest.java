@@ -8,9 +8,12 @@ import io.primacy.election.tck.sim.MovingProvider;
 import io.primacy.election.tck.sim.MovingProvider.Situation;
 import io.primacy.election.tck.sim.SimulatedStore;
 import io.primacy.election.tck.sim.VirtualTime;
+import io.primacy.testing.Seeds;
+import io.primacy.testing.ShiftInFailures;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -18,6 +21,7 @@ import org.junit.platform.testkit.engine.EngineTestKit;
 import org.junit.platform.testkit.engine.Events;
 
 /** The two stores of a move follow the specification of one store, in every phase. */
+@ExtendWith(ShiftInFailures.class)
 class MovingStoreTest {
 
   @TempDir Path reports;
@@ -55,7 +59,7 @@ class MovingStoreTest {
 
     @Override
     protected BackendHarness harness() {
-      return new SimulatedHarness(VirtualTime.seeded(1)) {
+      return new SimulatedHarness(VirtualTime.seeded(Seeds.shifted(1))) {
         private final ElectionProvider moving =
             new MovingProvider((SimulatedStore) super.provider(), situation);
 

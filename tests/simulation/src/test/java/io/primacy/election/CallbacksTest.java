@@ -11,6 +11,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.primacy.election.tck.sim.ManualStore;
 import io.primacy.election.tck.sim.VirtualTime;
+import io.primacy.testing.Seeds;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -126,7 +127,7 @@ class CallbacksTest {
 
   @Test
   void aContenderThatNeverReturnsLosesItsLeadershipOnTime() {
-    VirtualTime time = VirtualTime.seeded(1);
+    VirtualTime time = VirtualTime.seeded(Seeds.shifted(1));
     Timing timing = ThreadedCluster.SHORT;
     ManualStore.Connection unreachable = new ManualStore().connect();
     Elections lost = Elections.open(ThreadedCluster.config("n3", unreachable, timing), time);

@@ -10,6 +10,7 @@ import io.primacy.election.spi.Environment;
 import io.primacy.election.tck.sim.SimulatedStore;
 import io.primacy.election.tck.sim.VirtualTime;
 import io.primacy.testing.OwnThread;
+import io.primacy.testing.Seeds;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.time.Duration;
@@ -39,7 +40,7 @@ class CallsDuringCloseTest {
 
   @Test
   void aGroupThatIsJoinedBeforeTheLoopHasBegunToCloseIsLeftAgain() {
-    VirtualTime time = VirtualTime.seeded(1);
+    VirtualTime time = VirtualTime.seeded(Seeds.shifted(1));
     try (SimulatedStore store = SimulatedStore.in(time)) {
       Elections node = store.elections("n1");
       store.holdRequests();
@@ -57,7 +58,8 @@ class CallsDuringCloseTest {
   void everyAsynchronousCallCompletes() throws Exception {
     for (int seed = 0; seed < 30; seed++) {
       try (SimulatedStore store = SimulatedStore.in(Environment.system())) {
-        Map<String, CompletableFuture<?>> stages = race(store.elections("n1"), new Random(seed));
+        Map<String, CompletableFuture<?>> stages =
+            race(store.elections("n1"), new Random(Seeds.shifted(seed)));
 
         await("the stages of seed " + seed)
             .atMost(PATIENCE)

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.primacy.election.tck.sim.SimulatedStore;
 import io.primacy.election.tck.sim.VirtualTime;
+import io.primacy.testing.Seeds;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -20,7 +21,7 @@ class DistantNodeTest {
 
   private static final Duration LEASE = SimulatedStore.LEASE;
 
-  private final VirtualTime time = VirtualTime.seeded(1);
+  private final VirtualTime time = VirtualTime.seeded(Seeds.shifted(1));
   private final SimulatedStore store = SimulatedStore.in(time);
   private final List<Throwable> failures = new ArrayList<>();
   private int nearGrants;

@@ -14,6 +14,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.primacy.election.spi.ElectionBackend.RecordKey;
 import io.primacy.election.tck.sim.ManualStore;
 import io.primacy.election.tck.sim.VirtualTime;
+import io.primacy.testing.Seeds;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -191,7 +192,7 @@ class HandoverAndCloseTest {
 
   @Test
   void aCloseWithoutTheStoreEndsAtItsLimits() {
-    VirtualTime time = VirtualTime.seeded(1);
+    VirtualTime time = VirtualTime.seeded(Seeds.shifted(1));
     Timing timing = ThreadedCluster.SHORT;
     ManualStore.Connection silent = new ManualStore().connect();
     Elections node = Elections.open(ThreadedCluster.config("n4", silent, timing), time);

@@ -15,6 +15,7 @@ import io.primacy.election.spi.Registration;
 import io.primacy.election.tck.sim.SimulatedStore;
 import io.primacy.election.tck.sim.TestProvider;
 import io.primacy.election.tck.sim.VirtualTime;
+import io.primacy.testing.Seeds;
 import java.lang.management.ManagementFactory;
 import java.lang.management.MemoryType;
 import java.time.Duration;
@@ -39,7 +40,7 @@ class LockLoadTest {
 
   private static final Duration LEASE = SimulatedStore.LEASE;
 
-  private final VirtualTime time = VirtualTime.seeded(1);
+  private final VirtualTime time = VirtualTime.seeded(Seeds.shifted(1));
   private final SimulatedStore store = SimulatedStore.in(time);
   private final EventLoop timers = time.newLoop("connection");
   private final Map<RecordKey, Integer> sizes = new HashMap<>();

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.primacy.election.tck.sim.SimulatedStore;
 import io.primacy.election.tck.sim.VirtualTime;
+import io.primacy.testing.Seeds;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -22,9 +23,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** If all contenders want the same free keys, one of them wins, however short their waits are. */
 class LockRaceTest {
 
-  private final VirtualTime time = VirtualTime.seeded(1);
+  private final VirtualTime time = VirtualTime.seeded(Seeds.shifted(1));
   private final SimulatedStore store = SimulatedStore.in(time);
-  private final Random random = new Random(1);
+  private final Random random = new Random(Seeds.shifted(1));
   private final List<Locks> nodes = IntStream.range(0, 4).mapToObj(this::node).toList();
 
   private Locks node(int number) {

@@ -6,6 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.primacy.election.core.shards.Assignment.Member;
 import io.primacy.election.core.shards.Assignment.Place;
+import io.primacy.testing.Seeds;
+import io.primacy.testing.ShiftInFailures;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -25,7 +27,9 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 
+@ExtendWith(ShiftInFailures.class)
 final class AssignmentTest {
 
   private static final Map<String, Integer> THOUSAND =
@@ -103,7 +107,7 @@ final class AssignmentTest {
   @Test
   void theRuleIsCompleteStableAndIndependentOfTheOrder() {
     for (int seed = 0; seed < 400; seed++) {
-      Random random = new Random(new SplittableRandom(seed).nextLong());
+      Random random = new Random(new SplittableRandom(Seeds.shifted(seed)).nextLong());
       Map<String, Member> members = new TreeMap<>();
       IntStream.rangeClosed(1, 1 + random.nextInt(8))
           .forEach(

@@ -11,6 +11,8 @@ import io.primacy.election.ElectionsConfig;
 import io.primacy.election.Leadership;
 import io.primacy.election.spi.ElectionBackend.RecordKey;
 import io.primacy.election.spi.ElectionBackend.StoredRecord;
+import io.primacy.testing.Seeds;
+import io.primacy.testing.ShiftInFailures;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.LinkedHashMap;
@@ -25,14 +27,16 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Instances that are killed neither stay in the record nor keep the living ones from leading. */
+@ExtendWith(ShiftInFailures.class)
 class DeadCandidatesTest {
 
   private static final Duration LEASE = SimulatedStore.LEASE;
   private static final RecordKey LEDGER = new RecordKey("elections", "ledger");
 
-  private final VirtualTime time = VirtualTime.seeded(7);
+  private final VirtualTime time = VirtualTime.seeded(Seeds.shifted(7));
   private final SimulatedStore store = SimulatedStore.in(time);
   private final Map<String, Elections> running = new LinkedHashMap<>();
   private final Logger peers = Logger.getLogger("io.primacy.election.core.session.Peers");

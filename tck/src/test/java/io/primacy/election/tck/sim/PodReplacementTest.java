@@ -7,6 +7,8 @@ import io.primacy.election.Candidacy;
 import io.primacy.election.Elections;
 import io.primacy.election.ElectionsConfig;
 import io.primacy.election.spi.ElectionBackend.RecordKey;
+import io.primacy.testing.Seeds;
+import io.primacy.testing.ShiftInFailures;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -17,8 +19,10 @@ import java.util.Set;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Replaced pods of a deployment leave no session records behind. */
+@ExtendWith(ShiftInFailures.class)
 class PodReplacementTest {
 
   private static final int REPLICAS = 3;
@@ -31,9 +35,9 @@ class PodReplacementTest {
 
   private record Pod(Machine machine, Elections elections) {}
 
-  private final VirtualTime time = VirtualTime.seeded(7);
+  private final VirtualTime time = VirtualTime.seeded(Seeds.shifted(7));
   private final SimulatedStore store = SimulatedStore.in(time);
-  private final Random random = new Random(7);
+  private final Random random = new Random(Seeds.shifted(7));
 
   @Test
   @Tag("slow")

@@ -10,19 +10,23 @@ import io.primacy.election.ElectionsConfig;
 import io.primacy.election.Leadership;
 import io.primacy.election.spi.ElectionBackend;
 import io.primacy.election.spi.ElectionBackend.RecordKey;
+import io.primacy.testing.Seeds;
+import io.primacy.testing.ShiftInFailures;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A store that answers late is not taken for one that does not answer. */
+@ExtendWith(ShiftInFailures.class)
 class SlowStoreTest {
 
   private static final Duration LEASE = SimulatedStore.LEASE;
   private static final Duration SHORTEST = Duration.ofSeconds(1);
 
-  private final VirtualTime time = VirtualTime.seeded(7);
+  private final VirtualTime time = VirtualTime.seeded(Seeds.shifted(7));
   private final SimulatedStore store = SimulatedStore.in(time);
 
   @Test

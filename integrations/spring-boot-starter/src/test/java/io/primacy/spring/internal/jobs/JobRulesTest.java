@@ -14,6 +14,8 @@ import io.primacy.spring.internal.jobs.JobRules.Moment;
 import io.primacy.spring.internal.jobs.JobSchedule.Cron;
 import io.primacy.spring.internal.jobs.JobSchedule.Every;
 import io.primacy.spring.internal.methods.JobCall.Outcome;
+import io.primacy.testing.Seeds;
+import io.primacy.testing.ShiftInFailures;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneId;
@@ -23,9 +25,11 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.springframework.scheduling.support.CronTrigger;
 
 /** Which jobs run, and which runs are missed, whatever happens to the leaders. */
+@ExtendWith(ShiftInFailures.class)
 final class JobRulesTest {
 
   private static final long SECOND = 1_000;
@@ -368,7 +372,7 @@ final class JobRulesTest {
     long now = START;
 
     History(long seed, JobRules rules, long skew) {
-      this.random = new Random(seed);
+      this.random = new Random(Seeds.shifted(seed));
       this.rules = rules;
       this.skew = skew;
     }
@@ -417,7 +421,8 @@ final class JobRulesTest {
   @Test
   void noPeriodContainsTwoRunsAndNoLeaderWaitsLonger() {
     for (long seed = 0; seed < 1_000; seed++) {
-      Duration period = Duration.ofMinutes(1 + new Random(seed).nextInt(3 * 24 * 60));
+      Duration period =
+          Duration.ofMinutes(1 + new Random(Seeds.shifted(seed)).nextInt(3 * 24 * 60));
       boolean afterEnd = seed % 2 == 0;
       JobRules rules = new JobRules(Every.of(period, afterEnd, Duration.ZERO), false, false);
       History history = new History(seed, rules, 20 * SECOND);

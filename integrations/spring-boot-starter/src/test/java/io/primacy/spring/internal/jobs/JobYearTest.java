@@ -11,6 +11,8 @@ import io.primacy.spring.internal.jobs.JobRules.Notice;
 import io.primacy.spring.internal.jobs.JobSchedule.Cron;
 import io.primacy.spring.internal.jobs.JobSchedule.Every;
 import io.primacy.spring.internal.methods.JobCall.Outcome;
+import io.primacy.testing.Seeds;
+import io.primacy.testing.ShiftInFailures;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneId;
@@ -27,6 +29,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.scheduling.support.CronExpression;
@@ -37,6 +40,7 @@ import org.springframework.scheduling.support.CronTrigger;
  * Every due run happens exactly once, or is reported with the reason.
  */
 @Tag("slow")
+@ExtendWith(ShiftInFailures.class)
 final class JobYearTest {
 
   private static final long SECOND = 1_000;
@@ -129,7 +133,7 @@ final class JobYearTest {
     private Optional<Result> cut = Optional.empty(); // A run that the next leader must deal with.
 
     Year(JobSchedule schedule, int seed, boolean mixed) {
-      this.random = new Random(seed);
+      this.random = new Random(Seeds.shifted(seed));
       this.rules = new JobRules(schedule, seed % 2 == 1, seed % 4 >= 2);
       this.released =
           new ReleasedJobRules(schedule, rules.makesUpMissed(), rules.repeatsUnfinished());

@@ -8,6 +8,7 @@ import io.primacy.election.core.record.ElectionRecord;
 import io.primacy.election.core.record.SessionRecord;
 import io.primacy.election.core.record.UnreadableRecordException;
 import io.primacy.election.spi.ElectionBackend.StoredRecord;
+import io.primacy.testing.Seeds;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -201,7 +202,7 @@ class DamagedRecordTest {
 
   @Test
   void noDamageCausesAnythingElse() {
-    Random random = new Random(11);
+    Random random = new Random(Seeds.shifted(11));
     List<Integer> unreadable = new ArrayList<>(List.of(0, 0));
     for (int i = 0; i < 10_000; i++) {
       byte[] bytes = (i % 2 == 0 ? ELECTION : SESSION).getBytes(UTF_8);

@@ -7,12 +7,14 @@ import static io.primacy.election.core.node.LockChecker.ORPHAN;
 import static io.primacy.election.core.node.LockChecker.TOKEN;
 import static io.primacy.election.core.node.LockChecker.TWO_HOLDERS;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.primacy.election.LastRecovery;
 import io.primacy.election.core.node.LockSimulation.World;
 import io.primacy.election.core.safety.Lease;
 import io.primacy.election.core.safety.LockSafety;
 import io.primacy.election.core.safety.Peer;
+import io.primacy.testing.NeedsItsSeeds;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -42,6 +44,7 @@ class LockSimulationTest {
   @Test
   @Tag("soak")
   void noneOfManySeedsBreaksAPropertyOfLocks() {
+    assumeTrue(Long.getLong("simulation.seeds") == null, "the seeds are given");
     requireSound(World.FAULTS, 1, 10_000);
     requireSound(World.DELETIONS, 1, 500);
     requireSound(World.RECOVERIES, 1, 1_000);
@@ -76,6 +79,7 @@ class LockSimulationTest {
   @ParameterizedTest
   @MethodSource
   @Tag("slow")
+  @NeedsItsSeeds
   void eachWrongPremiseIsFound(Mutant mutant) {
     Optional<Long> found =
         LongStream.range(mutant.seed(), mutant.seed() + SEARCHED_SEEDS)

@@ -9,6 +9,7 @@ import io.primacy.election.core.record.StoreState;
 import io.primacy.election.core.safety.MoveSafety;
 import io.primacy.election.spi.ElectionBackend.RecordKey;
 import io.primacy.election.spi.ElectionBackend.StoredRecord;
+import io.primacy.testing.NeedsItsSeeds;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -61,6 +62,7 @@ class MoveSimulationTest {
   }
 
   @Test
+  @NeedsItsSeeds
   void aMarkThatIgnoresALaterWriteIsDetected() {
     requireDetected(
         new MoveSafety() {
@@ -75,6 +77,7 @@ class MoveSimulationTest {
   }
 
   @Test
+  @NeedsItsSeeds
   void aMoveWithoutKeyListsIsDetected() {
     requireDetected(
         new MoveSafety() {
@@ -87,6 +90,7 @@ class MoveSimulationTest {
 
   @Test
   @Tag("soak")
+  @NeedsItsSeeds
   void followingAMarkIntoAnyStoreIsDetected() {
     requireDetected(
         new MoveSafety() {
@@ -98,6 +102,7 @@ class MoveSimulationTest {
   }
 
   @Test
+  @NeedsItsSeeds
   void aBaseThatEndsWithTheMoveIsDetected() {
     requireDetected(
         new MoveSafety() {
@@ -110,6 +115,7 @@ class MoveSimulationTest {
 
   @Test
   @Tag("soak")
+  @NeedsItsSeeds
   void aCopyThatNeedsNoPlaceholderIsDetected() {
     requireDetected(
         new MoveSafety() {
@@ -122,6 +128,7 @@ class MoveSimulationTest {
   }
 
   @Test
+  @NeedsItsSeeds
   void versionsAboveTheCeilingAreDetected() {
     requireDetected(
         MoveSimulation::hasJump,

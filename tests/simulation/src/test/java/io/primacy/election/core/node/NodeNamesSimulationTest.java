@@ -9,6 +9,7 @@ import io.primacy.election.SessionView.State;
 import io.primacy.election.Timing;
 import io.primacy.election.tck.sim.FaultyStore;
 import io.primacy.election.tck.sim.SeededScheduler;
+import io.primacy.testing.NeedsItsSeeds;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -37,11 +38,13 @@ class NodeNamesSimulationTest {
   }
 
   @Test
+  @NeedsItsSeeds
   void aStoreThatIgnoresVersionsIsDetected() {
     assertDetected(Mutations.of(Mutations.Defect.STORE_IGNORES_VERSIONS));
   }
 
   @Test
+  @NeedsItsSeeds
   void aNameThatIsTakenTooEarlyIsDetected() {
     assertDetected(Mutations.of(new Mutations.NoPatience()));
   }

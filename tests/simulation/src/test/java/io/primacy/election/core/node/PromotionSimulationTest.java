@@ -20,6 +20,7 @@ import io.primacy.election.core.record.SessionRecord;
 import io.primacy.election.core.safety.RecoverySafety;
 import io.primacy.election.spi.StoreRecovery.Policy;
 import io.primacy.election.spi.StoreRecovery.VersionClock;
+import io.primacy.testing.NeedsItsSeeds;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashSet;
@@ -74,6 +75,7 @@ class PromotionSimulationTest {
 
   @ParameterizedTest
   @MethodSource
+  @NeedsItsSeeds
   void eachWrongPremiseIsFound(Scenario scenario, RecoverySafety wrong) {
     assertThrows(
         Unsafe.class,

@@ -3,6 +3,7 @@ package io.primacy.election.core.node;
 import io.primacy.election.Timing;
 import io.primacy.election.core.session.LeaseRules;
 import io.primacy.election.core.session.LeaseRules.Choice;
+import io.primacy.testing.Seeds;
 import java.util.SplittableRandom;
 import java.util.function.Function;
 
@@ -16,7 +17,7 @@ final class RandomLeases implements Function<LeaseRules.State, Choice> {
   private int parts = PARTS;
 
   RandomLeases(long seed, Timing timing) {
-    this.random = new SplittableRandom(seed);
+    this.random = new SplittableRandom(Seeds.shifted(seed));
     this.timing = timing;
   }
 

@@ -18,6 +18,7 @@ import io.primacy.election.spi.StoreRecovery.Findings;
 import io.primacy.election.spi.StoreRecovery.Policy;
 import io.primacy.election.spi.StoreRecovery.Servers;
 import io.primacy.election.spi.StoreRecovery.VersionClock;
+import io.primacy.testing.NeedsItsSeeds;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
@@ -57,6 +58,7 @@ class RecoverySimulationTest {
   @ParameterizedTest
   @MethodSource
   @Tag("slow")
+  @NeedsItsSeeds
   void eachWrongStepIsFound(RecoverySafety wrong) {
     assertThrows(
         RecoveryCluster.Unsafe.class,

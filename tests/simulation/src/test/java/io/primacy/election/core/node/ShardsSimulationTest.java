@@ -13,6 +13,7 @@ import io.primacy.election.core.shards.ShardMutants;
 import io.primacy.election.core.shards.ShardRules;
 import io.primacy.election.spi.ElectionBackend.RecordKey;
 import io.primacy.election.tck.sim.SeededScheduler;
+import io.primacy.testing.NeedsItsSeeds;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -505,6 +506,7 @@ class ShardsSimulationTest {
 
   @ParameterizedTest(name = "{0}")
   @MethodSource
+  @NeedsItsSeeds
   void eachWrongDecisionBreaksAPromise(ShardRules wrong, Set<String> promises) {
     boolean detected =
         PROMISE_SEEDS.stream()
@@ -530,6 +532,7 @@ class ShardsSimulationTest {
   }
 
   @Test
+  @NeedsItsSeeds
   void twoOwnersAreDetected() {
     Mutations impatient = Mutations.of(new Mutations.Impatient());
     assertTrue(

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.primacy.election.core.node.Mutations.Defect;
 import io.primacy.election.core.node.Simulation.Scenario;
 import io.primacy.election.core.safety.Safety;
+import io.primacy.testing.NeedsItsSeeds;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.Set;
@@ -21,6 +22,7 @@ import org.junit.jupiter.api.TestFactory;
  * simulation changes and the seed no longer does, the test searches for another one and prints it.
  */
 @Tag("slow")
+@NeedsItsSeeds
 class SimulationMutantsTest {
 
   private static final long SEARCHED_SEEDS = 20_000;

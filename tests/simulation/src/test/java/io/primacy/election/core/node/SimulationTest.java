@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.primacy.election.core.node.Simulation.Scenario;
+import io.primacy.testing.Seeds;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -130,6 +131,8 @@ class SimulationTest {
         .append(" -Dsimulation.seeds=1")
         .append(" -Dsimulation.first=")
         .append(seed)
+        .append(' ')
+        .append(Seeds.option())
         .append('\n');
     simulation.checker().notes().forEach(note -> text.append(note).append('\n'));
     return text.append(simulation.describe()).toString();

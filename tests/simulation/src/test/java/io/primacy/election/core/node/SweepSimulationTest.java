@@ -13,6 +13,7 @@ import io.primacy.election.core.record.SessionRecord;
 import io.primacy.election.core.recovery.SuspectRecords;
 import io.primacy.election.core.safety.Safety;
 import io.primacy.election.spi.ElectionBackend.StoredRecord;
+import io.primacy.testing.NeedsItsSeeds;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -32,6 +33,7 @@ class SweepSimulationTest {
   }
 
   @Test
+  @NeedsItsSeeds
   void judgingASessionByTheOwnLeaseIsDetected() {
     Safety wrong =
         new Safety() {
@@ -44,6 +46,7 @@ class SweepSimulationTest {
   }
 
   @Test
+  @NeedsItsSeeds
   void overlookingARenewalIsDetected() {
     Safety wrong =
         new Safety() {
@@ -56,6 +59,7 @@ class SweepSimulationTest {
   }
 
   @Test
+  @NeedsItsSeeds
   void relyingOnANodeThatDoesNotSweepIsDetected() {
     Safety wrong =
         new Safety() {
@@ -103,6 +107,7 @@ class SweepSimulationTest {
   }
 
   @Test
+  @NeedsItsSeeds
   void closingSessionsInAStoreThatNeedsARecoveryIsDetected() {
     assertThatThrownBy(() -> splitBrain(false)).isInstanceOf(Unsafe.class);
   }

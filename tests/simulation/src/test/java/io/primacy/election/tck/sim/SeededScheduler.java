@@ -1,5 +1,6 @@
 package io.primacy.election.tck.sim;
 
+import io.primacy.testing.Seeds;
 import java.util.SplittableRandom;
 import java.util.random.RandomGenerator;
 
@@ -16,7 +17,7 @@ public final class SeededScheduler {
 
   public SeededScheduler(long seed) {
     // The first numbers of java.util.Random are almost the same for neighbouring seeds.
-    random = new SplittableRandom(seed);
+    random = new SplittableRandom(Seeds.shifted(seed));
   }
 
   /** The time since the start of the run. */
