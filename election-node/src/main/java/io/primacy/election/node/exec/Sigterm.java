@@ -41,7 +41,7 @@ final class Sigterm {
       warnings.accept(
           "Cannot send SIGTERM to process "
               + pid
-              + " of the program, so it is killed at the drain limit unless it ends by itself."
+              + " of the program, so it cannot shut down cleanly."
               + " Either it has changed its user and this node lacks CAP_KILL, or"
               + " ProtectProc=invisible hides it. Correct the unit as in docs/start/exec.md.");
     }
