@@ -1,6 +1,5 @@
 package io.primacy.election.core.move;
 
-import io.primacy.election.LastRecovery;
 import io.primacy.election.core.record.RecoveryRecord;
 import io.primacy.election.core.record.StoreState;
 import io.primacy.election.core.record.StoreState.Phase;
@@ -129,10 +128,5 @@ public final class MoveRules {
     return state.withGuard(
         state.isGuarded()
             && paths.stream().filter(path -> path.startsWith(prefix)).allMatch(own::contains));
-  }
-
-  /** Whether an operator has allowed a recovery. Every release words this evidence the same way. */
-  public static boolean wasAccepted(LastRecovery recovery) {
-    return recovery.evidence().contains(" accepted the server: ");
   }
 }

@@ -3,6 +3,7 @@ package io.primacy.election.core.move;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.primacy.election.core.record.MoveMark;
+import io.primacy.election.core.record.RecoveryProgress;
 import io.primacy.election.core.record.RecoveryRecord;
 import io.primacy.election.core.record.StoreState;
 import io.primacy.election.spi.BackendException;
@@ -106,7 +107,7 @@ record Reservation(TrackedStore old, TrackedStore next, MoveContext context) {
     return RecoveryRecord.FORMAT
         .decoder()
         .tryDecode(inNext.value())
-        .filter(recovery -> !cameWithTheMove && !MoveRules.wasAccepted(recovery))
+        .filter(recovery -> !cameWithTheMove && !RecoveryProgress.isAcceptance(recovery.evidence()))
         .map(recovery -> new Unattended(inNext.version(), recovery.floor()));
   }
 

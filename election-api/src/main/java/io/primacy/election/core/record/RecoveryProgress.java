@@ -1,5 +1,6 @@
 package io.primacy.election.core.record;
 
+import io.primacy.election.Actor;
 import java.util.Collections;
 import java.util.Optional;
 import java.util.Set;
@@ -40,6 +41,9 @@ public record RecoveryProgress(
    */
   public record Floor(long version, long wallMillis) {}
 
+  /* Stored in the evidence, so every release must use the same words. */
+  private static final String ACCEPTED = " accepted the server: ";
+
   private static final String RECOVERING = "recovering";
   private static final String PREVIOUS = "previous";
   private static final String EVIDENCE = "evidence";
@@ -48,6 +52,15 @@ public record RecoveryProgress(
 
   public RecoveryProgress {
     previous = Collections.unmodifiableSet(new TreeSet<>(previous));
+  }
+
+  /** The evidence that an operator has allowed the recovery. */
+  public static String acceptedBy(Actor operator) {
+    return operator.name() + ACCEPTED + operator.reason();
+  }
+
+  public static boolean isAcceptance(String evidence) {
+    return evidence.contains(ACCEPTED);
   }
 
   public RecoveryProgress withRemembered(long version) {
