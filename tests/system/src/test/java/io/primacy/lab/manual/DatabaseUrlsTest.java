@@ -37,20 +37,34 @@ class DatabaseUrlsTest {
   private static final Pattern SEVERAL_SERVERS =
       Pattern.compile("(?<!postgres\\.url = \")jdbc:postgresql://[^/\\s]*,[^\\s\"`]*");
 
+  /* Primacy sets the timeouts for the URLs in its own settings. */
+  private static final Pattern OF_A_POOL =
+      Pattern.compile("(?<!url = \")jdbc:\\w+://[^/\\s]*,[^\\s\"`]*");
+
   @Test
   void everyUrlWithSeveralServersHasTheOptions() throws IOException {
+    assertThat(urls(SEVERAL_SERVERS))
+        .isNotEmpty()
+        .allSatisfy(url -> assertThat(url).contains(OPTIONS));
+  }
+
+  @Test
+  void everyPoolWithAStandbyHasASocketTimeout() throws IOException {
+    assertThat(urls(OF_A_POOL))
+        .isNotEmpty()
+        .allSatisfy(url -> assertThat(url).contains("socketTimeout="));
+  }
+
+  private static List<String> urls(Pattern kind) throws IOException {
     List<String> urls = new ArrayList<>();
     for (String place : List.of("README.md", "docs", "examples")) {
       try (Stream<Path> files = Files.walk(Path.of("../..", place))) {
         for (Path file : files.filter(DatabaseUrlsTest::isSource).toList()) {
-          SEVERAL_SERVERS
-              .matcher(Files.readString(file))
-              .results()
-              .forEach(url -> urls.add(url.group()));
+          kind.matcher(Files.readString(file)).results().forEach(url -> urls.add(url.group()));
         }
       }
     }
-    assertThat(urls).isNotEmpty().allSatisfy(url -> assertThat(url).contains(OPTIONS));
+    return urls;
   }
 
   @Test
