@@ -30,7 +30,10 @@ public enum EndReason {
    */
   FENCED,
 
-  /** The store names another leader or a higher token. */
+  /**
+   * The store names another leader or a higher token, or {@link LeaderElection#raiseAbove} has
+   * ruled out this token.
+   */
   SUPERSEDED,
 
   /** The record of the election was deleted or damaged. */

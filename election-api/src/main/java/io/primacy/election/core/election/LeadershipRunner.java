@@ -270,7 +270,7 @@ public final class LeadershipRunner {
       case CONTENDER_FAILED -> "its work failed";
       case LEASE_EXPIRED -> "it could not renew its session";
       case FENCED -> "its session was closed or replaced by another process";
-      case SUPERSEDED -> "the store names another leader, or a higher token";
+      case SUPERSEDED -> "the store or a fenced resource no longer accepts its token";
       case RECORD_LOST -> "the record of the election was deleted or cannot be read";
       case FAILED -> "its event loop failed";
     };

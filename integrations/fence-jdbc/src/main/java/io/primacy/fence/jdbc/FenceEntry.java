@@ -29,11 +29,15 @@ public final class FenceEntry {
     T in(Connection connection) throws Exception;
   }
 
+  interface GuardedWork<T extends @Nullable Object> {
+    T in(Connection connection, FenceTable.Transaction guarded) throws Exception;
+  }
+
   private final DataSource source;
   private final String election;
   private final FenceTable.Row row;
   private final CommitTracker tracker = new CommitTracker();
-  private volatile Runnable refused = () -> {}; // Called for each transaction that is refused.
+  private final Rejections rejections;
   private volatile @Nullable Leadership leadership; // Unknown if only a token entered.
   private volatile boolean endsIdleTransactions; // Cached after the first check.
   private volatile boolean noLeaderWaits; // As seen by the last commit.
@@ -42,11 +46,20 @@ public final class FenceEntry {
     this.source = source;
     this.election = election;
     this.row = row;
+    this.rejections = new Rejections(election, row);
   }
 
-  /** Sets what is called when the database refuses a transaction because a later leader entered. */
-  void whenRefused(Runnable report) {
-    refused = report;
+  void reportTo(Rejections.Listener listener) {
+    rejections.reportTo(listener);
+  }
+
+  /** Whether a transaction has found that the database no longer has this entry. */
+  boolean isLost() {
+    return rejections.isEntryLost();
+  }
+
+  FenceLocation location() {
+    return row.location();
   }
 
   void belongsTo(Leadership granted) {
@@ -67,11 +80,9 @@ public final class FenceEntry {
 
   /** Checks that no later leader has entered so far. That is no guard, because it locks nothing. */
   void requireLast(Connection connection) throws SQLException, StaleTokenException {
-    row.requireSame(election, lastRow(connection).orElseThrow(() -> row.missing(election)));
-  }
-
-  private Optional<FenceTable.Row> lastRow(Connection connection) throws SQLException {
-    return FenceTables.of(connection).row(connection, election, row.location());
+    Optional<FenceTable.Row> last =
+        FenceTables.of(connection).row(connection, election, row.location());
+    row.requireSame(election, last.orElseThrow(() -> row.missing(election)));
   }
 
   String election() {
@@ -115,12 +126,12 @@ public final class FenceEntry {
    */
   public void guard(Connection connection) throws SQLException, StaleTokenException {
     requireTransaction(connection);
-    try {
-      FenceTables.of(connection).guardUntilCommit(connection, election, row, tracker);
-    } catch (StaleTokenException e) {
-      refused.run();
-      throw e;
-    }
+    rejections.watch(
+        connection,
+        () -> {
+          FenceTables.of(connection).guardUntilCommit(connection, election, row, tracker);
+          return true;
+        });
   }
 
   /**
@@ -138,12 +149,12 @@ public final class FenceEntry {
   /** Guards a transaction, even one that began in SQL, unknown to the driver. */
   void guardUntilReleased(FenceTable table, Connection connection)
       throws SQLException, StaleTokenException {
-    try {
-      table.guardUntilReleased(connection, election, row);
-    } catch (StaleTokenException e) {
-      refused.run();
-      throw e;
-    }
+    rejections.watch(
+        connection,
+        () -> {
+          table.guardUntilReleased(connection, election, row);
+          return true;
+        });
   }
 
   /**
@@ -184,12 +195,7 @@ public final class FenceEntry {
   FenceTable.Transaction guarded(FenceTable table, Connection connection)
       throws SQLException, StaleTokenException {
     requireTransaction(connection);
-    try {
-      return table.guard(connection, election, row);
-    } catch (StaleTokenException e) {
-      refused.run();
-      throw e;
-    }
+    return rejections.watch(connection, () -> table.guard(connection, election, row));
   }
 
   /**
@@ -226,7 +232,7 @@ public final class FenceEntry {
       table.afterCommit(connection, row);
     } catch (StaleTokenException e) {
       Jdbc.rollback(connection);
-      refused.run();
+      rejections.examine(connection, e);
       throw e;
     } catch (SQLException e) {
       Jdbc.rollback(connection);
@@ -244,17 +250,20 @@ public final class FenceEntry {
    * <p>If the connection is lost during the commit, this method asks the database for the outcome
    * on another one. It trusts a confirmation only if the server has neither restarted nor recovered
    * from a crash since the transaction began: after that, the id of a lost transaction can belong
-   * to another one.
+   * to another one. If the database has a synchronous standby, that standby must confirm the commit
+   * too, within 5 s.
    *
    * @return the result of the work, after its commit is confirmed
    * @throws StaleTokenException if a later leader has entered; the transaction is rolled back
    * @throws SQLException as thrown by the database. The outcome of the commit is unknown only if
-   *     the connection was lost, and the database cannot be asked or has recovered since
+   *     the connection was lost, and the database cannot be asked or has recovered since, or if the
+   *     commit stopped waiting for a synchronous standby that does not answer
    * @throws Exception as thrown by the work; the transaction is rolled back
    */
   @SuppressWarnings("exports") // Callers compile without the annotation's module.
   public <T extends @Nullable Object> T transact(Work<T> work) throws Exception {
-    return transact(requireNonNull(work, "work"), () -> {});
+    requireNonNull(work, "work");
+    return transact((connection, guarded) -> work.in(connection), () -> {});
   }
 
   /**
@@ -263,7 +272,8 @@ public final class FenceEntry {
    *
    * @param mayCommitLater called after a failure if the server may still be executing it
    */
-  <T extends @Nullable Object> T transact(Work<T> work, Runnable mayCommitLater) throws Exception {
+  <T extends @Nullable Object> T transact(GuardedWork<T> work, Runnable mayCommitLater)
+      throws Exception {
     try (Connection connection = source.getConnection()) {
       boolean autoCommit = connection.getAutoCommit();
       connection.setAutoCommit(false);
@@ -283,13 +293,13 @@ public final class FenceEntry {
   }
 
   private <T extends @Nullable Object> T executeAndCommit(
-      Connection connection, Work<T> work, Runnable mayCommitLater) throws Exception {
+      Connection connection, GuardedWork<T> work, Runnable mayCommitLater) throws Exception {
     FenceTable table = FenceTables.of(connection);
     T result;
     FenceTable.Transaction transaction;
     try {
       transaction = guarded(table, connection);
-      result = work.in(connection);
+      result = work.in(connection, transaction);
       if (table.canLoseGuard()) {
         guarded(table, connection);
       }
@@ -301,7 +311,7 @@ public final class FenceEntry {
       throw e;
     }
     try {
-      connection.commit();
+      table.commitGuarded(connection);
     } catch (SQLException e) {
       Jdbc.rollback(connection);
       FenceTable.Outcome outcome = outcomeOf(table, transaction, connection, e);
@@ -325,7 +335,8 @@ public final class FenceEntry {
       Connection failed,
       SQLException failure) {
     try {
-      return ask(failed, connection -> table.outcomeOf(connection, transaction, failure));
+      return ask(
+          failed, connection -> table.outcomeOf(connection, election, row, transaction, failure));
     } catch (SQLException e) {
       failure.addSuppressed(e);
       return FenceTable.Outcome.UNKNOWN;
@@ -335,35 +346,34 @@ public final class FenceEntry {
   /** Throws a more precise exception for a rolled-back transaction, if the row shows the reason. */
   private void explain(Connection failed, Exception failure)
       throws SQLException, StaleTokenException {
-    Optional<FenceTable.Row> last;
     try {
-      last = ask(failed, this::lastRow);
+      ask(
+          failed,
+          connection ->
+              rejections.watch(
+                  connection,
+                  () -> {
+                    requireLast(connection);
+                    return true;
+                  }));
+    } catch (StaleTokenException | FenceTable.MissingRowException precise) {
+      precise.initCause(failure);
+      throw precise;
     } catch (SQLException e) {
       failure.addSuppressed(e);
-      return;
-    }
-    if (last.isEmpty()) {
-      SQLException missing = row.missing(election);
-      missing.initCause(failure);
-      throw missing;
-    }
-    if (!last.get().isSameEntry(row)) {
-      StaleTokenException stale = row.stale(election, last.get());
-      stale.initCause(failure);
-      refused.run();
-      throw stale;
     }
   }
 
-  private interface Query<T> {
-    T ask(Connection connection) throws SQLException;
+  private interface Query<T, X extends Exception> {
+    T ask(Connection connection) throws SQLException, X;
   }
 
   /*
    * Runs a query, on a new connection only if the failed one is closed. Otherwise an exhausted pool
    * would block until its timeout. A new leader may have closed it, and still be entering.
    */
-  private <T> T ask(Connection failed, Query<T> query) throws SQLException {
+  private <T, X extends Exception> T ask(Connection failed, Query<T, X> query)
+      throws SQLException, X {
     if (failed.isClosed()) {
       try (Connection another = source.getConnection()) {
         FenceTables.of(another).awaitForcedEntry(another, election, row, JdbcFence.SETTLING);

@@ -64,6 +64,15 @@ final class FenceLocation {
     return url.equals(urlOf(connection));
   }
 
+  /** Whether the URLs name the same servers and database, whatever their options are. */
+  boolean hasAddressOf(Connection connection) throws SQLException {
+    return withoutOptions(url).equals(withoutOptions(urlOf(connection)));
+  }
+
+  private static String withoutOptions(String url) {
+    return url.replaceFirst("\\?.*", "");
+  }
+
   boolean hasCatalogOf(Connection connection) throws SQLException {
     return catalog.equals(connection.getCatalog());
   }

@@ -42,8 +42,11 @@ interface FenceTable {
     }
 
     StaleTokenException stale(String election, Row last) {
-      return new StaleTokenException(
-          election, new FencingToken(token), new FencingToken(last.token), last.node);
+      FencingToken own = new FencingToken(token);
+      FencingToken found = new FencingToken(last.token);
+      return last.token < token
+          ? StaleTokenException.ofLoss(election, own, found)
+          : new StaleTokenException(election, own, found, last.node);
     }
 
     SQLException missing(String election) {
@@ -65,7 +68,7 @@ interface FenceTable {
 
   /**
    * A guarded transaction: its id, and the server run (since the last restart or crash) in which
-   * that id is unique. MySQL has only the id of its connection.
+   * that id is unique. MySQL has only the ids of its connection and its server.
    */
   record Transaction(long id, String run) {}
 
@@ -99,6 +102,20 @@ interface FenceTable {
 
   Optional<Row> row(Connection connection, String election, FenceLocation location)
       throws SQLException;
+
+  /** Like {@link #row}, but inside a guarded transaction, whose snapshot it must not affect. */
+  default Optional<Row> rowDuringWork(
+      Connection connection, String election, FenceLocation location) throws SQLException {
+    return row(connection, election, location);
+  }
+
+  /** What a {@link Transaction} on this connection would have as its run. */
+  String serverRun(Connection connection) throws SQLException;
+
+  boolean isReplica(Connection connection) throws SQLException;
+
+  /** Whether a guard in the open transaction sees the rows that were committed this long ago. */
+  boolean seesCommitsOlderThan(Connection connection, Duration age) throws SQLException;
 
   /** Where a connection finds the table. */
   FenceLocation locate(Connection connection) throws SQLException;
@@ -175,6 +192,11 @@ interface FenceTable {
   boolean commit(Connection connection, String election, Row mine, boolean inOrder)
       throws SQLException, StaleTokenException;
 
+  /** Commits a guarded transaction, and fails unless the server has plainly confirmed that. */
+  default void commitGuarded(Connection connection) throws SQLException {
+    connection.commit();
+  }
+
   /**
    * Enters in a separate transaction, which waits about this long for other transactions.
    *
@@ -233,6 +255,11 @@ interface FenceTable {
   boolean isOver(Connection connection, Transaction transaction, Row mine) throws SQLException;
 
   /** What became of a transaction whose commit failed. Asks the database if it knows. */
-  Outcome outcomeOf(Connection connection, Transaction transaction, SQLException failure)
+  Outcome outcomeOf(
+      Connection connection,
+      String election,
+      Row mine,
+      Transaction transaction,
+      SQLException failure)
       throws SQLException;
 }

@@ -16,7 +16,8 @@ import java.util.function.Supplier;
  * higher than the highest one in the database.
  *
  * <p>Transactions that the database refuses later, because another leader has entered, are counted:
- * see {@link LeaderElection#refusedWrites}.
+ * see {@link LeaderElection#refusedWrites}. If a transaction finds that the database has lost the
+ * entry, in a failover or a restore, the leadership ends, and the next one enters again.
  *
  * <p>If the database cannot be reached, {@code granted} throws, so that another node can lead.
  */

@@ -1,9 +1,11 @@
 package io.primacy.fence.jdbc;
 
 import java.sql.Connection;
+import java.sql.PreparedStatement;
+import java.sql.ResultSet;
 import java.sql.SQLException;
 
-/** Ends transactions on the application's connections, which may be broken or pooled. */
+/** Helpers for the application's connections, which may be broken or pooled. */
 final class Jdbc {
 
   private static final int ANSWER_SECONDS = 5;
@@ -21,6 +23,15 @@ final class Jdbc {
       connection.setAutoCommit(autoCommit);
     } catch (Throwable e) {
       discard(connection);
+    }
+  }
+
+  /** Runs a query for one value. */
+  static String text(Connection connection, String query) throws SQLException {
+    try (PreparedStatement statement = connection.prepareStatement(query);
+        ResultSet rows = statement.executeQuery()) {
+      rows.next();
+      return String.valueOf(rows.getString(1));
     }
   }
 
@@ -65,6 +76,11 @@ final class Jdbc {
     } catch (SQLException e) {
       return true;
     }
+  }
+
+  /* The states of PostgreSQL and of MySQL. */
+  static boolean reportsMissingTable(SQLException failure) {
+    return "42P01".equals(failure.getSQLState()) || "42S02".equals(failure.getSQLState());
   }
 
   static boolean reportsLostConnection(Throwable failure) {

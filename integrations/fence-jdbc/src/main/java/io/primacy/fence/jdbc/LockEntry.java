@@ -27,10 +27,12 @@ public final class LockEntry {
 
   private final HeldLock lock;
   private final FenceEntry entry;
+  private final ShutOuts shutOuts;
 
-  LockEntry(HeldLock lock, FenceEntry entry) {
+  LockEntry(HeldLock lock, FenceEntry entry, ShutOuts shutOuts) {
     this.lock = lock;
     this.entry = entry;
+    this.shutOuts = shutOuts;
   }
 
   /**
@@ -45,9 +47,17 @@ public final class LockEntry {
     requireNonNull(work, "work");
     try (HeldLock.Pin pin = pin()) {
       try {
-        return entry.transact(work, () -> abandonInDoubt(pin));
+        return entry.transact(
+            (connection, guarded) -> {
+              requireShutOuts(connection, guarded);
+              return work.in(connection);
+            },
+            () -> abandonInDoubt(pin));
       } catch (StaleTokenException e) {
         throw e.election().equals(rowOf(lock)) ? abandon(pin, e) : e; // Or of the work's own fence.
+      } catch (FenceTable.MissingRowException e) {
+        abandonIfEntryIsLost(pin);
+        throw e;
       }
     }
   }
@@ -113,9 +123,11 @@ public final class LockEntry {
     public void check() throws SQLException, StaleTokenException {
       try {
         lastChecked = entry.guarded(FenceTables.of(connection), connection);
+        requireShutOuts(connection, lastChecked);
       } catch (StaleTokenException e) {
         throw abandon(pin, e);
       } catch (FenceTable.MissingRowException e) {
+        abandonIfEntryIsLost(pin);
         throw lastChecked == null && readsFromSnapshot() ? olderSnapshot() : e;
       }
     }
@@ -177,6 +189,19 @@ public final class LockEntry {
     return lock.pin().orElseThrow(() -> ended(lock));
   }
 
+  private void requireShutOuts(Connection connection, FenceTable.Transaction guarded)
+      throws SQLException, StaleTokenException {
+    if (!shutOuts.holdOn(connection, guarded.run(), entry.location(), lock.holder())) {
+      throw StaleTokenException.ofLoss(rowOf(lock), entry.token(), entry.token());
+    }
+  }
+
+  private void abandonIfEntryIsLost(HeldLock.Pin pin) {
+    if (entry.isLost()) {
+      pin.abandon();
+    }
+  }
+
   private void abandonInDoubt(HeldLock.Pin pin) {
     pin.abandon();
     LOG.log(
@@ -207,6 +232,15 @@ public final class LockEntry {
   }
 
   static StaleTokenException refused(HeldLock lock, StaleTokenException cause) {
+    if (cause.isOfLoss()) {
+      return new StaleTokenException(
+          "The database has lost commits, so it no longer protects the "
+              + lock
+              + ". Lock the keys again.",
+          cause.election(),
+          cause.token(),
+          cause.highest());
+    }
     LockHolder holder = lock.holder();
     StaleTokenException refused =
         new StaleTokenException(

@@ -27,9 +27,6 @@ import javax.sql.DataSource;
  */
 public final class LockFence {
 
-  /** Forgetting a row only costs a query. */
-  private static final int MOST_REMEMBERED = 10_000;
-
   /** How much longer than the patience an entry may take before other threads stop waiting. */
   private static final Duration SLOW_ENTRY = Duration.ofSeconds(2);
 
@@ -37,13 +34,14 @@ public final class LockFence {
 
   private final LockRows rows;
   private final EntryTurn turn;
+  private final ShutOuts shutOuts;
 
-  /* Both by the name of the row, and changed only during a turn. */
-  private final Map<String, Long> shutOut = new ConcurrentHashMap<>();
+  /* By the name of the row, and changed only during a turn. */
   private final Map<String, Own> entries = new ConcurrentHashMap<>();
 
   private LockFence(LockRows rows) {
     this.rows = rows;
+    this.shutOuts = new ShutOuts(rows);
     this.turn = new EntryTurn(rows.patience().plus(SLOW_ENTRY));
   }
 
@@ -86,47 +84,24 @@ public final class LockFence {
       throw LockEntry.ended(lock);
     }
     Own own = entries.get(LockRows.of(holder.namespace(), holder.node()));
-    if (own != null && own.generation() == holder.generation() && hasShutOutAll(holder)) {
-      return new LockEntry(lock, own.entry());
+    if (own != null
+        && own.generation() == holder.generation()
+        && !own.entry().isLost()
+        && shutOuts.areDoneFor(holder)) {
+      return new LockEntry(lock, own.entry(), shutOuts);
     }
     turn.take();
     try {
-      shutOutFormerHolders(holder);
-      return new LockEntry(lock, ownEntry(holder));
+      if (entries.values().removeIf(each -> each.entry().isLost())) {
+        shutOuts.forget();
+      }
+      shutOuts.complete(holder);
+      return new LockEntry(lock, ownEntry(holder), shutOuts);
     } catch (StaleTokenException e) {
       lock.pin().ifPresent(HeldLock.Pin::abandon); // So the node goes on with a new generation.
       throw LockEntry.refused(lock, e);
     } finally {
       turn.end();
-    }
-  }
-
-  private boolean hasShutOutAll(LockHolder holder) {
-    return isShutOut(LockRows.ofAllNodes(holder.namespace()), holder.floor())
-        && holder.lost().entrySet().stream()
-            .allMatch(
-                lost -> isShutOut(LockRows.of(holder.namespace(), lost.getKey()), lost.getValue()));
-  }
-
-  private boolean isShutOut(String row, long generation) {
-    return shutOut.getOrDefault(row, 0L) >= generation;
-  }
-
-  private void shutOutFormerHolders(LockHolder holder) throws SQLException {
-    if (shutOut.size() > MOST_REMEMBERED) {
-      shutOut.clear();
-    }
-    String all = LockRows.ofAllNodes(holder.namespace());
-    if (!isShutOut(all, holder.floor())) {
-      rows.shutOutAllNodes(holder, holder.floor());
-      shutOut.put(all, holder.floor());
-    }
-    for (Map.Entry<String, Long> lost : holder.lost().entrySet()) {
-      String row = LockRows.of(holder.namespace(), lost.getKey());
-      if (!isShutOut(row, lost.getValue())) {
-        rows.shutOut(row, lost.getValue(), holder.node());
-        shutOut.put(row, lost.getValue());
-      }
     }
   }
 

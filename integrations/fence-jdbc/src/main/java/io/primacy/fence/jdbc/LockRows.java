@@ -65,7 +65,7 @@ record LockRows(DataSource source, Duration patience, MysqlDurability durability
     return new FencingToken(Math.multiplyExact(2, generation));
   }
 
-  private static FencingToken tokenAgainst(long generation) {
+  static FencingToken tokenAgainst(long generation) {
     return new FencingToken(Math.multiplyExact(2, generation) + 1);
   }
 
@@ -157,6 +157,10 @@ record LockRows(DataSource source, Duration patience, MysqlDurability durability
       }
     }
     return names;
+  }
+
+  String serverRun() throws SQLException {
+    return query(connection -> FenceTables.of(connection).serverRun(connection));
   }
 
   private JdbcFence fence(String name) {

@@ -6,6 +6,7 @@ import static io.primacy.fence.jdbc.MysqlMark.UNTIL_COMMIT;
 import static io.primacy.fence.jdbc.MysqlMark.UNTIL_RELEASE;
 
 import io.primacy.fence.jdbc.FenceTable.Row;
+import io.primacy.fence.jdbc.FenceTable.Transaction;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
@@ -48,7 +49,7 @@ final class MysqlGuard {
   /**
    * @param work what {@link MysqlMark#take} has returned for the mark of the work
    */
-  private record Marks(int work, boolean everGuarded, long session) {}
+  private record Marks(int work, boolean everGuarded, Transaction transaction) {}
 
   private MysqlGuard() {}
 
@@ -61,17 +62,16 @@ final class MysqlGuard {
   }
 
   private static String query(String ifAccepted, String everGuarded) {
-    return ("select token, node, process, %s, if(token = ? and process = ?, %s, null), %s, connection_id()"
-            + " from primacy_fence where election = ? lock in share mode")
+    return ("select token, node, process, %s, if(token = ? and process = ?, %s, null), %s, connection_id(),"
+            + " @@server_id from primacy_fence where election = ? lock in share mode")
         .formatted(ROW.take(0), ifAccepted, everGuarded);
   }
 
-  /** Returns the id of the connection. */
-  static long untilRelease(Connection connection, String election, Row mine)
+  static Transaction untilRelease(Connection connection, String election, Row mine)
       throws SQLException, StaleTokenException {
     Marks marks = lock(connection, GUARD_UNTIL_RELEASE, election, mine);
     requireMarked(marks, election);
-    return marks.session;
+    return marks.transaction;
   }
 
   /**
@@ -150,7 +150,11 @@ final class MysqlGuard {
         throw mine.missing(election);
       }
       last = read(rows);
-      marks = new Marks(rows.getInt(5), rows.getBoolean(6), rows.getLong(7));
+      marks =
+          new Marks(
+              rows.getInt(5),
+              rows.getBoolean(6),
+              new Transaction(rows.getLong(7), rows.getString(8)));
     } catch (SQLException e) {
       throw e.getErrorCode() == CHANGED_SINCE_SNAPSHOT
           ? new SQLTransactionRollbackException(

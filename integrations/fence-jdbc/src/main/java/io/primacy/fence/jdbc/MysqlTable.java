@@ -124,8 +124,19 @@ final class MysqlTable implements FenceTable {
   @Override
   public Optional<Row> row(Connection connection, String election, FenceLocation location)
       throws SQLException {
-    try (PreparedStatement statement =
-            MysqlSession.prepared(connection, location.qualify(ROW), election);
+    return read(connection, location.qualify(ROW), election);
+  }
+
+  /* A plain read would fix the snapshot. */
+  @Override
+  public Optional<Row> rowDuringWork(Connection connection, String election, FenceLocation location)
+      throws SQLException {
+    return read(connection, location.qualify(ROW + " lock in share mode"), election);
+  }
+
+  private static Optional<Row> read(Connection connection, String query, String election)
+      throws SQLException {
+    try (PreparedStatement statement = MysqlSession.prepared(connection, query, election);
         ResultSet rows = statement.executeQuery()) {
       return rows.next() ? Optional.of(MysqlGuard.read(rows)) : Optional.empty();
     } catch (SQLException e) {
@@ -138,6 +149,24 @@ final class MysqlTable implements FenceTable {
               e)
           : e;
     }
+  }
+
+  @Override
+  public String serverRun(Connection connection) throws SQLException {
+    return Jdbc.text(connection, "select @@server_id");
+  }
+
+  /* Some versions of MariaDB show the setting as a word. Aurora's replicas set only the second one. */
+  @Override
+  public boolean isReplica(Connection connection) throws SQLException {
+    return !Jdbc.text(connection, "select concat(@@read_only, @@innodb_read_only)")
+        .matches("(0|OFF)+");
+  }
+
+  /* Locking reads see the latest row at every isolation level. */
+  @Override
+  public boolean seesCommitsOlderThan(Connection connection, Duration age) {
+    return true;
   }
 
   @Override
@@ -175,7 +204,7 @@ final class MysqlTable implements FenceTable {
   @Override
   public Transaction guard(Connection connection, String election, Row mine)
       throws SQLException, StaleTokenException {
-    return new Transaction(MysqlGuard.untilRelease(connection, election, mine), "");
+    return MysqlGuard.untilRelease(connection, election, mine);
   }
 
   @Override
@@ -384,7 +413,12 @@ final class MysqlTable implements FenceTable {
   }
 
   @Override
-  public Outcome outcomeOf(Connection connection, Transaction transaction, SQLException failure) {
+  public Outcome outcomeOf(
+      Connection connection,
+      String election,
+      Row mine,
+      Transaction transaction,
+      SQLException failure) {
     return isOutcomeUnknown(failure) ? Outcome.UNKNOWN : Outcome.ABORTED;
   }
 }

@@ -2,6 +2,7 @@ package io.primacy.fence.jdbc;
 
 import static io.primacy.fence.jdbc.Postgres.prepared;
 import static io.primacy.fence.jdbc.Postgres.run;
+import static io.primacy.fence.jdbc.PostgresOutcome.RUN;
 
 import java.sql.Connection;
 import java.sql.PreparedStatement;
@@ -63,14 +64,6 @@ final class PostgresTable implements FenceTable {
       "with participant as (select from primacy_fence for share) select "
           + PostgresSlots.TAKE
           + " = 1 from primacy_fence f where election = ? and token = ? and process = ?";
-
-  /*
-   * Identifies a server run, and changes with each recovery. When a single backend crashes, the
-   * server restarts the others and keeps its start time, but resets its statistics.
-   */
-  private static final String RUN =
-      "extract(epoch from pg_postmaster_start_time()) || ' '"
-          + " || extract(epoch from pg_stat_get_bgwriter_stat_reset_time())";
 
   private static final String GUARD =
       "select token, node, process, txid_current(), "
@@ -168,10 +161,8 @@ final class PostgresTable implements FenceTable {
           + AdvisoryLock.HOLDERS
           + " l where f.election = ? and f.token < ?) holders";
 
-  private static final String STATUS = "select txid_status(?), coalesce(" + RUN + " = ?, false)";
-
-  private static final String IS_OVER =
-      "select txid_status(?) <> 'in progress' and " + RUN + " = ?";
+  private static final String SEES_COMMITS =
+      "select current_setting('transaction_isolation') like 'read %' or clock_timestamp() - now() < ? * interval '1 millisecond'";
 
   private PostgresTable() {}
 
@@ -191,6 +182,21 @@ final class PostgresTable implements FenceTable {
     } catch (SQLException e) {
       throw explained(e);
     }
+  }
+
+  @Override
+  public String serverRun(Connection connection) throws SQLException {
+    return Jdbc.text(connection, "select " + RUN);
+  }
+
+  @Override
+  public boolean isReplica(Connection connection) throws SQLException {
+    return Postgres.isTrue(connection, "select pg_is_in_recovery()");
+  }
+
+  @Override
+  public boolean seesCommitsOlderThan(Connection connection, Duration age) throws SQLException {
+    return Postgres.isTrue(connection, SEES_COMMITS, age.toMillis());
   }
 
   @Override
@@ -268,7 +274,7 @@ final class PostgresTable implements FenceTable {
         return Optional.empty();
       }
       mine.requireSame(election, read(rows));
-      return Optional.of(new Transaction(rows.getLong(4), rows.getString(5)));
+      return Optional.of(new Transaction(rows.getLong(4), String.valueOf(rows.getString(5))));
     }
   }
 
@@ -481,30 +487,26 @@ final class PostgresTable implements FenceTable {
     return ended;
   }
 
-  /*
-   * After a crash recovery, the server can reuse a lost transaction's id, so "committed" counts
-   * only within the same server run.
-   */
   @Override
-  public Outcome outcomeOf(Connection connection, Transaction transaction, SQLException failure)
+  public void commitGuarded(Connection connection) throws SQLException {
+    PostgresOutcome.commit(connection);
+  }
+
+  @Override
+  public Outcome outcomeOf(
+      Connection connection,
+      String election,
+      Row mine,
+      Transaction transaction,
+      SQLException failure)
       throws SQLException {
-    try (PreparedStatement statement = connection.prepareStatement(STATUS)) {
-      statement.setLong(1, transaction.id());
-      statement.setString(2, transaction.run());
-      try (ResultSet rows = statement.executeQuery()) {
-        String status = rows.next() ? String.valueOf(rows.getString(1)) : "";
-        if (status.equals("committed") && rows.getBoolean(2)) {
-          return Outcome.COMMITTED;
-        }
-        return status.equals("aborted") ? Outcome.ABORTED : Outcome.UNKNOWN;
-      }
-    }
+    return PostgresOutcome.of(connection, transaction, election, mine.location());
   }
 
   @Override
   public boolean isOver(Connection connection, Transaction transaction, Row mine)
       throws SQLException {
-    return Postgres.isTrue(connection, IS_OVER, transaction.id(), transaction.run());
+    return PostgresOutcome.isOver(connection, transaction);
   }
 
   private static Row read(ResultSet rows) throws SQLException {

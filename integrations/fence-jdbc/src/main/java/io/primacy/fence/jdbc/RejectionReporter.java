@@ -16,7 +16,8 @@ import java.util.function.Supplier;
  * @param election called only after a rejection, because a node follows every election that it has
  *     looked up, even that of a shard which it has since lost
  */
-record RejectionReporter(Leadership leadership, Supplier<LeaderElection> election) {
+record RejectionReporter(Leadership leadership, Supplier<LeaderElection> election)
+    implements Rejections.Listener {
 
   /* Users' log settings name this logger. */
   private static final Logger LOG = System.getLogger("io.primacy.fence.jdbc.FencedContender");
@@ -25,9 +26,22 @@ record RejectionReporter(Leadership leadership, Supplier<LeaderElection> electio
   private static final int MAX_RAISE_SECONDS = 5;
 
   FenceEntry entered(FenceEntry entry) {
-    entry.whenRefused(() -> election.get().reportRefusedWrite());
+    entry.reportTo(this);
     entry.belongsTo(leadership);
     return entry;
+  }
+
+  @Override
+  public void refused() {
+    election.get().reportRefusedWrite();
+  }
+
+  /* Entering again would not do: the work's state in memory can be ahead of the database. */
+  @Override
+  public void entryLost() {
+    if (leadership.isHeld()) {
+      election.get().raiseAbove(leadership.token());
+    }
   }
 
   /** Ends the leadership, and makes the next token higher than the database's. */

@@ -6,6 +6,9 @@ import io.primacy.election.FencingToken;
  * The database rejected a fencing token because a leader with a higher one has entered. The
  * transaction has no effect; after a guard, the caller must roll it back.
  *
+ * <p>If {@link #highest} is below {@link #token}, the database has instead lost this leader's
+ * entry, in a failover or a restore. A new leadership must enter the fence.
+ *
  * <p>From a {@link LockFence}, it means that the lock has ended or its holder has been shut out.
  * The election and the tokens are then those of a row in {@code primacy_fence}.
  */
@@ -16,6 +19,7 @@ public final class StaleTokenException extends Exception {
   private final String election;
   private final long token;
   private final long highest;
+  private boolean isOfLoss;
 
   StaleTokenException(String election, FencingToken token, FencingToken highest, String node) {
     this(
@@ -32,6 +36,22 @@ public final class StaleTokenException extends Exception {
     this.election = election;
     this.token = token.value();
     this.highest = highest.value();
+  }
+
+  static StaleTokenException ofLoss(String election, FencingToken token, FencingToken found) {
+    StaleTokenException stale =
+        new StaleTokenException(
+            "Token %d of election %s can no longer write: the database has lost commits, and its fence is back at token %d. A new leadership must enter the fence."
+                .formatted(token.value(), election, found.value()),
+            election,
+            token,
+            found);
+    stale.isOfLoss = true;
+    return stale;
+  }
+
+  boolean isOfLoss() {
+    return isOfLoss;
   }
 
   /** The name of the election. */

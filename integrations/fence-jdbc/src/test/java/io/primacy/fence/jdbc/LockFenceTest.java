@@ -14,6 +14,7 @@ import io.primacy.election.tck.sim.VirtualTime;
 import io.primacy.mysql.MysqlServer;
 import io.primacy.mysql.NeedsMysql;
 import io.primacy.postgres.PostgresServer;
+import io.primacy.testing.Await;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
 import java.sql.Connection;
@@ -40,6 +41,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.Parameter;
 import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.postgresql.ds.PGSimpleDataSource;
 
@@ -172,6 +174,78 @@ class LockFenceTest {
     store.reconnect("n1");
     fence1.enter(lock(n1, "b")).transact(writes("new session"));
     assertThat(ledger.lines()).containsExactly("1 next", "1 new session");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"update primacy_fence set token = 1", "delete from primacy_fence"})
+  void theNextLockWritesAfterTheDatabaseHasLostTheEntry(String loss) throws Exception {
+    HeldLock first = lock(n1, "a");
+    LockEntry entry = fence1.enter(first);
+    ledger.run(loss);
+
+    assertThatThrownBy(() -> entry.transact(writes("refused"))).hasMessageNotContaining("shut out");
+
+    assertThat(first.isHeld()).isFalse();
+    fence1.enter(lock(n1, "a")).transact(writes("next"));
+    assertThat(ledger.lines()).containsExactly("1 next");
+  }
+
+  @Test
+  void aGuardAtRepeatableReadNoticesALostEntry() throws Exception {
+    HeldLock first = lock(n1, "a");
+    LockEntry entry = fence1.enter(first);
+    ledger.run("delete from primacy_fence");
+
+    // A transaction that began just after the entry may still count as an earlier one.
+    Await.await("the lock ends")
+        .until(
+            () -> {
+              try (Connection connection = ledger.open()) {
+                connection.setTransactionIsolation(Connection.TRANSACTION_REPEATABLE_READ);
+                assertThatThrownBy(() -> entry.guard(connection)).isInstanceOf(SQLException.class);
+              }
+              return !first.isHeld();
+            });
+
+    fence1.enter(lock(n1, "a")).transact(writes("next"));
+    assertThat(ledger.lines()).containsExactly("1 next");
+  }
+
+  @Test
+  void aFormerHolderIsShutOutAgainAfterAFailoverHasLostThat() throws Exception {
+    fence2.enter(lock(n2, "b")); // This entry survives the failover.
+    LockEntry frozen = fence1.enter(unaware(lock(n1, "a").holder()));
+    ledger.run("drop table if exists replicated");
+    ledger.run("create table replicated as select * from primacy_fence where node = 'n1'");
+    store.disconnect("n1");
+    LockEntry next = fence2.enter(lock(n2, "a"));
+    changeServer();
+    next.transact(writes("nothing is lost"));
+
+    ledger.run(
+        "update primacy_fence set token = (select token from replicated), process = (select process from replicated)"
+            + " where election = (select election from replicated)");
+    changeServer();
+
+    assertThatThrownBy(() -> next.transact(writes("unprotected")))
+        .isInstanceOf(StaleTokenException.class)
+        .hasMessageContaining("has lost commits");
+    fence2.enter(lock(n2, "a")).transact(writes("next"));
+    assertThatThrownBy(() -> frozen.transact(writes("late")))
+        .isInstanceOf(StaleTokenException.class);
+    assertThat(ledger.lines()).containsExactly("1 nothing is lost", "1 next");
+  }
+
+  /** Changes what the fence recognizes a server by. */
+  private void changeServer() throws SQLException {
+    if (isPostgres()) {
+      ledger.run("checkpoint");
+      postgres.crash();
+      postgres.restart();
+    } else {
+      new Ledger(MysqlServer.dataSource(mysql.administratorUrl()))
+          .run("set global server_id = @@global.server_id + 1");
+    }
   }
 
   @Test

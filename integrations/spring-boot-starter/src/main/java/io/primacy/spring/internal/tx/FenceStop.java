@@ -5,6 +5,7 @@ import io.primacy.election.LeaderElection;
 import io.primacy.election.Leadership;
 import io.primacy.election.NotLeadingException;
 import io.primacy.fence.jdbc.JdbcFence;
+import io.primacy.fence.jdbc.StaleTokenException;
 import io.primacy.spring.internal.StarterThreads;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
@@ -35,6 +36,10 @@ final class FenceStop {
 
   /** Logs the rejection once per leadership, and returns the exception for the caller. */
   NotLeadingException stopped(Leadership leadership, Exception cause) {
+    if (cause instanceof StaleTokenException stale
+        && stale.highest().value() < stale.token().value()) {
+      return ended(leadership, cause); // Nobody has taken over, and the fence has logged the loss.
+    }
     NotLeadingException stop = NotLeadingException.fenced(election.name(), leadership.token());
     if (reportedToken.getAndSet(leadership.token().value()) != leadership.token().value()) {
       LOG.log(
@@ -69,6 +74,10 @@ final class FenceStop {
             + " during a commit. That commit may have succeeded: check your data before you repeat"
             + " the work.",
         election.name());
+    return ended(leadership, cause);
+  }
+
+  private NotLeadingException ended(Leadership leadership, Exception cause) {
     NotLeadingException ended = NotLeadingException.during(election.name(), leadership.token());
     ended.initCause(cause);
     return ended;

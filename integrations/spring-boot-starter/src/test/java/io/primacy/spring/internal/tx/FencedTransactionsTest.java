@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.primacy.election.Elections;
 import io.primacy.election.FencingToken;
 import io.primacy.election.JobRun;
 import io.primacy.election.Leadership;
@@ -28,6 +29,7 @@ import jakarta.persistence.Id;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
@@ -320,6 +322,35 @@ final class FencedTransactionsTest {
       assertThat(lines.get(0)).as(lines::toString).contains("The fence stopped a transaction");
       assertEquals(0, ended.getStackTrace().length + refused.getStackTrace().length);
       assertFalse(TransactionSynchronizationManager.isActualTransactionActive());
+    }
+  }
+
+  @Test
+  @ExtendWith(OutputCaptureExtension.class)
+  void methodsRunAgainAfterTheDatabaseHasLostTheEntry(CapturedOutput output) throws Exception {
+    try (Instance instance =
+        Instance.start(store, "n1", WithSweeper.class, "spring.application.name=lost")) {
+      NodeStatus status = instance.bean(PrimacyLifecycle.class).status();
+      await("methods run").until(() -> status.election("lost").isActive());
+      Sweeper sweeper = instance.bean(Sweeper.class);
+      instance.bean(Elections.class).election("lost").raiseAbove(new FencingToken(1000));
+      JdbcTemplate database = new JdbcTemplate(server.dataSource());
+      String lose =
+          "update primacy_fence set token = 1 where election = 'lost/lost' and token > 1000";
+      await("the entry is lost").until(() -> database.update(lose) == 1);
+
+      AtomicBoolean hasRun = new AtomicBoolean();
+      await("the method runs again")
+          .ignoreExceptionsInstanceOf(NotLeadingException.class)
+          .until(
+              () -> {
+                sweeper.sweep(() -> hasRun.set(true));
+                return hasRun.get();
+              });
+
+      assertThat(output)
+          .contains("has lost commits")
+          .doesNotContain("another node", "another leader");
     }
   }
 

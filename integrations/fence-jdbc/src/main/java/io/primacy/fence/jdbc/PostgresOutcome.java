@@ -1,0 +1,116 @@
+package io.primacy.fence.jdbc;
+
+import io.primacy.fence.jdbc.FenceTable.Outcome;
+import io.primacy.fence.jdbc.FenceTable.Transaction;
+import java.sql.Connection;
+import java.sql.PreparedStatement;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.SQLWarning;
+import java.time.Duration;
+
+/**
+ * Finds out what became of a guarded transaction in PostgreSQL.
+ *
+ * <p>The primary commits first, and then waits for its synchronous standby. If that wait is cut
+ * short, the transaction counts as committed there, although a failover can still lose it.
+ */
+final class PostgresOutcome {
+
+  /*
+   * Identifies a server run, and changes with each recovery. When a single backend crashes, the
+   * server restarts the others and keeps its start time, but resets its statistics.
+   */
+  static final String RUN =
+      "extract(epoch from pg_postmaster_start_time()) || ' '"
+          + " || extract(epoch from pg_stat_get_bgwriter_stat_reset_time())";
+
+  private static final Duration STANDBY_WAIT = Duration.ofSeconds(5);
+
+  private static final String WARNING = "01000";
+  private static final String RESOLUTION_UNKNOWN = "08007";
+
+  /*
+   * After a crash recovery, the server can reuse a lost transaction's id, so "committed" counts
+   * only within the same server run.
+   */
+  private static final String STATUS =
+      "select txid_status(?), coalesce("
+          + RUN
+          + " = ?, false), current_setting('synchronous_standby_names') <> ''";
+
+  private static final String IS_OVER =
+      "select txid_status(?) <> 'in progress' and " + RUN + " = ?";
+
+  /*
+   * Only a transaction that has written to the WAL waits for the standby. This row lock does, yet it
+   * changes no data, needs only the guard's permissions, and does not block a leader that enters.
+   */
+  private static final String WRITE_TO_WAL =
+      "select " + RUN + " = ? from primacy_fence where election = ? for key share";
+
+  private PostgresOutcome() {}
+
+  /**
+   * Commits, and fails if the server warns, as it does when the wait for a standby is cancelled.
+   * The warning may be translated, or come from a trigger, so {@link #of} must decide.
+   */
+  static void commit(Connection connection) throws SQLException {
+    connection.clearWarnings();
+    connection.commit();
+    for (SQLWarning each = connection.getWarnings(); each != null; each = each.getNextWarning()) {
+      if (WARNING.equals(each.getSQLState())) {
+        throw new SQLException(
+            "The outcome of the commit is unknown, because no standby has confirmed it. Check your data before you retry. The server said: "
+                + each.getMessage(),
+            RESOLUTION_UNKNOWN,
+            each);
+      }
+    }
+  }
+
+  static Outcome of(
+      Connection connection, Transaction transaction, String election, FenceLocation location)
+      throws SQLException {
+    boolean hasStandby;
+    try (PreparedStatement statement =
+            Postgres.prepared(connection, STATUS, transaction.id(), transaction.run());
+        ResultSet rows = statement.executeQuery()) {
+      String status = rows.next() ? String.valueOf(rows.getString(1)) : "";
+      if (!status.equals("committed") || !rows.getBoolean(2)) {
+        return status.equals("aborted") ? Outcome.ABORTED : Outcome.UNKNOWN;
+      }
+      hasStandby = rows.getBoolean(3);
+    }
+    return !hasStandby || isReplicated(connection, transaction, election, location)
+        ? Outcome.COMMITTED
+        : Outcome.UNKNOWN;
+  }
+
+  /*
+   * A standby that confirms a later commit has the earlier one too. The server has no timeout for that
+   * wait, so the driver must end it.
+   */
+  private static boolean isReplicated(
+      Connection connection, Transaction transaction, String election, FenceLocation location)
+      throws SQLException {
+    int timeout = connection.getNetworkTimeout();
+    connection.setNetworkTimeout(Runnable::run, (int) STANDBY_WAIT.toMillis());
+    try {
+      return Postgres.queryInTransaction(
+          connection,
+          STANDBY_WAIT,
+          () ->
+              Postgres.isTrue(
+                  connection, location.qualify(WRITE_TO_WAL), transaction.run(), election));
+    } finally {
+      if (!connection.isClosed()) {
+        connection.setNetworkTimeout(Runnable::run, timeout);
+      }
+    }
+  }
+
+  static boolean isOver(Connection connection, Transaction transaction) throws SQLException {
+    return Postgres.isTrue(connection, IS_OVER, transaction.id(), transaction.run());
+  }
+}

@@ -1,0 +1,116 @@
+package io.primacy.fence.jdbc;
+
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.concurrent.atomic.AtomicBoolean;
+
+/**
+ * Finds out why a transaction did not find its entry in {@code primacy_fence}, and reports it.
+ *
+ * <p>Tokens only rise, so a lower token or a missing row means that the database has lost the
+ * entry, and will refuse it for good. But a lagging replica, an old snapshot and another database
+ * look the same, and must not end a leadership.
+ */
+final class Rejections {
+
+  interface Listener {
+    /** Called for each transaction that is refused because a later leader has entered. */
+    void refused();
+
+    /** Called at most once. */
+    default void entryLost() {}
+  }
+
+  /** A statement of the fence that looks for the entry. */
+  interface Check<T> {
+    T run() throws SQLException, StaleTokenException;
+  }
+
+  private static final Logger LOG = System.getLogger(FenceEntry.class.getName());
+
+  private static final String READ_ONLY = "25006";
+
+  private final String election;
+  private final FenceTable.Row row;
+  private final long enteredAt = System.nanoTime();
+  private final AtomicBoolean isLost = new AtomicBoolean();
+  private volatile Listener listener = () -> {};
+
+  Rejections(String election, FenceTable.Row row) {
+    this.election = election;
+    this.row = row;
+  }
+
+  void reportTo(Listener chosen) {
+    listener = chosen;
+  }
+
+  boolean isEntryLost() {
+    return isLost.get();
+  }
+
+  /** Runs a check, and examines its connection if the check fails. */
+  <T> T watch(Connection connection, Check<T> check) throws SQLException, StaleTokenException {
+    try {
+      return check.run();
+    } catch (StaleTokenException e) {
+      examine(connection, e);
+      throw e;
+    } catch (FenceTable.MissingRowException e) {
+      requirePrimary(connection);
+      Duration age = Duration.ofNanos(System.nanoTime() - enteredAt);
+      if (row.location().hasAddressOf(connection)
+          && FenceTables.of(connection).seesCommitsOlderThan(connection, age)) {
+        lost("its row in primacy_fence is gone");
+      }
+      throw e;
+    } catch (SQLException e) {
+      if (Jdbc.reportsMissingTable(e) && row.location().hasAddressOf(connection)) {
+        lost("a table of the fence is gone");
+      }
+      throw e;
+    }
+  }
+
+  /**
+   * Reports a rejected token.
+   *
+   * @throws SQLException if a replica has rejected it, because the caller should then retry
+   */
+  void examine(Connection connection, StaleTokenException stale) throws SQLException {
+    if (stale.isOfLoss()) {
+      requirePrimary(connection);
+      lost("primacy_fence is back at token " + stale.highest().value());
+    } else {
+      listener.refused();
+    }
+  }
+
+  private void requirePrimary(Connection connection) throws SQLException {
+    if (FenceTables.of(connection).isReplica(connection)) {
+      throw new SQLException(
+          "This connection has reached a read-only server, which does not have token %d of election %s. Try again on the primary."
+              .formatted(row.token(), election),
+          READ_ONLY);
+    }
+  }
+
+  private void lost(String evidence) {
+    if (!isLost.getAndSet(true)) {
+      listener.entryLost();
+      warnOfLoss(
+          "%s has entered the fence with token %d, but %s"
+              .formatted(election, row.token(), evidence));
+    }
+  }
+
+  static void warnOfLoss(String evidence) {
+    LOG.log(
+        Level.WARNING,
+        "The database has lost commits, probably in a failover or a restore: {0}. The work needs a new token to continue. Check your data for lost writes, and make sure that only one server accepts writes.",
+        evidence);
+  }
+}

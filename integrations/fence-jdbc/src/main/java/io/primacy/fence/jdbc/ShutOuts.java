@@ -1,0 +1,107 @@
+package io.primacy.fence.jdbc;
+
+import io.primacy.election.FencingToken;
+import io.primacy.election.LockHolder;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+
+/**
+ * Shuts out former holders of locks, and remembers that it has, so that most locks need no
+ * statement.
+ *
+ * <p>Those writes go to the rows of other nodes, so a failover can lose them while this node's own
+ * entry survives. What is remembered therefore holds only for one server run, and a transaction
+ * that finds itself in another run reads the rows again.
+ */
+final class ShutOuts {
+
+  /** Forgetting a row only costs a query. */
+  private static final int MAX_REMEMBERED = 10_000;
+
+  private record Done(long generation, String run) {}
+
+  private final LockRows rows;
+  private final Map<String, Done> byRow = new ConcurrentHashMap<>();
+
+  ShutOuts(LockRows rows) {
+    this.rows = rows;
+  }
+
+  boolean areDoneFor(LockHolder holder) {
+    return neededBy(holder).entrySet().stream().allMatch(need -> done(need).isPresent());
+  }
+
+  void complete(LockHolder holder) throws SQLException {
+    if (byRow.size() > MAX_REMEMBERED) {
+      forget();
+    }
+    for (Map.Entry<String, Long> need : neededBy(holder).entrySet()) {
+      if (done(need).isEmpty()) {
+        String run = rows.serverRun(); // First, in case the server changes in between.
+        if (isOfAllNodes(need, holder)) {
+          rows.shutOutAllNodes(holder, need.getValue());
+        } else {
+          rows.shutOut(need.getKey(), need.getValue(), holder.node());
+        }
+        byRow.put(need.getKey(), new Done(need.getValue(), run));
+      }
+    }
+  }
+
+  void forget() {
+    byRow.clear();
+  }
+
+  /** Whether the server of a guarded transaction still shuts out the former holders. */
+  boolean holdOn(Connection connection, String run, FenceLocation location, LockHolder holder)
+      throws SQLException {
+    for (Map.Entry<String, Long> need : neededBy(holder).entrySet()) {
+      if (done(need).filter(known -> known.run().equals(run)).isPresent()) {
+        continue;
+      }
+      String row = need.getKey();
+      long generation = need.getValue();
+      FencingToken written =
+          isOfAllNodes(need, holder)
+              ? LockRows.tokenOf(generation + 1)
+              : LockRows.tokenAgainst(generation);
+      if (FenceTables.of(connection)
+          .rowDuringWork(connection, row, location)
+          .filter(found -> found.token() >= written.value())
+          .isEmpty()) {
+        if (byRow.remove(row) != null) {
+          Rejections.warnOfLoss(
+              "the row " + row + " of primacy_fence no longer shuts out a former holder");
+        }
+        return false;
+      }
+      byRow.put(row, new Done(generation, run));
+    }
+    return true;
+  }
+
+  private Optional<Done> done(Map.Entry<String, Long> need) {
+    return Optional.ofNullable(byRow.get(need.getKey()))
+        .filter(known -> known.generation() >= need.getValue());
+  }
+
+  private static boolean isOfAllNodes(Map.Entry<String, Long> need, LockHolder holder) {
+    return need.getKey().equals(LockRows.ofAllNodes(holder.namespace()));
+  }
+
+  /** For each row, the generation up to which it must shut out its nodes. */
+  private static Map<String, Long> neededBy(LockHolder holder) {
+    Map<String, Long> needs = new LinkedHashMap<>();
+    needs.put(LockRows.ofAllNodes(holder.namespace()), holder.floor());
+    holder
+        .lost()
+        .forEach(
+            (node, generation) -> needs.put(LockRows.of(holder.namespace(), node), generation));
+    needs.values().removeIf(generation -> generation == 0);
+    return needs;
+  }
+}
