@@ -22,5 +22,11 @@ public interface ManagedElection {
   /** Only records a failure, for a caller that ends the leadership in another way. */
   void noteFailure(FencingToken token, String error);
 
+  /**
+   * Reports the end of an outage that can explain this node's failures, so that they do not suspend
+   * failback. Ignored if the node keeps failing when it takes over.
+   */
+  void excuseFailures();
+
   Optional<WorkFailure> failure();
 }

@@ -189,6 +189,13 @@ public record ElectionRecord(
       this(word, by, OptionalLong.empty(), wallMillis);
     }
 
+    /**
+     * Whether the former leader stopped by failback or on request, although it could have gone on.
+     */
+    public boolean isPlanned() {
+      return word.equals(FAILBACK) || answersRequest();
+    }
+
     /** Whether an operator requested this change, so that the record contains an answer. */
     public boolean answersRequest() {
       return by.isPresent() && Set.of(HANDOVER, STEP_DOWN, WITHDRAW).contains(word);

@@ -1,6 +1,7 @@
 package io.primacy.election.service.health;
 
 import io.primacy.election.service.health.DatabaseAffinity.Decision.ServerStatus;
+import io.primacy.election.service.internal.PromotionListener;
 import io.primacy.election.spi.Environment;
 import io.primacy.election.spi.EventLoop;
 import java.time.Instant;
@@ -30,6 +31,7 @@ public final class DatabaseAffinity implements AutoCloseable {
   // All confined to the loop.
   private Decision affinity = Decision.UNKNOWN;
   private Instant since;
+  private boolean wasAway;
   private boolean isReporting; // Stays set if a report runs out of memory, so that it is repeated.
 
   private volatile HealthCheck.Status view; // Written by the loop, read by anyone.
@@ -89,6 +91,10 @@ public final class DatabaseAffinity implements AutoCloseable {
     if (again || affinity.near() != before.near()) {
       listener.moved(affinity.near());
     }
+    if (wasAway && affinity.near() && listener instanceof PromotionListener promotions) {
+      promotions.promotedNearby();
+    }
+    wasAway = !affinity.near() && statuses().stream().noneMatch(ServerStatus::isNearButUnknown);
     isReporting = false;
     boolean open = affinity.gate() == Decision.Gate.OPEN;
     view = new HealthCheck.Status(NAME, open, affinity.why(statuses()), since);
@@ -195,6 +201,10 @@ public final class DatabaseAffinity implements AutoCloseable {
         DampedHealth writable,
         DatabaseConfig.Role last,
         String failure) {
+
+      boolean isNearButUnknown() {
+        return near && writable.state() == DampedHealth.State.UNKNOWN;
+      }
 
       boolean isPrimaryNow() {
         return writable.isHealthy() && last == DatabaseConfig.Role.PRIMARY;

@@ -1,0 +1,8 @@
+package io.primacy.election.service.internal;
+
+/** What a listener of the database affinity can also be told. */
+public interface PromotionListener {
+
+  /** A near server has become the only writable one, after this node has seen that it was not. */
+  void promotedNearby();
+}
