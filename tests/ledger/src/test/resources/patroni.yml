@@ -10,6 +10,7 @@ bootstrap:
     loop_wait: 2
     ttl: 60 # A busy machine must not cause a failover.
     retry_timeout: 20
+    maximum_lag_on_failover: 1073741824 # A failover may lose commits.
     synchronous_mode: ${synchronous}
   initdb:
     - encoding: UTF8

@@ -10,7 +10,6 @@ import io.primacy.election.LeaderElection;
 import io.primacy.election.tck.wire.FreePorts;
 import io.primacy.testing.JavaCommand;
 import io.primacy.testing.Processes;
-import io.primacy.testing.ZooKeeperSetup;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -40,13 +39,7 @@ final class BrokerPair implements AutoCloseable {
     logs = Files.createTempDirectory(Path.of("target").toAbsolutePath(), "artemis-" + store + "-");
     Timeline.note("The nodes' logs are in " + logs);
     if (store.equals("zookeeper")) {
-      Path file =
-          ZooKeeperSetup.configure(
-              data.resolve("zoo.cfg"), data.resolve(store), 1, storePorts.get(0), List.of());
-      launch(
-          store,
-          ChildProcess.command("org.apache.zookeeper.server.ZooKeeperServerMain")
-              .arguments(file.toString()));
+      launch(store, ChildProcess.zookeeper(data, storePorts.get(0)));
     }
     witness = Elections.open(ElectionsConfig.parse(settings("witness")));
     election = witness.election("broker");

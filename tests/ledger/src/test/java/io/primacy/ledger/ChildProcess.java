@@ -1,6 +1,7 @@
 package io.primacy.ledger;
 
 import io.primacy.testing.JavaCommand;
+import io.primacy.testing.ZooKeeperSetup;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -27,6 +28,14 @@ public final class ChildProcess {
   /** A command for a JVM that starts quickly. Its class path must contain this class. */
   static JavaCommand command(String mainClass) {
     return JavaCommand.of(ChildProcess.class).options(QUICK_START).arguments(mainClass);
+  }
+
+  /** A command for a single ZooKeeper server. */
+  static JavaCommand zookeeper(Path data, int port) throws IOException {
+    Path file =
+        ZooKeeperSetup.configure(
+            data.resolve("zoo.cfg"), data.resolve("zookeeper"), 1, port, List.of());
+    return command("org.apache.zookeeper.server.ZooKeeperServerMain").arguments(file.toString());
   }
 
   static Process start(JavaCommand command, Path log) throws IOException {

@@ -13,7 +13,6 @@ import java.sql.Connection;
 import java.time.Duration;
 import java.util.List;
 import java.util.Random;
-import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -30,19 +29,9 @@ class EmbeddedArtemisTest {
     "leaderAddress, BrokerPair"
   })
   void thePageShowsTheTestedCode(String example, String source) throws Exception {
-    String page = Files.readString(Path.of("../../docs/develop/existing-server.md"));
-    String quote =
-        Pattern.compile("(?s)```java\n(.*?)```")
-            .matcher(page)
-            .results()
-            .map(found -> found.group(1))
-            .filter(text -> text.contains(example))
-            .findFirst()
-            .orElseThrow();
-
     assertThat(Path.of("src/test/java/io/primacy/ledger", source + ".java"))
         .content()
-        .containsIgnoringWhitespaces(quote);
+        .containsIgnoringWhitespaces(Manual.example("existing-server.md", example));
   }
 
   @ParameterizedTest

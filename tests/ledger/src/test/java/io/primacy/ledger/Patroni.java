@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.primacy.election.tck.wire.FreePorts;
 import io.primacy.postgres.PostgresServer;
 import io.primacy.testing.Platform;
+import io.primacy.testing.Processes;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -21,14 +22,19 @@ import java.sql.Statement;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Base64;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.Deque;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import javax.sql.DataSource;
 import org.springframework.core.io.ClassPathResource;
+import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.datasource.DriverManagerDataSource;
 
 /** Two PostgreSQL servers under Patroni and etcd, behind HAProxy, from Debian's packages. */
 final class Patroni implements AutoCloseable {
@@ -60,6 +66,9 @@ final class Patroni implements AutoCloseable {
   private final Path logs;
   private final Deque<Process> processes = new ArrayDeque<>();
   private final List<Member> members = new ArrayList<>(); // The primary comes first.
+  private final Map<String, Process> supervisors = new HashMap<>();
+  private final List<ProcessHandle> frozen = new ArrayList<>();
+  private int etcd;
   private int port;
 
   Patroni(Replication replication, Path data) throws IOException {
@@ -73,9 +82,9 @@ final class Patroni implements AutoCloseable {
   }
 
   void start() throws IOException {
-    int etcd = startEtcd();
-    awaitRole(startMember("db1", etcd), "primary");
-    awaitRole(startMember("db2", etcd), "replica");
+    etcd = startEtcd();
+    awaitRole(startMember("db1"), "primary");
+    awaitRole(startMember("db2"), "replica");
     startHaproxy();
     awaitStandby();
   }
@@ -95,6 +104,86 @@ final class Patroni implements AutoCloseable {
     assertThat(answer.statusCode()).as(answer.body()).isIn(200, 503);
     Collections.reverse(members);
     awaitRole(members.get(0), "primary");
+    awaitStandby();
+  }
+
+  /** Both servers, for a URL that does without HAProxy. */
+  String hosts() {
+    return members.stream()
+        .map(each -> "127.0.0.1:" + each.port())
+        .collect(Collectors.joining(","));
+  }
+
+  /** Connects a user to the database of the same name, directly on the current primary. */
+  DataSource primary(String user) {
+    return new DriverManagerDataSource(
+        "jdbc:postgresql://127.0.0.1:%d/%s?user=%s&socketTimeout=120"
+            .formatted(members.get(0).port(), user, user));
+  }
+
+  /** Runs one of PostgreSQL's programs against the primary. */
+  void runClient(String program, String... arguments) throws IOException {
+    List<String> command =
+        new ArrayList<>(
+            List.of(
+                newestPostgres().resolve(program).toString(),
+                "--host=127.0.0.1",
+                "--port=" + members.get(0).port(),
+                "--username=postgres"));
+    command.addAll(List.of(arguments));
+    Processes.run(command, logs.resolve(program + ".log"));
+  }
+
+  /** Keeps all later commits from the standby. */
+  void stallReplication() {
+    long sender =
+        new JdbcTemplate(primary("postgres"))
+            .queryForObject("select pid from pg_stat_replication", Long.class);
+    freeze(ProcessHandle.of(sender).orElseThrow());
+  }
+
+  /** The primary and its Patroni stop answering, but their connections stay open. */
+  void freezePrimary() throws IOException {
+    String name = members.get(0).name();
+    supervisors.get(name).descendants().forEach(this::freeze);
+    String pid = Files.readAllLines(data.resolve(name).resolve("postmaster.pid")).get(0);
+    ProcessHandle postmaster = ProcessHandle.of(Long.parseLong(pid)).orElseThrow();
+    freeze(postmaster);
+    postmaster.descendants().forEach(this::freeze);
+  }
+
+  void killPrimary() throws IOException {
+    freezePrimary();
+    killFrozen();
+  }
+
+  private void freeze(ProcessHandle process) {
+    if (Processes.trySignal("STOP", process.pid())) {
+      frozen.add(process);
+    }
+  }
+
+  private void killFrozen() {
+    frozen.forEach(ProcessHandle::destroyForcibly);
+    frozen.clear();
+  }
+
+  /** Deletes the lost primary's key in etcd, as its expiry would, and waits for the promotion. */
+  void failOver() throws IOException, InterruptedException {
+    String key = Base64.getEncoder().encodeToString("/service/ledger/leader".getBytes(UTF_8));
+    HttpResponse<String> answer =
+        request(etcd, "POST", "v3/kv/deleterange", "{\"key\": \"" + key + "\"}");
+    assertThat(answer.statusCode()).as(answer.body()).isEqualTo(200);
+    Collections.reverse(members);
+    awaitRole(members.get(0), "primary");
+  }
+
+  /** After a failover, starts the former primary again with a new copy of the database. */
+  void replaceStandby() throws IOException {
+    killFrozen();
+    Member lost = members.get(1);
+    Files.move(data.resolve(lost.name()), data.resolve(lost.name() + "-lost"));
+    startPatroni(lost);
     awaitStandby();
   }
 
@@ -160,9 +249,15 @@ final class Patroni implements AutoCloseable {
     return clients;
   }
 
-  private Member startMember(String name, int etcd) throws IOException {
+  private Member startMember(String name) throws IOException {
     Member member = new Member(name, FreePorts.one(), FreePorts.one());
     members.add(member);
+    startPatroni(member);
+    return member;
+  }
+
+  private void startPatroni(Member member) throws IOException {
+    String name = member.name();
     Map<String, Object> values =
         Map.ofEntries(
             Map.entry("name", name),
@@ -173,7 +268,6 @@ final class Patroni implements AutoCloseable {
             Map.entry("programs", newestPostgres()),
             Map.entry("data", data));
     launch(name, PATRONI, configure("patroni.yml", name + ".yml", values));
-    return member;
   }
 
   private void startHaproxy() throws IOException {
@@ -203,10 +297,11 @@ final class Patroni implements AutoCloseable {
         new ProcessBuilder(command)
             .directory(data.toFile())
             .redirectErrorStream(true)
-            .redirectOutput(logs.resolve(name + ".log").toFile());
+            .redirectOutput(ProcessBuilder.Redirect.appendTo(logs.resolve(name + ".log").toFile()));
     // Variables such as PGHOST or ETCD_ENDPOINTS would override the configuration.
     builder.environment().keySet().retainAll(List.of("PATH"));
     processes.push(builder.start());
+    supervisors.put(name, processes.getFirst());
   }
 
   private static Path newestPostgres() throws IOException {
@@ -222,6 +317,7 @@ final class Patroni implements AutoCloseable {
   /* In reverse order, because Patroni needs etcd to stop promptly. */
   @Override
   public void close() throws IOException {
+    killFrozen();
     for (Process process : processes) {
       process.getOutputStream().close();
       Timeline.waitFor("a server stops").until(() -> !process.isAlive());

@@ -1,0 +1,23 @@
+package io.primacy.ledger;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.regex.Pattern;
+
+/** Reads what users copy from the pages in docs/develop. */
+public final class Manual {
+
+  private Manual() {}
+
+  /** The first block of a page that contains a text. */
+  public static String example(String page, String text) throws IOException {
+    return Pattern.compile("(?s)```\\w+\n(.*?)```")
+        .matcher(Files.readString(Path.of("../../docs/develop", page)))
+        .results()
+        .map(found -> found.group(1))
+        .filter(block -> block.contains(text))
+        .findFirst()
+        .orElseThrow();
+  }
+}
