@@ -39,7 +39,7 @@ jobs:
           distribution: temurin
           java-version: ${{ matrix.java }}
           cache: maven
-      - run: ./mvnw verify -Dservice -Dgroups='slow & !service'
+      - run: ./mvnw verify -Dservice -Dgroups='slow & !service' -DexcludedGroups=soak
 
   lint:
     runs-on: ubuntu-latest

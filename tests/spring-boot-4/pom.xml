@@ -26,8 +26,6 @@
     <!-- "mvn verify" leaves this module out, so its quick tests run with -Dservice too. -->
     <groups />
     <tests.processes>2</tests.processes>
-    <!-- These tests are slow, and every build already runs them with Spring Boot 3.5. -->
-    <tests.excluded>%regex[.*(DocumentationTest|FencedTransactionsTest|RolloutTest).*]</tests.excluded>
     <!-- It has only tests, so there is no jar to install. -->
     <maven.install.skip>true</maven.install.skip>
   </properties>
@@ -140,28 +138,19 @@
 
   <build>
     <testSourceDirectory>${project.basedir}/../../integrations/spring-boot-starter/src/test/java</testSourceDirectory>
-    <plugins>
-      <plugin>
-        <artifactId>maven-surefire-plugin</artifactId>
-        <configuration>
-          <excludes>
-            <exclude>${tests.excluded}</exclude>
-          </excludes>
-        </configuration>
-      </plugin>
-    </plugins>
   </build>
 
   <profiles>
+    <!-- -Dservice runs the other tests with Spring Boot 3.5 only. -Dsoak runs all of them with both. -->
     <profile>
-      <id>soak</id>
+      <id>service</id>
       <activation>
         <property>
-          <name>soak</name>
+          <name>service</name>
         </property>
       </activation>
       <properties>
-        <tests.excluded>none</tests.excluded>
+        <excludedGroups>slow | service | soak</excludedGroups>
       </properties>
     </profile>
   </profiles>

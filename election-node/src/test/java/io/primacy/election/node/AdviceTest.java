@@ -75,6 +75,7 @@ class AdviceTest {
   /** Commands and events are completed when they are printed, but a logger knows no namespace. */
   @Test
   void classesThatLogAdviceAddTheNamespace() throws IOException {
+    int checked = 0;
     for (Path source : mainSources()) {
       String code = Files.readString(source);
       if (code.contains("LOG.log(")
@@ -86,8 +87,10 @@ class AdviceTest {
         assertThat(Pattern.compile("(?i)advice\\b[^;]*complete").matcher(code).find())
             .as(source + " passes its advice through Advice.complete")
             .isTrue();
+        checked++;
       }
     }
+    assertThat(checked).as("classes that log advice").isPositive();
   }
 
   private static List<Path> mainSources() throws IOException {

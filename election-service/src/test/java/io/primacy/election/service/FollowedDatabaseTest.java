@@ -24,11 +24,13 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Two sites, each with a node and a database server. The work fails while no server is writable.
  */
+@Tag("slow")
 class FollowedDatabaseTest {
 
   private static final List<String> SITES = List.of("north", "south");

@@ -1,6 +1,7 @@
 package io.primacy.election.tck;
 
 import static java.util.stream.Collectors.joining;
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
@@ -46,6 +47,9 @@ class SpecTest {
   }
 
   private static Collection<RuleText> documented() throws IOException {
-    return Specification.rules(Files.readAllLines(Path.of("../docs/vendors/spec.md"))).values();
+    Collection<RuleText> rules =
+        Specification.rules(Files.readAllLines(Path.of("../docs/vendors/spec.md"))).values();
+    assertThat(rules).isNotEmpty();
+    return rules;
   }
 }

@@ -1,6 +1,7 @@
 package io.primacy.lab;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -24,10 +25,6 @@ class CompatibilityTest {
   private static final Path PAGE = ROOT.resolve("docs/vendors/results.md");
   private static final String SERVICE =
       "src/main/resources/META-INF/services/io.primacy.election.spi.ElectionProvider";
-
-  /** Their kits are tagged 'soak'. */
-  private static final Set<String> WITHOUT_REPORT =
-      Set.of("election-atomix", "election-kubernetes", "etcd");
 
   private static final Pattern RULE_OF_SPEC = Pattern.compile("(?m)^\\*\\*([A-Z]+-\\d+): ");
   private static final Pattern RULE = Pattern.compile("[A-Z]+-\\d+");
@@ -80,23 +77,17 @@ class CompatibilityTest {
     }
   }
 
-  /* The reports of the simulated store, of the embedded voters, of Atomix and of etcd exist only if the tests
-  tagged 'soak' have run. A build of this module alone has no reports to compare. */
   @Test
   @Tag("service")
   void thePageSaysOfEachBackendWhatItsReportSays() throws IOException {
     List<TckComparison.KitReport> reports = new ArrayList<>();
     for (Path module : modules()) {
-      List<Path> files = reports(module);
-      if (files.isEmpty()
-          && Files.exists(module.resolve(SERVICE))
-          && !WITHOUT_REPORT.contains(module.getFileName().toString())) {
-        return;
-      }
-      for (Path file : files) {
+      for (Path file : reports(module)) {
         reports.add(TckComparison.KitReport.read(file));
       }
     }
+    reports.removeIf(report -> report.status().equals("PARTIAL")); // From a run of single rules.
+    assumeFalse(reports.isEmpty(), "the whole kit has not run on any store");
     List<String> page = Files.readAllLines(PAGE);
     for (TckComparison.KitReport report : reports) {
       String row = TckComparison.row(report).strip();

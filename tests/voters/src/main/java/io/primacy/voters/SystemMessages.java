@@ -6,9 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.net.ServerSocket;
-import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -27,17 +25,6 @@ public final class SystemMessages {
         () -> {
           try (ServerSocket taken = new ServerSocket(0, 1, LOOPBACK)) {
             new ServerSocket(taken.getLocalPort(), 1, LOOPBACK).close();
-          }
-        });
-  }
-
-  /** "Connection refused". */
-  public static String connectionRefused() {
-    return of(
-        () -> {
-          try (Socket closed = new Socket()) { // It has the port, and does not listen.
-            closed.bind(new InetSocketAddress(LOOPBACK, 0));
-            new Socket(LOOPBACK, closed.getLocalPort()).close();
           }
         });
   }

@@ -40,6 +40,7 @@ class IsolationTest {
 
   @Test
   void theBackendsAreNotOnTheClassPath() {
+    assertEquals(NOBODY_THERE.size(), providers.available().size());
     for (ElectionProvider provider : providers.available()) {
       String name = provider.getClass().getName();
       assertThrows(ClassNotFoundException.class, () -> Class.forName(name), name);

@@ -112,6 +112,7 @@ class DifficultValuesTest {
   @ParameterizedTest
   @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "AS_A_VARIABLE")
   void theTextArrivesOrAMessageNamesTheLine(Way way) throws Exception {
+    assertThat(stores()).isNotEmpty();
     for (String store : stores()) {
       List<EachSetting> settings = texts(store);
       List<Object> plain = ConfigTexts.of(reader(store, settings, Map.of(), way).read(false));

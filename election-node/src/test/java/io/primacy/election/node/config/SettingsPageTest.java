@@ -40,7 +40,12 @@ class SettingsPageTest {
     Set<String> documented = documented();
     documented.removeAll(existing());
 
-    assertThat(documented).as("rows in %s without a setting", PAGE).isEqualTo(TYPES_OF_CHECKS);
+    assertThat(documented)
+        .as(
+            "rows in %s without a setting in the inventory. If the setting is new, run"
+                + " ./mvnw test -am -pl tests/system -Dtest='*InventoryTest' -Dinventory=update",
+            PAGE)
+        .isEqualTo(TYPES_OF_CHECKS);
   }
 
   /* The level "primacy.log" is a setting, although others begin with its name. */

@@ -47,6 +47,7 @@ class DisturbanceTest {
 
   @Test
   void noStoreStallsWhileServersRestart() {
+    assertThat(of(Kind.ZOOKEEPER_RESTARTS)).isNotEmpty();
     for (Disturbance restart : of(Kind.ZOOKEEPER_RESTARTS)) {
       Duration end = restart.at().plusSeconds(100);
       assertEquals(

@@ -56,6 +56,7 @@ class JvmStatisticsTest {
   @Test
   @Tag("service")
   void aClosedClientLeavesNoBusyThread() throws Exception {
+    assertThat(ElectionLibraries.on(Backend.ZOOKEEPER)).isNotEmpty();
     try (ZooKeeperServer server = new ZooKeeperServer()) {
       for (ElectionLibrary library : ElectionLibraries.on(Backend.ZOOKEEPER)) {
         Client leads = connect(library, server, "a");
