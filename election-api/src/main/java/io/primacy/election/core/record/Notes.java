@@ -137,13 +137,15 @@ public record Notes(List<Line> lines) {
   }
 
   /**
-   * Whether there have been candidates. An epoch shows that, except where a line contradicts it.
+   * Whether the election has ever had a candidate. An epoch above 0 normally means yes. Two flags
+   * record the exceptions: candidates that left before anyone led, and an epoch that only a
+   * recovery has raised.
    */
   boolean isUsed(long epoch) {
     return epoch == 0 ? find(USED, 0).isPresent() : find(UNUSED, epoch).isEmpty();
   }
 
-  /** These notes after a write by or beside a candidate. */
+  /** Marks the election as used, for a write to a record that has or just had a candidate. */
   public Notes withUse(long epoch, boolean hasCandidates) {
     return withFlag(USED, 0, epoch == 0 && !hasCandidates).withFlag(UNUSED, epoch, false);
   }

@@ -17,8 +17,9 @@ import io.primacy.election.spi.ElectionBackend.StoredRecord;
  * @param from the id of the store from which the elections came; empty if there is none
  * @param to the id of the store to which they went; empty if there is none
  * @param otherStore describes the other store of the latest move, for people
- * @param isGuarded whether this is a reservation whose nodes stay out of the store by themselves if
- *     it loses writes of the move, so that other namespaces need not wait for an operator
+ * @param isGuarded applies while this store is reserved for a move. If true, the moving nodes
+ *     notice by themselves when this store loses writes of the move, and then stop using it. So
+ *     other namespaces can recover from that loss without an operator
  */
 public record StoreState(
     long version,

@@ -195,7 +195,9 @@ final class ConfigFormat {
         .keySet()
         .removeIf(key -> OF_STARTER.matcher(ByteOrderMark.strip(key.toString())).matches());
     Map<String, ConfigOrigin> origins = origins(text);
-    // For a node too, it depends on the commands whether the line after a byte-order mark counts.
+    // A byte-order mark hides the first setting, which counts only if the file is invalid without
+    // it.
+    // Nodes and commands must agree on that, so both apply the commands' validation.
     ByteOrderMark marked = new ByteOrderMark(properties);
     return marked.read(
         values -> {

@@ -41,6 +41,7 @@ class OperationsWalkTest {
   private record Step(List<String> command, String code, List<String> lines) {}
 
   @TempDir Path directory;
+  private boolean hasVoters; // The page shows a pair on Raft.
 
   @Test
   @Tag("service")
@@ -61,6 +62,7 @@ class OperationsWalkTest {
   }
 
   private void walk(ClusterStore store) throws Exception {
+    hasVoters = store instanceof EmbeddedStore;
     try (Cluster cluster = Cluster.in(directory)) {
       store.start(cluster, TIMING, Duration.ofSeconds(60));
       Path one = config("n1", store, "priority = 10, failback { hold-off = 2s }");
@@ -117,6 +119,9 @@ class OperationsWalkTest {
     }
     List<String> printed = entries(all);
     for (String entry : entries(String.join("\n", step.lines()))) {
+      if (entry.startsWith("voters:") && !hasVoters) {
+        continue;
+      }
       int found = printed.indexOf(entry);
       if (found < 0) {
         return Optional.of(step.command() + "\ndid not print '" + entry + "':\n" + all);
