@@ -1,0 +1,72 @@
+package io.primacy.election.core.recovery;
+
+import io.primacy.election.core.record.JobUncertainty;
+import io.primacy.election.core.record.RecoveryProgress;
+import io.primacy.election.core.record.RecoveryProgress.Floor;
+import io.primacy.election.spi.ElectionBackend.StoredRecord;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * Decides whether {@code accept --force} has got its recovery. Nodes can finish or restart a
+ * recovery between any two inspections, so each inspection decides anew. A pure function.
+ *
+ * <p>A recovery counts, whoever began it, if:
+ *
+ * <ul>
+ *   <li>its floor is chosen after the command's first inspection. An earlier floor may come from
+ *       the backup, and tokens above it may have been granted since;
+ *   <li>its evidence is an acceptance, without which a namespace that has lost its move stays
+ *       blocked;
+ *   <li>it assumes that writes were lost, because reports that nothing is missing may be outdated.
+ * </ul>
+ *
+ * @param earlierFloors when the floors of the first inspection were chosen. The times only identify
+ *     the floors, whose values differ between namespaces
+ * @param hasBegun whether the latest recovery counts. If not, the command must begin one
+ */
+record ForcedRecovery(Set<Long> earlierFloors, boolean hasBegun) {
+
+  /** The state after the command's first inspection. */
+  static ForcedRecovery of(RecoveryRules first) {
+    Set<Long> floors = new HashSet<>();
+    first.records().recoveries().values().forEach(last -> floors.add(last.wallMillis()));
+    first.stored().flatMap(RecoveryProgress::floor).map(Floor::wallMillis).ifPresent(floors::add);
+    return new ForcedRecovery(floors, false).after(first);
+  }
+
+  /** The state after a further inspection. */
+  ForcedRecovery after(RecoveryRules inspected) {
+    if (inspected.found().progress().isPresent()) {
+      return new ForcedRecovery(
+          earlierFloors, inspected.progress().filter(this::counts).isPresent());
+    }
+    List<StoredRecord> notes = newNotes(inspected.records());
+    // A recovery writes one note for each namespace, and therefore none in an empty store.
+    return notes.isEmpty()
+        ? this
+        : new ForcedRecovery(earlierFloors, notes.stream().allMatch(ForcedRecovery::hasCounted));
+  }
+
+  private boolean counts(RecoveryProgress progress) {
+    return progress.floor().map(Floor::wallMillis).filter(earlierFloors::contains).isEmpty()
+        && progress.evidence().filter(RecoveryProgress::isAcceptance).isPresent()
+        && progress.hasLoss();
+  }
+
+  private List<StoredRecord> newNotes(SuspectRecords records) {
+    return records.recoveries().entrySet().stream()
+        .filter(each -> !earlierFloors.contains(each.getValue().wallMillis()))
+        .flatMap(each -> Optional.ofNullable(records.stored().get(each.getKey())).stream())
+        .toList();
+  }
+
+  private static boolean hasCounted(StoredRecord note) {
+    return SuspectRecords.decode(note.value(), JobUncertainty::decode)
+        .filter(ended -> RecoveryProgress.isAcceptance(ended.recovery().evidence()))
+        .filter(ended -> ended.intact().isEmpty())
+        .isPresent();
+  }
+}
