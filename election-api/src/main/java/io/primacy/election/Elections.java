@@ -109,7 +109,7 @@ public interface Elections extends AutoCloseable {
    *
    * @param count the number of shards, which can never change; ten times the largest number of
    *     nodes is a good choice
-   * @param worker creates the worker of a shard that this node begins to own
+   * @param worker creates a worker each time this node begins to own a shard
    */
   default Shards shards(String name, int count, Function<String, ShardWorker> worker) {
     return shards(ShardGroup.numbered(name, count), worker);
@@ -119,7 +119,7 @@ public interface Elections extends AutoCloseable {
    * Distributes named shards over all nodes that call this with the same name.
    *
    * @param weights the relative cost of each shard, by its name
-   * @param worker creates the worker of a shard that this node begins to own
+   * @param worker creates a worker each time this node begins to own a shard
    */
   default Shards shards(
       String name, Map<String, Integer> weights, Function<String, ShardWorker> worker) {
@@ -129,6 +129,8 @@ public interface Elections extends AutoCloseable {
   /**
    * Makes this node a member of a group of shards. Does not wait, see {@link Shards#joined}.
    *
+   * @param worker creates a worker each time this node begins to own a shard. It may also return
+   *     one shared object
    * @throws IllegalStateException if this node is already a member of that group
    */
   Shards shards(ShardGroup group, Function<String, ShardWorker> worker);

@@ -2,6 +2,7 @@ package io.primacy.election;
 
 import static java.util.Objects.requireNonNull;
 
+import io.primacy.election.internal.ShardHash;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.Map;
@@ -65,8 +66,8 @@ public record ShardGroup(
   }
 
   /**
-   * A group of shards that are numbered from 0. {@link Shards#shardOf} distributes ids over them.
-   * Choose ten times the largest number of nodes that you expect.
+   * A group of shards that are numbered from 0. {@link #shardOf} distributes ids over them. Choose
+   * ten times the largest number of nodes that you expect.
    */
   public static ShardGroup numbered(String name, int count) {
     requireBetween("The number of shards", count, MOST_SHARDS);
@@ -83,6 +84,25 @@ public record ShardGroup(
    */
   public static ShardGroup named(String name, Map<String, Integer> weights) {
     return new ShardGroup(name, weights, false, 1, "", Duration.ofMinutes(1), 8);
+  }
+
+  /**
+   * The shard that an id belongs to. This needs no store, so a sender can choose a shard's queue
+   * without joining the group.
+   *
+   * <p>In a numbered group, the result depends only on the id and the number of shards, and is the
+   * same in every release. In a group with names, the id is the name of the shard.
+   *
+   * @throws IllegalArgumentException if the group has no shard with this name
+   */
+  public String shardOf(String id) {
+    if (numbered) {
+      return String.valueOf(Long.remainderUnsigned(ShardHash.of(id, ""), weights.size()));
+    }
+    if (!weights.containsKey(id)) {
+      throw new IllegalArgumentException("Shard group '" + name + "' has no shard '" + id + "'.");
+    }
+    return id;
   }
 
   public ShardGroup withCapacity(int newCapacity) {

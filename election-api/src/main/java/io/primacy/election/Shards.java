@@ -37,9 +37,7 @@ public interface Shards extends AutoCloseable {
   CompletionStage<Void> joined();
 
   /**
-   * The shard that an id belongs to. In a {@linkplain ShardGroup#numbered numbered} group, a hash
-   * of the id decides, which is the same on all nodes. In a group with names, the id is the name of
-   * the shard.
+   * The shard that an id belongs to, as {@link ShardGroup#shardOf} computes it.
    *
    * @throws IllegalArgumentException if the group has no shard with this name
    */

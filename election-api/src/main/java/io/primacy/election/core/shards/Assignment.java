@@ -5,7 +5,7 @@ import static java.util.Comparator.comparingDouble;
 import static java.util.Comparator.comparingLong;
 import static java.util.Objects.requireNonNull;
 
-import java.nio.charset.StandardCharsets;
+import io.primacy.election.internal.ShardHash;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -321,22 +321,12 @@ final class Assignment {
   }
 
   private static int compareHashes(String shard, String node, String otherShard, String otherNode) {
-    int result = Long.compareUnsigned(hash(shard, node), hash(otherShard, otherNode));
+    int result =
+        Long.compareUnsigned(ShardHash.of(shard, node), ShardHash.of(otherShard, otherNode));
     return result != 0
         ? result
         : comparing((String[] pair) -> pair[0])
             .thenComparing(pair -> pair[1])
             .compare(new String[] {shard, node}, new String[] {otherShard, otherNode});
-  }
-
-  /** FNV-1a with the final mixing of MurmurHash3. All versions must agree on it. */
-  static long hash(String shard, String node) {
-    long hash = 0xcbf29ce484222325L;
-    for (byte each : (shard + "|" + node).getBytes(StandardCharsets.UTF_8)) {
-      hash = (hash ^ (each & 0xff)) * 0x100000001b3L;
-    }
-    hash = (hash ^ (hash >>> 33)) * 0xff51afd7ed558ccdL;
-    hash = (hash ^ (hash >>> 33)) * 0xc4ceb9fe1a85ec53L;
-    return hash ^ (hash >>> 33);
   }
 }

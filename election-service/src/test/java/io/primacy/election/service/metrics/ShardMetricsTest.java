@@ -2,10 +2,19 @@ package io.primacy.election.service.metrics;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import io.primacy.election.EndReason;
+import io.primacy.election.OwnedShard;
 import io.primacy.election.ShardGroup;
+import io.primacy.election.ShardWorker;
 import io.primacy.election.Shards;
+import io.primacy.election.tck.sim.SimulatedStore;
+import io.primacy.election.tck.sim.VirtualTime;
 import java.lang.reflect.Proxy;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
@@ -13,7 +22,46 @@ import org.junit.jupiter.api.Test;
 class ShardMetricsTest {
 
   @Test
-  void aGroupHasThreeMeters() {
+  void eachFailedOwnershipCountsOnceAndNoOtherEndDoes() {
+    List<OwnedShard> ownerships = new ArrayList<>();
+    ShardWorker worker =
+        new ShardWorker() {
+          @Override
+          public void granted(OwnedShard owned) {
+            ownerships.add(owned);
+            if (ownerships.size() == 1) {
+              throw new IllegalStateException("no such table");
+            }
+          }
+
+          @Override
+          public void revoked(OwnedShard owned, EndReason reason) {
+            owned.fail(new IllegalStateException("the consumer was closed"));
+          }
+        };
+    VirtualTime time = VirtualTime.seeded(1);
+    try (SimulatedStore store = SimulatedStore.in(time)) {
+      Shards shards = store.elections("n1").shards("flows", 1, shard -> worker);
+      SimpleMeterRegistry registry = new SimpleMeterRegistry();
+      new ShardMetrics(shards).bindTo(registry);
+      FunctionCounter failures =
+          registry.get("primacy.shards.failures").tag("group", "flows").functionCounter();
+      time.advance(Duration.ofMinutes(1));
+      assertEquals(1, failures.count(), "after a failed start");
+
+      ownerships.get(1).fail(new IllegalStateException("read timed out"));
+      time.advance(Duration.ofMinutes(1));
+      assertEquals(2, failures.count(), "after failed work");
+
+      var unused = shards.closeAsync();
+      time.advance(Duration.ofMinutes(1));
+      assertEquals(Set.of(), shards.owned());
+      assertEquals(2, failures.count(), "after leaving");
+    }
+  }
+
+  @Test
+  void aGroupHasThreeGauges() {
     Map<String, Object> answers =
         Map.of(
             "group", ShardGroup.numbered("flows", 1_000),
