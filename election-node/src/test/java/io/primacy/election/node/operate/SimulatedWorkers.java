@@ -20,6 +20,7 @@ import io.primacy.election.service.health.Schedule;
 import io.primacy.election.service.internal.ClusterSnapshot;
 import io.primacy.election.service.metrics.ElectionMetrics;
 import io.primacy.election.service.metrics.ShardMetrics;
+import io.primacy.election.spi.EventLoop;
 import io.primacy.election.tck.sim.SimulatedStore;
 import io.primacy.election.tck.sim.VirtualTime;
 import java.time.Duration;
@@ -65,6 +66,7 @@ final class SimulatedWorkers implements AutoCloseable {
 
   private final Elections operator = store.elections("operator");
   private final Map<String, Worker> workers = new TreeMap<>();
+  private Consumer<OwnedShard> afterStart = owned -> {};
 
   /** Starts nodes, and waits until the quiet period is over. */
   void settle(List<String> nodes) {
@@ -103,6 +105,7 @@ final class SimulatedWorkers implements AutoCloseable {
         }
         starts++;
         running.put(owned.shard(), owned);
+        afterStart.accept(owned);
       }
 
       @Override
@@ -129,7 +132,20 @@ final class SimulatedWorkers implements AutoCloseable {
                     shard -> running.get(shard).fail(new IllegalStateException("no such table"))));
   }
 
+  /** From now on, a shard starts well on every node, but its work fails after this time. */
+  void timeOut(String shard, Duration limit) {
+    EventLoop timers = time.newLoop("timeouts");
+    afterStart =
+        owned -> {
+          if (owned.shard().equals(shard)) {
+            timers.schedule(limit, () -> owned.fail(new IllegalStateException("read timed out")));
+          }
+        };
+    afterStart.accept(running.get(shard));
+  }
+
   void repair() {
+    afterStart = owned -> {};
     failsCheck.clear();
     failsStart = (node, shard) -> false;
   }

@@ -3,6 +3,7 @@ package io.primacy.election.node.operate;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -88,13 +89,21 @@ public record Situation(String broken, String fault, List<Row> rows) {
       for (int second = 0; second <= rows.get(rows.size() - 1).to(); second += interval) {
         workers.advanceTo(begun + second * 1_000L);
         observer.accept(workers, second);
-        if (second >= REPAIRED_AT) {
+        if (second >= shardsRepairedAt()) {
           workers.repair();
         } else if (fault.equals("rolling restart")) {
           restartInTurn(workers, second);
         }
       }
     }
+  }
+
+  private int shardsRepairedAt() {
+    return switch (fault) {
+      case "short outage" -> 3 * 60;
+      case "shard times out" -> 16 * 60;
+      default -> REPAIRED_AT;
+    };
   }
 
   private void injectInto(SimulatedWorkers workers) {
@@ -105,7 +114,8 @@ public record Situation(String broken, String fault, List<Row> rows) {
       case "bad release: n1" -> workers.breakWork((node, shard) -> node.equals("n1"));
       case "bad release: n1, n2" -> workers.breakWork((node, shard) -> !node.equals("n3"));
       case "poison shard" -> workers.breakWork((node, shard) -> shard.equals("7"));
-      case "shared outage" -> {
+      case "shard times out" -> workers.timeOut("7", Duration.ofMinutes(1));
+      case "shared outage", "short outage" -> {
         workers.failsCheck.addAll(SimulatedWorkers.THREE);
         workers.breakWork((node, shard) -> true);
       }
