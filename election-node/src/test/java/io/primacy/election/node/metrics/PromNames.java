@@ -40,8 +40,16 @@ final class PromNames {
   private List<String> problems(String expression, Pattern pattern, String text) {
     List<String> problems = new ArrayList<>();
     Set<String> known = new HashSet<>(OF_PROMETHEUS);
+    Set<String> grouped = new HashSet<>();
+    GROUPING
+        .matcher(expression)
+        .results()
+        .forEach(found -> grouped.addAll(List.of(found.group(1).split(", *"))));
     for (MatchResult selector : METRIC.matcher(expression).results().toList()) {
       String metric = selector.group(1);
+      if (grouped.contains(metric) || metric.equals("group_left")) {
+        continue;
+      }
       if (!real.names().contains(metric)) {
         problems.add("no metric " + metric);
         continue;
@@ -52,11 +60,6 @@ final class PromNames {
           .results()
           .forEach(found -> check(metric, found.group(1), found.group(2), problems));
     }
-    Set<String> grouped = new HashSet<>();
-    GROUPING
-        .matcher(expression)
-        .results()
-        .forEach(found -> grouped.addAll(List.of(found.group(1).split(", *"))));
     grouped.stream()
         .filter(label -> !known.contains(label))
         .forEach(label -> problems.add("nothing has the label " + label));
