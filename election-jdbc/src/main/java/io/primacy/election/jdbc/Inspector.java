@@ -1,6 +1,6 @@
 package io.primacy.election.jdbc;
 
-import static io.primacy.election.jdbc.Succession.MAX_RECORDS;
+import static io.primacy.election.jdbc.SuccessorServer.MAX_RECORDS;
 
 import io.primacy.election.jdbc.RecoverySql.Row;
 import io.primacy.election.jdbc.ServerIdentity.Mode;
@@ -71,7 +71,7 @@ final class Inspector {
             .signOfLoss(state, self, server)
             .or(() -> known.memory().contradiction(versions))
             .or(() -> Optional.of(ServerHistory.MARKED).filter(text -> hasProgress));
-    Succession succession = new Succession(server, state, self);
+    SuccessorServer succession = new SuccessorServer(server, state, self);
     if (cause.isEmpty()) {
       cause = succession.signOfLoss(known.memory(), history.policy());
     }

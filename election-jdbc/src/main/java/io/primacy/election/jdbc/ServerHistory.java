@@ -127,14 +127,14 @@ final class ServerHistory {
     Optional<String> sign = known.signOfLoss(state, self, sql);
     if (sign.isEmpty() && needsRecovery) {
       // The loss may have been detected in a single record, and reconnecting does not undo it.
-      sign = known.memory.contradiction(sql.recovery().versions(Succession.MAX_RECORDS));
+      sign = known.memory.contradiction(sql.recovery().versions(SuccessorServer.MAX_RECORDS));
     }
     if (sign.isPresent()) {
       throw refusal(sign.get());
     }
     boolean isSuccessor = false;
     if (needsRecovery || !sql.equals(settled)) {
-      Succession succession = new Succession(sql, state, self);
+      SuccessorServer succession = new SuccessorServer(sql, state, self);
       sign = succession.signOfLoss(known.memory, policy);
       if (sign.isPresent()) {
         throw refusal(sign.get());

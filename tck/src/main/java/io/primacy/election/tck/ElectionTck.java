@@ -3,14 +3,14 @@ package io.primacy.election.tck;
 import io.primacy.election.spi.Environment;
 import io.primacy.election.tck.internal.rules.election.CallbackRules;
 import io.primacy.election.tck.internal.rules.election.CandidateRules;
-import io.primacy.election.tck.internal.rules.election.HandoverRules;
+import io.primacy.election.tck.internal.rules.election.HealingRules;
 import io.primacy.election.tck.internal.rules.election.LeadershipRules;
 import io.primacy.election.tck.internal.rules.election.LockingRules;
 import io.primacy.election.tck.internal.rules.election.OperatorRules;
 import io.primacy.election.tck.internal.rules.election.ProcessRules;
-import io.primacy.election.tck.internal.rules.election.RecoveryRules;
-import io.primacy.election.tck.internal.rules.election.ShardRules;
+import io.primacy.election.tck.internal.rules.election.ShardGroupRules;
 import io.primacy.election.tck.internal.rules.election.TokenRules;
+import io.primacy.election.tck.internal.rules.election.TransferRules;
 import io.primacy.election.tck.internal.rules.store.CallRules;
 import io.primacy.election.tck.internal.rules.store.CloseRules;
 import io.primacy.election.tck.internal.rules.store.FaultRules;
@@ -125,7 +125,7 @@ public abstract class ElectionTck {
 
   @Nested
   @Execution(ExecutionMode.CONCURRENT)
-  final class Handover extends HandoverRules {}
+  final class Handover extends TransferRules {}
 
   @Nested
   @Execution(ExecutionMode.CONCURRENT)
@@ -137,7 +137,7 @@ public abstract class ElectionTck {
 
   @Nested
   @Execution(ExecutionMode.CONCURRENT)
-  final class Recovery extends RecoveryRules {}
+  final class Recovery extends HealingRules {}
 
   @Nested
   @Execution(ExecutionMode.CONCURRENT)
@@ -145,7 +145,7 @@ public abstract class ElectionTck {
 
   @Nested
   @Execution(ExecutionMode.CONCURRENT)
-  final class ShardGroups extends ShardRules {}
+  final class ShardGroups extends ShardGroupRules {}
 
   @Nested
   @Execution(ExecutionMode.CONCURRENT)

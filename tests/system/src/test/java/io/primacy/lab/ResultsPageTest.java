@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Checks docs/vendors/results.md against the specification and the reports of this build. */
-class CompatibilityTest {
+class ResultsPageTest {
 
   private static final Path ROOT = Path.of("..", "..").toAbsolutePath().normalize();
   private static final Path PAGE = ROOT.resolve("docs/vendors/results.md");

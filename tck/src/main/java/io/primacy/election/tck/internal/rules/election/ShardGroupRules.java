@@ -28,7 +28,7 @@ import java.util.stream.Stream;
  * SHARD-*: nodes share the shards of a group. Each shard is an election in the history, so the kit
  * also checks that no shard has two owners and that its tokens increase.
  */
-public class ShardRules {
+public class ShardGroupRules {
 
   private static final String GROUP = "flows";
   private static final int SHARDS = 12;

@@ -26,9 +26,10 @@ import java.util.TreeMap;
  *
  * <p>An instance belongs to one reading of the {@link ServerState}.
  */
-final class Succession {
+final class SuccessorServer {
 
-  private static final Logger LOG = System.getLogger(Succession.class.getName());
+  /* Users' log settings name this logger. */
+  private static final Logger LOG = System.getLogger("io.primacy.election.jdbc.Succession");
 
   /** A raise holds all records in memory, and so does a recovery. */
   static final int MAX_RECORDS = 200_000;
@@ -39,7 +40,7 @@ final class Succession {
   private final ServerState state;
   private final Optional<String> successor; // Its name, until a node has claimed the tables.
 
-  Succession(HistorySql server, ServerState state, ServerIdentity self) throws SQLException {
+  SuccessorServer(HistorySql server, ServerState state, ServerIdentity self) throws SQLException {
     this.server = server;
     this.state = state;
     this.successor = successor(server, state, self);

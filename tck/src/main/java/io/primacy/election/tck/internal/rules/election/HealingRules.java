@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Timeout;
  * HEAL-* and MEND-*: after each fault is repaired, every candidate can become leader. This finds
  * candidates that stopped participating without an error.
  */
-public class RecoveryRules {
+public class HealingRules {
 
   @Rule("HEAL-1")
   final void everyCandidateCanLeadAfterTheLeaderWasCutOff(TckCluster cluster) {

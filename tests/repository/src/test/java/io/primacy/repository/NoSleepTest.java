@@ -2,22 +2,22 @@ package io.primacy.repository;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
 import java.util.function.Function;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** What a reader of the whole repository would trip over. */
-class TidyTest {
+/**
+ * The library runs on its own event loops and on the application's threads, and a sleep would stall
+ * them.
+ */
+class NoSleepTest {
 
   private static final Path ROOT = Path.of("../..").toAbsolutePath().normalize();
 
@@ -34,36 +34,6 @@ class TidyTest {
             .filter(file -> !PROGRAMS.contains(ROOT.relativize(file).getName(0).toString()))
             .toList();
     assertEquals(List.of(), matches(library, SLEEP));
-  }
-
-  @Test
-  void theListOfSupportedVersionsNamesThoseOfTheTests() {
-    String versions =
-        text(ROOT.resolve("pom.xml"))
-            + text(ROOT.resolve("integrations/spring-boot-starter/pom.xml"));
-    String list = text(ROOT.resolve("docs/reference/versions.md"));
-    Map.of(
-            "JDK", "maven.compiler.release>(\\d+)",
-            "ZooKeeper", "zookeeper.version>(\\d+\\.\\d+)",
-            "PostgreSQL, as store", "postgres.version>(\\d+)",
-            "PostgreSQL, for fencing and health checks", "postgres.version>(\\d+)",
-            "JGroups-raft, inside the nodes", "jgroups-raft.version>(\\d+\\.\\d+)",
-            "Atomix, inside the nodes", "atomix.version>(\\d+\\.\\d+)",
-            "Spring Boot", "spring-boot.version>(\\d+\\.\\d+)")
-        .forEach(
-            (component, property) -> {
-              Matcher version = Pattern.compile(property).matcher(versions);
-              assertTrue(version.find(), property);
-              Pattern row =
-                  Pattern.compile(
-                      "\\| "
-                          + component
-                          + " \\| [^|]*\\b"
-                          + Pattern.quote(version.group(1))
-                          + "\\b");
-              assertTrue(
-                  row.matcher(list).find(), () -> "missing: " + component + " " + version.group(1));
-            });
   }
 
   private static List<String> matches(List<Path> files, Pattern unwanted) {

@@ -32,7 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Follows the Spring Boot quick start: its database, its application and its commands. */
 @Tag("service")
-final class DocumentationTest {
+final class QuickStartTest {
 
   /** Without the object mapper of another test, which starts slowly, and without a web server. */
   private static final String CLASS_PATH =
