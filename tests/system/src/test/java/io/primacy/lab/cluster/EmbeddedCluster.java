@@ -24,7 +24,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /** Two nodes and a witness with an embedded store, and the leaderships that the nodes report. */
-final class EmbeddedCluster implements AutoCloseable {
+public final class EmbeddedCluster implements AutoCloseable {
 
   /** The default timing. No test waits for this lease to expire; see {@link #shortenLease}. */
   private static final Timing TIMING = Timing.ofLease(Duration.ofSeconds(10));
@@ -32,9 +32,9 @@ final class EmbeddedCluster implements AutoCloseable {
   /** The default for that lease. The voters must agree on it, even if their leases differ. */
   private static final Map<String, String> VOTERS = Map.of("failure-timeout", "2500ms");
 
-  static final String WITNESS = "w";
-  static final List<String> NODES = List.of("n1", "n2");
-  static final List<String> ALL = List.of("n1", "n2", WITNESS);
+  public static final String WITNESS = "w";
+  public static final List<String> NODES = List.of("n1", "n2");
+  public static final List<String> ALL = List.of("n1", "n2", WITNESS);
 
   private static final Duration LIMIT = Duration.ofMinutes(2);
 
@@ -50,7 +50,7 @@ final class EmbeddedCluster implements AutoCloseable {
   private final List<Long> tokens = new ArrayList<>();
   private final List<String> overlaps = new ArrayList<>();
 
-  EmbeddedCluster(Path directory, EmbeddedStore.Provider provider) throws IOException {
+  public EmbeddedCluster(Path directory, EmbeddedStore.Provider provider) throws IOException {
     this(directory, provider, TIMING, VOTERS, List.of());
     for (String name : NODES) {
       Files.writeString(
@@ -64,7 +64,7 @@ final class EmbeddedCluster implements AutoCloseable {
    * @param settings more settings of the provider for all voters
    * @param options JVM options of each process
    */
-  EmbeddedCluster(
+  public EmbeddedCluster(
       Path directory,
       EmbeddedStore.Provider provider,
       Timing timing,
@@ -100,28 +100,28 @@ final class EmbeddedCluster implements AutoCloseable {
   }
 
   /** From its next start on, gives a node a lease whose end a test can wait for. */
-  void shortenLease(String node) throws IOException {
+  public void shortenLease(String node) throws IOException {
     Path file = config(node);
     Files.writeString(
         file, Files.readString(file).replaceFirst("timing.lease = .*", "timing.lease = 2s"));
   }
 
   /** The configuration file of a process. */
-  Path config(String name) {
+  public Path config(String name) {
     return cluster.configFile(name);
   }
 
   /** The port of a voter for the other voters. */
-  int port(String name) {
+  public int port(String name) {
     return ports.get(name);
   }
 
   /** A path on the HTTP port of a process. */
-  URI uri(String name, String path) {
+  public URI uri(String name, String path) {
     return URI.create("http://127.0.0.1:" + httpPorts.get(name) + path);
   }
 
-  synchronized void start(String name) {
+  public synchronized void start(String name) {
     int run = runs.merge(name, 1, Integer::sum);
     String command = name.equals(WITNESS) ? "witness" : "run";
     List<String> arguments = new ArrayList<>(options);
@@ -136,7 +136,7 @@ final class EmbeddedCluster implements AutoCloseable {
   }
 
   /** Starts all processes and waits until a node leads. */
-  String startAll() throws InterruptedException {
+  public String startAll() throws InterruptedException {
     ALL.forEach(this::start);
     for (String name : ALL) {
       awaitReady(name);
@@ -145,12 +145,12 @@ final class EmbeddedCluster implements AutoCloseable {
   }
 
   /** Sends SIGKILL and waits for the end of the process. */
-  void kill(String name) throws InterruptedException {
+  public void kill(String name) throws InterruptedException {
     end(name, LaunchedProcess::kill);
   }
 
   /** The same with SIGTERM, so that a node closes its session. */
-  void stop(String name) throws InterruptedException {
+  public void stop(String name) throws InterruptedException {
     end(name, LaunchedProcess::terminate);
   }
 
@@ -166,30 +166,30 @@ final class EmbeddedCluster implements AutoCloseable {
     assertTrue(process.awaitEnd(LIMIT), () -> name + " has not ended");
   }
 
-  void awaitReady(String name) throws InterruptedException {
+  public void awaitReady(String name) throws InterruptedException {
     await(name + " is ready", () -> ready.contains(name));
   }
 
-  String awaitLeader() throws InterruptedException {
+  public String awaitLeader() throws InterruptedException {
     await("one node leads", () -> leading.size() == 1);
     return leader();
   }
 
-  void awaitNoLeader() throws InterruptedException {
+  public void awaitNoLeader() throws InterruptedException {
     await("no node leads", leading::isEmpty);
   }
 
-  synchronized String leader() {
+  public synchronized String leader() {
     return String.join(" and ", leading.keySet());
   }
 
   /** The tokens of all leaderships in their order. */
-  synchronized List<Long> tokens() {
+  public synchronized List<Long> tokens() {
     return List.copyOf(tokens);
   }
 
   /** The leaderships that were reported before the end of the previous one was reported. */
-  synchronized List<String> overlaps() {
+  public synchronized List<String> overlaps() {
     return List.copyOf(overlaps);
   }
 
@@ -198,7 +198,7 @@ final class EmbeddedCluster implements AutoCloseable {
     cluster.close();
   }
 
-  static String other(String node) {
+  public static String other(String node) {
     return node.equals("n1") ? "n2" : "n1";
   }
 

@@ -37,7 +37,7 @@ public final class Cluster implements AutoCloseable {
    * The main class of nodes and operator commands. The upgrade test also starts it in released
    * builds, so the name must not change.
    */
-  static final String MAIN_CLASS = "io.primacy.lab.Main";
+  public static final String MAIN_CLASS = "io.primacy.lab.Main";
 
   private static final Path MEMORY = Path.of("/dev/shm");
   private static final long REQUIRED_BYTES = 1L << 30;
@@ -86,7 +86,7 @@ public final class Cluster implements AutoCloseable {
     return in(directory, ContainerLauncher.open(directory));
   }
 
-  static Cluster in(Path directory, ProcessLauncher launcher) {
+  public static Cluster in(Path directory, ProcessLauncher launcher) {
     return new Cluster(directory, launcher, true);
   }
 

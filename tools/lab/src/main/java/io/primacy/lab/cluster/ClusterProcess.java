@@ -69,7 +69,7 @@ public final class ClusterProcess {
    * @param purpose for the timeline, for example where the process listens; may be empty
    * @param output receives each line of standard output
    */
-  ClusterProcess(
+  public ClusterProcess(
       Cluster cluster,
       String name,
       String classPath,

@@ -192,7 +192,7 @@ public final class EmbeddedStore implements ClusterStore {
   }
 
   /** The arguments of a process that runs a command of the node and ends with its parent. */
-  static List<String> nodeCommand(String... arguments) {
+  public static List<String> nodeCommand(String... arguments) {
     List<String> all =
         new ArrayList<>(List.of(ParentWatch.class.getName(), "io.primacy.election.node.Main"));
     all.addAll(List.of(arguments));

@@ -51,7 +51,7 @@ public final class KubernetesStore extends SingleServerStore {
     }
   }
 
-  KubernetesServer installed() {
+  public KubernetesServer installed() {
     KubernetesServer installed = program;
     if (installed == null) {
       throw new IllegalStateException("The server is not installed");

@@ -14,7 +14,7 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /** One run of a process. */
-class LaunchedProcess {
+public class LaunchedProcess {
 
   private static final Duration DUMP_LIMIT = Duration.ofSeconds(20);
 
@@ -25,7 +25,7 @@ class LaunchedProcess {
    *
    * @param output called on a thread of its own
    */
-  LaunchedProcess(Process process, Consumer<String> output) {
+  public LaunchedProcess(Process process, Consumer<String> output) {
     this.process = process;
     Threads.daemon("output-of-" + process.pid(), () -> read(output)).start();
   }

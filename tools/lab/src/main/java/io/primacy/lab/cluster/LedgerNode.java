@@ -46,7 +46,7 @@ public final class LedgerNode implements Callable<Integer> {
   /** The election in which all nodes are candidates. */
   public static final String ELECTION = "ledger";
 
-  static final String NAME = "ledger-node";
+  public static final String NAME = "ledger-node";
 
   @Option(names = "--config", required = true)
   private @Nullable Path config;

@@ -12,11 +12,11 @@ import java.util.Map;
 import java.util.Optional;
 
 /** One MariaDB server. */
-final class MysqlStore extends SingleServerStore {
+public final class MysqlStore extends SingleServerStore {
 
   private static final String TIME_LIMITS = "&connectTimeout=1000&socketTimeout=1000";
 
-  MysqlStore() {
+  public MysqlStore() {
     super("mysql");
   }
 

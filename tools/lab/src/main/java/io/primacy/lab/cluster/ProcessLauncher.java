@@ -9,7 +9,7 @@ import java.util.Map;
 import java.util.function.Consumer;
 
 /** Starts Java processes on certain machines: this one, containers, or network namespaces. */
-interface ProcessLauncher extends AutoCloseable {
+public interface ProcessLauncher extends AutoCloseable {
 
   /** The IP address of a process for the others. It stays the same when the process restarts. */
   String address(String process);

@@ -18,7 +18,7 @@ import java.util.stream.Stream;
  * A store with one server, which can consist of several processes. Each node connects to it through
  * a proxy of its own.
  */
-abstract class SingleServerStore implements ClusterStore {
+public abstract class SingleServerStore implements ClusterStore {
 
   private final Map<String, TcpProxy> proxies = new LinkedHashMap<>(); // By the name of the node.
   private final String server;

@@ -1,0 +1,99 @@
+package io.primacy.lab.faults;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.primacy.election.Timing;
+import io.primacy.lab.cluster.Check;
+import io.primacy.lab.cluster.Cluster;
+import io.primacy.lab.cluster.ClusterException;
+import io.primacy.lab.cluster.ClusterProcess;
+import io.primacy.lab.cluster.ClusterStore;
+import io.primacy.lab.cluster.ClusterStores;
+import io.primacy.lab.cluster.Ledger;
+import io.primacy.lab.cluster.LedgerNode;
+import io.primacy.lab.cluster.Timeline;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/**
+ * An election and a failover between two real processes, on each store that needs no installation.
+ * How long a failover may take is checked by the compatibility kit.
+ */
+@Timeout(value = 300, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+class FailoverSmokeTest {
+
+  private static final Timing TIMING = Timing.ofLease(Duration.ofSeconds(3));
+
+  /** For each step. A busy machine takes long to start a process. */
+  private static final Duration LIMIT = Duration.ofMinutes(1);
+
+  private static final int APPENDS = 5;
+
+  @ParameterizedTest
+  @ValueSource(strings = {"zookeeper", "raft", "atomix"})
+  void theStandbyContinuesTheLedgerWhenTheLeaderIsKilled(String provider) throws Exception {
+    ClusterStore store =
+        ClusterStores.minimal().stream()
+            .filter(each -> each.provider().equals(provider))
+            .findFirst()
+            .orElseThrow();
+    try (Cluster cluster = Cluster.open()) {
+      try {
+        failOver(cluster, store);
+      } catch (ClusterException | AssertionError e) {
+        throw new AssertionError(e.getMessage() + " The logs are in " + cluster.keepFiles(), e);
+      }
+    }
+  }
+
+  @Tag("service")
+  @ParameterizedTest
+  @ValueSource(strings = {"postgres", "mysql"})
+  void soItDoesOnADatabase(String provider) throws Exception {
+    theStandbyContinuesTheLedgerWhenTheLeaderIsKilled(provider);
+  }
+
+  private static void failOver(Cluster cluster, ClusterStore store) throws Exception {
+    Timeline timeline = cluster.timeline();
+    cluster.followLedger();
+    store.start(cluster, TIMING, LIMIT);
+    List<ClusterProcess> nodes = new ArrayList<>();
+    for (String name : List.of("n1", "n2")) {
+      nodes.add(LedgerNode.process(cluster, store, name, TIMING, ""));
+    }
+    nodes.forEach(ClusterProcess::start);
+    for (ClusterProcess node : nodes) {
+      timeline.await(
+          0, node.name() + " is a candidate", LIMIT, all -> Timeline.isCandidate(all, node.name()));
+    }
+    store.awaitReady(LIMIT);
+    timeline.awaitAppends(timeline.size(), "a node leads", LIMIT, entry -> true, APPENDS);
+
+    Ledger.Entry before = lastEntry(cluster);
+    nodes.get(before.node().equals("n1") ? 0 : 1).kill(LIMIT);
+
+    timeline.awaitAppends(
+        timeline.size(),
+        "the standby leads",
+        LIMIT,
+        entry -> !entry.node().equals(before.node()),
+        APPENDS);
+    assertThat(lastEntry(cluster).token())
+        .as("the new leader has a higher token")
+        .isGreaterThan(before.token());
+    List<Timeline.Event> reported = timeline.events(); // First: the leader continues to append.
+    List<Check> checks = Check.ofLedger(Ledger.read(cluster.ledger()), reported);
+    assertEquals(List.of(), checks.stream().filter(check -> !check.held()).toList());
+  }
+
+  private static Ledger.Entry lastEntry(Cluster cluster) throws Exception {
+    List<Ledger.Entry> ledger = Ledger.read(cluster.ledger());
+    return ledger.get(ledger.size() - 1);
+  }
+}
