@@ -42,11 +42,12 @@ public final class FenceEntry {
   private volatile boolean endsIdleTransactions; // Cached after the first check.
   private volatile boolean noLeaderWaits; // As seen by the last commit.
 
-  FenceEntry(DataSource source, String election, FenceTable.Row row) {
+  FenceEntry(
+      DataSource source, String election, FenceTable.Row row, Optional<PostgresTimeline> timeline) {
     this.source = source;
     this.election = election;
     this.row = row;
-    this.rejections = new Rejections(election, row);
+    this.rejections = new Rejections(election, row, timeline, System::nanoTime);
   }
 
   void reportTo(Rejections.Listener listener) {
@@ -58,8 +59,8 @@ public final class FenceEntry {
     return rejections.isEntryLost();
   }
 
-  FenceLocation location() {
-    return row.location();
+  FenceTable.Row row() {
+    return row;
   }
 
   void belongsTo(Leadership granted) {
@@ -229,6 +230,7 @@ public final class FenceEntry {
         endsIdleTransactions = true;
       }
       noLeaderWaits = table.commit(connection, election, row, !noLeaderWaits);
+      rejections.accepted();
       table.afterCommit(connection, row);
     } catch (StaleTokenException e) {
       Jdbc.rollback(connection);

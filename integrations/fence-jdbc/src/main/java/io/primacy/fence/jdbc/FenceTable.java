@@ -104,15 +104,20 @@ interface FenceTable {
       throws SQLException;
 
   /** Like {@link #row}, but inside a guarded transaction, whose snapshot it must not affect. */
-  default Optional<Row> rowDuringWork(
-      Connection connection, String election, FenceLocation location) throws SQLException {
-    return row(connection, election, location);
+  default Optional<Row> rowDuringWork(Connection connection, String election, Row mine)
+      throws SQLException {
+    return row(connection, election, mine.location());
   }
 
   /** What a {@link Transaction} on this connection would have as its run. */
   String serverRun(Connection connection) throws SQLException;
 
-  boolean isReplica(Connection connection) throws SQLException;
+  boolean isReadOnly(Connection connection) throws SQLException;
+
+  /** Asks in a transaction of its own. Empty if this database has no timelines. */
+  default Optional<PostgresTimeline> timeline(Connection connection) throws SQLException {
+    return Optional.empty();
+  }
 
   /** Whether a guard in the open transaction sees the rows that were committed this long ago. */
   boolean seesCommitsOlderThan(Connection connection, Duration age) throws SQLException;

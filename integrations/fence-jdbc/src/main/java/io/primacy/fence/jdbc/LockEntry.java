@@ -191,15 +191,19 @@ public final class LockEntry {
 
   private void requireShutOuts(Connection connection, FenceTable.Transaction guarded)
       throws SQLException, StaleTokenException {
-    if (!shutOuts.holdOn(connection, guarded.run(), entry.location(), lock.holder())) {
-      throw StaleTokenException.ofLoss(rowOf(lock), entry.token(), entry.token());
+    if (!shutOuts.holdOn(connection, guarded.run(), entry.row(), lock.holder())) {
+      throw loss();
     }
   }
 
-  private void abandonIfEntryIsLost(HeldLock.Pin pin) {
+  private void abandonIfEntryIsLost(HeldLock.Pin pin) throws StaleTokenException {
     if (entry.isLost()) {
-      pin.abandon();
+      throw abandon(pin, loss());
     }
+  }
+
+  private StaleTokenException loss() {
+    return StaleTokenException.ofLoss(rowOf(lock), entry.token(), entry.token());
   }
 
   private void abandonInDoubt(HeldLock.Pin pin) {

@@ -88,7 +88,8 @@ record LockRows(DataSource source, Duration patience, MysqlDurability durability
           new FenceEntry(
               source,
               name,
-              same.at(query(connection -> FenceTables.of(connection).locate(connection))));
+              same.at(query(connection -> FenceTables.of(connection).locate(connection))),
+              Optional.empty());
     }
     // After the write: a node that raises the floor either finds that row, or is found here.
     String all = ofAllNodes(holder.namespace());

@@ -124,19 +124,8 @@ final class MysqlTable implements FenceTable {
   @Override
   public Optional<Row> row(Connection connection, String election, FenceLocation location)
       throws SQLException {
-    return read(connection, location.qualify(ROW), election);
-  }
-
-  /* A plain read would fix the snapshot. */
-  @Override
-  public Optional<Row> rowDuringWork(Connection connection, String election, FenceLocation location)
-      throws SQLException {
-    return read(connection, location.qualify(ROW + " lock in share mode"), election);
-  }
-
-  private static Optional<Row> read(Connection connection, String query, String election)
-      throws SQLException {
-    try (PreparedStatement statement = MysqlSession.prepared(connection, query, election);
+    try (PreparedStatement statement =
+            MysqlSession.prepared(connection, location.qualify(ROW), election);
         ResultSet rows = statement.executeQuery()) {
       return rows.next() ? Optional.of(MysqlGuard.read(rows)) : Optional.empty();
     } catch (SQLException e) {
@@ -151,6 +140,13 @@ final class MysqlTable implements FenceTable {
     }
   }
 
+  /* This locks the row, so it also sets the mark by which the row's owner can end the transaction. */
+  @Override
+  public Optional<Row> rowDuringWork(Connection connection, String election, Row mine)
+      throws SQLException {
+    return MysqlGuard.peek(connection, election, mine);
+  }
+
   @Override
   public String serverRun(Connection connection) throws SQLException {
     return Jdbc.text(connection, "select @@server_id");
@@ -158,7 +154,7 @@ final class MysqlTable implements FenceTable {
 
   /* Some versions of MariaDB show the setting as a word. Aurora's replicas set only the second one. */
   @Override
-  public boolean isReplica(Connection connection) throws SQLException {
+  public boolean isReadOnly(Connection connection) throws SQLException {
     return !Jdbc.text(connection, "select concat(@@read_only, @@innodb_read_only)")
         .matches("(0|OFF)+");
   }

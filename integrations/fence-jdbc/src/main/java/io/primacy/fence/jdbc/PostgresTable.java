@@ -190,8 +190,18 @@ final class PostgresTable implements FenceTable {
   }
 
   @Override
-  public boolean isReplica(Connection connection) throws SQLException {
-    return Postgres.isTrue(connection, "select pg_is_in_recovery()");
+  public boolean isReadOnly(Connection connection) throws SQLException {
+    return Postgres.isTrue(connection, "select current_setting('transaction_read_only') = 'on'");
+  }
+
+  @Override
+  public Optional<PostgresTimeline> timeline(Connection connection) throws SQLException {
+    boolean autoCommit = connection.getAutoCommit();
+    Optional<PostgresTimeline> found = PostgresTimeline.of(connection);
+    if (!autoCommit) {
+      Jdbc.restore(connection, false);
+    }
+    return found;
   }
 
   @Override

@@ -5,14 +5,18 @@ import java.lang.System.Logger.Level;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Finds out why a transaction did not find its entry in {@code primacy_fence}, and reports it.
  *
  * <p>Tokens only rise, so a lower token or a missing row means that the database has lost the
- * entry, and will refuse it for good. But a lagging replica, an old snapshot and another database
- * look the same, and must not end a leadership.
+ * entry, and will refuse it for good. But a lagging replica, a former primary, an old snapshot and
+ * another database look the same, and must not end a leadership.
  */
 final class Rejections {
 
@@ -33,15 +37,32 @@ final class Rejections {
 
   private static final String READ_ONLY = "25006";
 
+  /* A restored disk snapshot looks like a former primary too, so the refusal cannot last forever. */
+  private static final Duration FORMER_PRIMARY_GRACE = Duration.ofMinutes(1);
+
   private final String election;
   private final FenceTable.Row row;
-  private final long enteredAt = System.nanoTime();
+  private final Optional<PostgresTimeline> timeline;
+  private final LongSupplier nanoTime;
+  private final long enteredAt;
+  private final AtomicReference<@Nullable Long> onFormerPrimarySince = new AtomicReference<>();
+  private final AtomicBoolean hasWarnedOfFormerPrimary = new AtomicBoolean();
   private final AtomicBoolean isLost = new AtomicBoolean();
   private volatile Listener listener = () -> {};
 
-  Rejections(String election, FenceTable.Row row) {
+  /**
+   * @param timeline of the server that took the entry
+   */
+  Rejections(
+      String election,
+      FenceTable.Row row,
+      Optional<PostgresTimeline> timeline,
+      LongSupplier nanoTime) {
     this.election = election;
     this.row = row;
+    this.timeline = timeline;
+    this.nanoTime = nanoTime;
+    this.enteredAt = nanoTime.getAsLong();
   }
 
   void reportTo(Listener chosen) {
@@ -55,13 +76,15 @@ final class Rejections {
   /** Runs a check, and examines its connection if the check fails. */
   <T> T watch(Connection connection, Check<T> check) throws SQLException, StaleTokenException {
     try {
-      return check.run();
+      T result = check.run();
+      accepted();
+      return result;
     } catch (StaleTokenException e) {
       examine(connection, e);
       throw e;
     } catch (FenceTable.MissingRowException e) {
       requirePrimary(connection);
-      Duration age = Duration.ofNanos(System.nanoTime() - enteredAt);
+      Duration age = Duration.ofNanos(nanoTime.getAsLong() - enteredAt);
       if (row.location().hasAddressOf(connection)
           && FenceTables.of(connection).seesCommitsOlderThan(connection, age)) {
         lost("its row in primacy_fence is gone");
@@ -78,7 +101,8 @@ final class Rejections {
   /**
    * Reports a rejected token.
    *
-   * @throws SQLException if a replica has rejected it, because the caller should then retry
+   * @throws SQLException if a replica or a former primary has rejected it, because the caller
+   *     should then retry
    */
   void examine(Connection connection, StaleTokenException stale) throws SQLException {
     if (stale.isOfLoss()) {
@@ -89,11 +113,39 @@ final class Rejections {
     }
   }
 
+  /** Notes that a server has accepted the entry. */
+  void accepted() {
+    if (onFormerPrimarySince.get() != null) {
+      onFormerPrimarySince.set(null);
+    }
+  }
+
   private void requirePrimary(Connection connection) throws SQLException {
-    if (FenceTables.of(connection).isReplica(connection)) {
+    requireWritable(connection);
+    if (timeline
+        .flatMap(own -> PostgresTimeline.of(connection).filter(found -> found.precedes(own)))
+        .isEmpty()) {
+      return;
+    }
+    String problem =
+        ("A transaction of %s has reached a former primary that still accepts writes. Stop that server at once."
+                + " If the work reaches no other server for a minute, it continues there, as after a restore.")
+            .formatted(election);
+    long now = nanoTime.getAsLong();
+    Long since = onFormerPrimarySince.compareAndExchange(null, now);
+    if (!hasWarnedOfFormerPrimary.getAndSet(true)) {
+      LOG.log(Level.WARNING, problem);
+    }
+    if (since == null || now - since < FORMER_PRIMARY_GRACE.toNanos()) {
+      throw new SQLException(problem, READ_ONLY);
+    }
+  }
+
+  /** For a server that lacks a write of the fence, which says nothing if it is a replica. */
+  static void requireWritable(Connection connection) throws SQLException {
+    if (FenceTables.of(connection).isReadOnly(connection)) {
       throw new SQLException(
-          "This connection has reached a read-only server, which does not have token %d of election %s. Try again on the primary."
-              .formatted(row.token(), election),
+          "This connection has reached a read-only server, whose primacy_fence is out of date. Try again on the primary.",
           READ_ONLY);
     }
   }

@@ -57,7 +57,7 @@ final class ShutOuts {
   }
 
   /** Whether the server of a guarded transaction still shuts out the former holders. */
-  boolean holdOn(Connection connection, String run, FenceLocation location, LockHolder holder)
+  boolean holdOn(Connection connection, String run, FenceTable.Row own, LockHolder holder)
       throws SQLException {
     for (Map.Entry<String, Long> need : neededBy(holder).entrySet()) {
       if (done(need).filter(known -> known.run().equals(run)).isPresent()) {
@@ -70,9 +70,10 @@ final class ShutOuts {
               ? LockRows.tokenOf(generation + 1)
               : LockRows.tokenAgainst(generation);
       if (FenceTables.of(connection)
-          .rowDuringWork(connection, row, location)
+          .rowDuringWork(connection, row, own)
           .filter(found -> found.token() >= written.value())
           .isEmpty()) {
+        Rejections.requireWritable(connection);
         if (byRow.remove(row) != null) {
           Rejections.warnOfLoss(
               "the row " + row + " of primacy_fence no longer shuts out a former holder");

@@ -17,6 +17,7 @@ import java.sql.SQLTransientConnectionException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.atomic.AtomicReference;
 import javax.sql.DataSource;
@@ -234,7 +235,7 @@ class FenceEntryTest {
 
   /* Enters on working connections, and writes on broken ones. */
   private FenceEntry entryOver(DataSource others) throws Exception {
-    return new FenceEntry(others, Ledger.ELECTION, rowOf(ledger.fence()));
+    return new FenceEntry(others, Ledger.ELECTION, rowOf(ledger.fence()), Optional.empty());
   }
 
   private FenceTable.Row rowOf(JdbcFence fence) throws Exception {

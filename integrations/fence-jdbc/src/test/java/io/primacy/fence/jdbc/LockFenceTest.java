@@ -183,7 +183,9 @@ class LockFenceTest {
     LockEntry entry = fence1.enter(first);
     ledger.run(loss);
 
-    assertThatThrownBy(() -> entry.transact(writes("refused"))).hasMessageNotContaining("shut out");
+    assertThatThrownBy(() -> entry.transact(writes("refused")))
+        .isInstanceOf(StaleTokenException.class)
+        .hasMessageContaining("has lost commits");
 
     assertThat(first.isHeld()).isFalse();
     fence1.enter(lock(n1, "a")).transact(writes("next"));
@@ -202,7 +204,8 @@ class LockFenceTest {
             () -> {
               try (Connection connection = ledger.open()) {
                 connection.setTransactionIsolation(Connection.TRANSACTION_REPEATABLE_READ);
-                assertThatThrownBy(() -> entry.guard(connection)).isInstanceOf(SQLException.class);
+                assertThatThrownBy(() -> entry.guard(connection))
+                    .isInstanceOf(first.isHeld() ? SQLException.class : StaleTokenException.class);
               }
               return !first.isHeld();
             });
@@ -234,6 +237,24 @@ class LockFenceTest {
     assertThatThrownBy(() -> frozen.transact(writes("late")))
         .isInstanceOf(StaleTokenException.class);
     assertThat(ledger.lines()).containsExactly("1 nothing is lost", "1 next");
+  }
+
+  @Test
+  void aTransactionThatHasCheckedTheRowOfAnotherNodeDoesNotKeepThatNodeOut() throws Exception {
+    fence1.enter(lock(n1, "a"));
+    store.disconnect("n1");
+    LockEntry next = fence2.enter(lock(n2, "a"));
+    changeServer();
+    store.reconnect("n1");
+
+    try (Connection frozen = ledger.open()) {
+      LockEntry.Transaction transaction = next.guard(frozen);
+      fence1.enter(lock(n1, "b")).transact(writes("back"));
+      Jdbc.discard(frozen);
+      transaction.close();
+    }
+
+    assertThat(ledger.lines()).containsExactly("1 back");
   }
 
   /** Changes what the fence recognizes a server by. */
