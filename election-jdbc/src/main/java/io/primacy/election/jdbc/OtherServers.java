@@ -15,9 +15,9 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Asks the other servers in the URL, during a recovery, whether they accept writes. An unresponsive
- * server delays only the first survey: its query stays pending, and a later survey picks up the
- * answer. Confined to one thread.
+ * Asks the other servers in the URL whether they accept writes. An unresponsive server delays only
+ * the first survey: its query stays pending, and a later survey picks up the answer. Confined to
+ * one thread.
  */
 final class OtherServers {
 

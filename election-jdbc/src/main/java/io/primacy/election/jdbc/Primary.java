@@ -1,5 +1,6 @@
 package io.primacy.election.jdbc;
 
+import io.primacy.election.jdbc.ServerIdentity.Mode;
 import io.primacy.election.spi.BackendException;
 import io.primacy.election.spi.JvmProxy;
 import io.primacy.election.spi.jdbc.JdbcLogin;
@@ -67,6 +68,38 @@ public final class Primary<C extends SqlConnection> {
             e.getSQLState(),
             e.getErrorCode(),
             e);
+  }
+
+  /**
+   * Asks the other servers in the URL now, and returns the addresses of those that accept writes
+   * while this connection's server does too.
+   *
+   * @param limit how long to wait; a server that has not answered by then is left out
+   */
+  public List<String> writableBeside(C connection, Duration limit) throws SQLException {
+    if (listed().size() == 1) {
+      return List.of();
+    }
+    ServerIdentity self = identify(connection);
+    if (self.mode() != Mode.WRITABLE) {
+      return List.of();
+    }
+    List<ServerIdentity> others = new OtherServers(this, Primary::onOwnThread, limit).survey(self);
+    return others.stream()
+        .filter(other -> other.mode() == Mode.WRITABLE)
+        .map(ServerIdentity::address)
+        .sorted()
+        .toList();
+  }
+
+  private static void onOwnThread(Runnable query) {
+    try {
+      Thread thread = new Thread(query, Thread.currentThread().getName() + "-survey");
+      thread.setDaemon(true);
+      thread.start();
+    } catch (OutOfMemoryError noThread) {
+      query.run(); // Slower, but the error would fail the node.
+    }
   }
 
   ListedServers seen() {

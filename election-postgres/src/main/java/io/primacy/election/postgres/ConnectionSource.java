@@ -8,6 +8,7 @@ import io.primacy.election.spi.jdbc.ConnectionName;
 import io.primacy.election.spi.jdbc.JdbcLogin;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.List;
 import java.util.Set;
 import java.util.function.Supplier;
 
@@ -54,6 +55,12 @@ final class ConnectionSource {
 
   String failoverAdvice() {
     return FailoverAdvice.of("postgres", context, primary("requests"));
+  }
+
+  /** The other servers in the URL that accept writes. */
+  List<String> writableBeside(PostgresConnection database) throws SQLException {
+    // A silent host may have delayed the connection as long, and the call must not time out.
+    return primary("survey").writableBeside(database, context.callTimeout().dividedBy(4));
   }
 
   PostgresConnection open(String purpose) throws SQLException {

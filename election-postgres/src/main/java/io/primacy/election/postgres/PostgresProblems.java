@@ -1,5 +1,6 @@
 package io.primacy.election.postgres;
 
+import io.primacy.election.internal.WarningTexts;
 import io.primacy.election.spi.BackendException;
 import io.primacy.election.spi.embedded.TlsFiles;
 import java.io.IOException;
@@ -22,6 +23,9 @@ final class PostgresProblems {
   static final String WAITS_FOR_STANDBY =
       "PostgreSQL has not finished an earlier write. It is probably waiting for a"
           + " synchronous standby: check pg_stat_replication";
+
+  static final String ONLY_ONE_PRIMARY =
+      "List only the primary and its physical standbys in the URL, and stop a former primary.";
 
   private static final String ANY_OF_TWO =
       "Run two standbys, and set synchronous_standby_names = 'ANY 1 (a, b)' with their names.";
@@ -154,6 +158,7 @@ final class PostgresProblems {
     List<String> found = new ArrayList<>();
     ServerSettings server = ServerSettings.read(database);
 
+    severalWritable(database.address(), source.writableBeside(database)).ifPresent(found::add);
     if (server.skipsSync()) {
       found.add(
           "PostgreSQL runs with fsync or full_page_writes off: if its machine crashes, it"
@@ -185,6 +190,19 @@ final class PostgresProblems {
     return found;
   }
 
+  private static Optional<String> severalWritable(String used, List<String> others) {
+    return others.isEmpty()
+        ? Optional.empty()
+        : Optional.of(
+            WarningTexts.SEVERAL_WRITABLE
+                + ". This process uses "
+                + used
+                + ", but your application can also commit on "
+                + String.join(" and ", others)
+                + ", and you can keep only one server's commits. "
+                + ONLY_ONE_PRIMARY);
+  }
+
   /**
    * Warns if a failover can lose commits, or if losing one standby would block all writes.
    *
@@ -213,7 +231,7 @@ final class PostgresProblems {
                 + " of "
                 + usable
                 + " synchronous standbys: if one fails, all writes stop, including the"
-                + " application's. "
+                + " application's, unless a failover manager adjusts synchronous_standby_names. "
                 + ANY_OF_TWO);
   }
 

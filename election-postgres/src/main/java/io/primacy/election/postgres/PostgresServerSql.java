@@ -61,7 +61,7 @@ final class PostgresServerSql implements ServerSql<PostgresConnection> {
 
   @Override
   public String remedyForRivals() {
-    return "List only the primary and its physical standbys in the URL, and stop a former primary.";
+    return PostgresProblems.ONLY_ONE_PRIMARY;
   }
 
   @Override

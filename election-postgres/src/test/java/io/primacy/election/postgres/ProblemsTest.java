@@ -48,6 +48,12 @@ final class ProblemsTest {
     assertTrue(found.isEmpty() || found.contains("ANY 1 (a, b)"), found);
   }
 
+  @Test
+  void aLostStandbyNeedNotStopTheWritesUnderAFailoverManager() {
+    assertThat(PostgresProblems.replication("south", 1, "").orElseThrow())
+        .contains("all writes stop", "unless a failover manager adjusts");
+  }
+
   @ParameterizedTest
   @CsvSource(
       delimiter = '|',

@@ -4,6 +4,7 @@ import static io.primacy.election.postgres.Nodes.committed;
 import static io.primacy.election.postgres.Nodes.read;
 import static io.primacy.election.postgres.Nodes.sql;
 import static io.primacy.election.postgres.Nodes.write;
+import static io.primacy.testing.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
@@ -11,6 +12,7 @@ import io.primacy.election.spi.ElectionBackend;
 import io.primacy.postgres.PostgresServer;
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.util.Objects;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -26,6 +28,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 final class SeveralServersTest {
 
   private static final String SEVERAL = "several servers that accept writes";
+  private static final String WARNING = "More than one server in the URL accepts writes";
 
   /* Says nothing about the choice of a server: a busy machine can cause it. */
   private static final Pattern TOO_SLOW =
@@ -93,8 +96,32 @@ final class SeveralServersTest {
   }
 
   @Test
+  void aRunningNodeWarnsOfAStandbyOnlyWhileThatIsPromoted() throws Exception {
+    create(Nodes.url(primary), "1");
+    try (PostgresServer standby = primary.standby();
+        ElectionBackend backend = open(Nodes.url(standby, primary))) {
+      assertThat(warnings(backend)).doesNotContain(WARNING);
+
+      sql(standby, "SELECT pg_promote()");
+      await()
+          .untilAsserted(
+              () ->
+                  assertThat(warnings(backend))
+                      .contains(
+                          WARNING,
+                          "uses 127.0.0.1:" + primary.port(),
+                          "127.0.0.1:" + standby.port()));
+
+      sql(standby, "ALTER SYSTEM SET default_transaction_read_only = on");
+      sql(standby, "SELECT pg_reload_conf()");
+      await().untilAsserted(() -> assertThat(warnings(backend)).doesNotContain(WARNING));
+    }
+  }
+
+  @Test
   void twoAddressesOfOneServerAreOneServer() throws Exception {
     create(Nodes.url(primary, primary), "1");
+    assertNoWarning(Nodes.url(primary, primary).replaceFirst("127\\.0\\.0\\.1", "localhost"));
   }
 
   @Test
@@ -104,6 +131,7 @@ final class SeveralServersTest {
       String url = Nodes.url(primary).replace("//", "//" + host.repeat(3));
       create(url, "1");
       assertEachNodeReads("1", url);
+      assertNoWarning(url);
     }
   }
 
@@ -116,6 +144,19 @@ final class SeveralServersTest {
       assertEquals("nothing", answer(backend));
       committed(write(backend, "ledger", 0, value));
     }
+  }
+
+  private void assertNoWarning(String url) {
+    try (ElectionBackend backend = open(url)) {
+      assertThat(warnings(backend)).doesNotContain(WARNING);
+    }
+  }
+
+  private static String warnings(ElectionBackend backend) {
+    return await("the store answers")
+        .ignoreExceptions()
+        .until(() -> Nodes.get(backend.warnings("n1")), Objects::nonNull)
+        .toString();
   }
 
   private void assertRefused(String url) throws Exception {
