@@ -50,7 +50,7 @@ final class BehindHaproxyTest {
             .contains("namespace hot-cold", "led by big");
         boolean oneServer = backend.equals("zookeeper");
         String report = example.primacy(each, "doctor").awaitExit(oneServer ? 1 : 0);
-        assertThat(report).contains("good election ledger");
+        assertThat(report).contains("good election ledger").doesNotContain("note election");
         assertThat(report.lines().filter(line -> line.startsWith("bad")))
             .allMatch(line -> line.contains("voters: 1 configured"));
       }

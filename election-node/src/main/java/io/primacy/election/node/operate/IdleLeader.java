@@ -2,7 +2,6 @@ package io.primacy.election.node.operate;
 
 import io.primacy.election.ElectionView;
 import io.primacy.election.ElectionView.Candidate;
-import io.primacy.election.NodeView;
 import io.primacy.election.node.run.NodeCommand;
 import java.util.List;
 import java.util.Optional;
@@ -50,13 +49,8 @@ final class IdleLeader {
               + " applications, stop it: nobody works while it leads");
     }
     return leader(election)
-        .filter(leader -> !NodeCommand.EXEC.started(leader))
+        .filter(leader -> mayHideItsCommand(election, leader))
         .map(Candidate::node)
-        .filter(
-            leader ->
-                Optional.ofNullable(election.sessions().get(leader))
-                    .flatMap(NodeView::application)
-                    .isEmpty())
         .flatMap(
             leader ->
                 NodeCommand.worker(election.succession())
@@ -66,6 +60,12 @@ final class IdleLeader {
                                 + " leads and names no application, while "
                                 + worker
                                 + " stands by. If 'primacy run' started it, nobody works: stop it"));
+  }
+
+  /* Every release that publishes the state of a leader's work also publishes its command. */
+  private static boolean mayHideItsCommand(SuccessionPreview election, Candidate leader) {
+    return election.election().work().isEmpty()
+        && NodeCommand.work(leader, election.sessions()).isEmpty();
   }
 
   /** Warns if stopping a leader would stop the work, because such a node would take over. */

@@ -72,7 +72,8 @@ public enum NodeCommand {
         .findFirst();
   }
 
-  private static Optional<String> work(Candidate candidate, Map<String, NodeView> sessions) {
+  /** Describes what a candidate does when it leads. Empty if that is unknown. */
+  public static Optional<String> work(Candidate candidate, Map<String, NodeView> sessions) {
     return EXEC.started(candidate)
         ? Optional.of("a program under 'primacy exec'")
         : Optional.ofNullable(sessions.get(candidate.node()))

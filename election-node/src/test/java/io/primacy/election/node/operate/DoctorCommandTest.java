@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.primacy.election.Actor;
 import io.primacy.election.Application;
+import io.primacy.election.Candidacy;
 import io.primacy.election.Directives;
 import io.primacy.election.Directives.Directive;
 import io.primacy.election.ElectionView;
@@ -15,7 +16,11 @@ import io.primacy.election.NodeView;
 import io.primacy.election.VoterGroup;
 import io.primacy.election.VoterStatus;
 import io.primacy.election.VoterStatus.State;
+import io.primacy.election.internal.WarningTexts;
 import io.primacy.election.node.run.NodeCommand;
+import io.primacy.election.service.ElectionService;
+import io.primacy.election.tck.sim.SimulatedStore;
+import io.primacy.election.tck.sim.VirtualTime;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -146,6 +151,56 @@ class DoctorCommandTest {
     SuccessionPreview preview = preview(command1, application1, command2, application2);
     assertEquals(
         verdict, ElectionDiagnosis.idleLeader(preview).map(Finding::verdict).orElse(Verdict.GOOD));
+  }
+
+  @Test
+  void aLeaderThatListsItsWorkIsAnApplication() {
+    Map<String, String> work = Map.of("primacy.work", "1:a4cd7817");
+    SuccessionPreview preview =
+        new SuccessionPreview(
+            view(Directives.NONE, work, work), preview("", "", "", "").sessions(), NOW);
+
+    assertThat(ElectionDiagnosis.idleLeader(preview)).isEmpty();
+  }
+
+  /* Guice lists no work for a contender, and listed none at all before preview 10. */
+  @Test
+  void aServiceThatListsNoWorkIsNotDoubtedBesideOneThatDoes() {
+    VirtualTime time = VirtualTime.seeded(3);
+    try (SimulatedStore store = SimulatedStore.in(time)) {
+      ElectionService.builder(store.elections("big"))
+          .environment(time)
+          .candidate("ledger", Candidacy.plain())
+          .build()
+          .start();
+      time.advance(Duration.ofSeconds(30));
+      ElectionService.builder(store.elections("small"))
+          .environment(time)
+          .candidate("ledger", Candidacy.plain())
+          .work("ledger", Set.of("bookkeeper"))
+          .build()
+          .start();
+      time.advance(Duration.ofSeconds(30));
+
+      var ledger = SimulatedPair.snapshot(store.elections("operator"), time).elections().get(0);
+
+      assertThat(ledger.view().leader().map(Holder::node)).contains("big");
+      assertThat(ElectionDiagnosis.findings(ledger))
+          .extracting(Finding::verdict)
+          .containsOnly(Verdict.GOOD);
+    }
+  }
+
+  @Test
+  void twoWritableServersGetNoAllClearButKeepTheExitCode() {
+    Finding two =
+        Finding.storeWarning("store settings", WarningTexts.SEVERAL_WRITABLE + ". Stop one.");
+    Finding other = Finding.storeWarning("store settings", "Everyone can write.");
+
+    assertThat(two.verdict()).isEqualTo(Verdict.NOTE);
+    assertThat(DoctorCommand.summary(List.of(other, two)))
+        .isEqualTo("More than one server in the URL accepts writes, see the notes above.");
+    assertThat(DoctorCommand.summary(List.of(other))).isEqualTo("Nothing is wrong.");
   }
 
   @ParameterizedTest
