@@ -7,10 +7,13 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 
-/** Logs when a health check or the database begins and ceases to keep this node from leading. */
+/** Logs when and why a health check or the database keeps this node from leading. */
 final class HealthLog {
 
   private static final Logger LOG = System.getLogger(HealthLog.class.getName());
+
+  /* A standalone node prints events instead of the lines of LOG, but a new reason has no event. */
+  private static final Logger REASONS = System.getLogger(PublishedReason.class.getName());
 
   private final Supplier<String> node;
   private final LogWriter writer;
@@ -27,20 +30,22 @@ final class HealthLog {
       return; // Each check is reported as unhealthy before it first runs.
     }
     failing.add(check);
-    log(
-        Level.WARNING,
-        check,
-        "failed, so the node may not lead: " + reason.replaceAll("\\p{Cc}", " "));
+    log(LOG, Level.WARNING, check, "failed, so the node may not lead: " + reason);
+  }
+
+  void stillFails(String check, String reason) {
+    log(REASONS, Level.WARNING, check, "still fails: " + reason);
   }
 
   void passed(String check) {
     if (failing.remove(check)) {
-      log(Level.INFO, check, "passes again");
+      log(LOG, Level.INFO, check, "passes again");
     }
   }
 
-  private void log(Level level, String check, String result) {
+  private void log(Logger logger, Level level, String check, String result) {
+    String line = result.replaceAll("\\p{Cc}", " ");
     writer.write(
-        () -> LOG.log(level, "Health check '" + check + "' of " + node.get() + " " + result));
+        () -> logger.log(level, "Health check '" + check + "' of " + node.get() + " " + line));
   }
 }

@@ -3,6 +3,7 @@ package io.primacy.election.service.health;
 import io.primacy.election.ConfigurationException;
 import io.primacy.election.internal.FailureText;
 import io.primacy.election.service.internal.ElectionSnapshot;
+import io.primacy.election.service.internal.ReasonListener;
 import io.primacy.election.spi.Environment;
 import io.primacy.election.spi.EventLoop;
 import java.time.Instant;
@@ -125,6 +126,10 @@ public final class HealthMonitor implements AutoCloseable {
         listener.healthy(named);
       } else if (isUnreported) {
         listener.unhealthy(named, result.detail());
+      } else if (!condition.isHealthy()
+          && !result.healthy()
+          && listener instanceof ReasonListener reasons) {
+        reasons.stillFails(named.name(), named.elections(), result.detail());
       }
       isUnreported = false;
     }

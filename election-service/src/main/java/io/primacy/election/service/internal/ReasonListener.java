@@ -1,0 +1,18 @@
+package io.primacy.election.service.internal;
+
+import java.util.Set;
+
+/**
+ * Receives the further failures of a check that was already reported as unhealthy. The service's
+ * own listeners add this interface, because the released ones promise one call for each change of
+ * state.
+ */
+public interface ReasonListener {
+
+  /**
+   * Called on the thread that reports the check's changes of state.
+   *
+   * @param elections those that depend on the check; empty for all
+   */
+  void stillFails(String check, Set<String> elections, String reason);
+}
