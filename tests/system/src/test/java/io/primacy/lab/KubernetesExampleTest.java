@@ -68,13 +68,26 @@ class KubernetesExampleTest {
     return resources;
   }
 
-  private static DeploymentSpec deployment(String example) throws IOException {
+  private static <T> T resource(String example, Class<T> kind) throws IOException {
     return read(Files.readString(Path.of("../../examples/kubernetes", example + ".yaml"))).stream()
-        .filter(Deployment.class::isInstance)
-        .map(Deployment.class::cast)
+        .filter(kind::isInstance)
+        .map(kind::cast)
         .findFirst()
-        .orElseThrow()
-        .getSpec();
+        .orElseThrow();
+  }
+
+  private static DeploymentSpec deployment(String example) throws IOException {
+    return resource(example, Deployment.class).getSpec();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"payments", "payments-without-database", "sidecar"})
+  void aDrainLeavesOnePod(String example) throws IOException {
+    var budget = resource(example, PodDisruptionBudget.class).getSpec();
+    DeploymentSpec deployment = deployment(example);
+
+    assertThat(budget.getSelector()).isEqualTo(deployment.getSelector());
+    assertThat(budget.getMaxUnavailable().getIntVal()).isBetween(1, deployment.getReplicas() - 1);
   }
 
   @ParameterizedTest

@@ -17,6 +17,11 @@ import io.primacy.testing.Processes;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -34,12 +39,22 @@ import org.yaml.snakeyaml.Yaml;
 class SidecarExampleTest {
 
   private static final Path EXAMPLES = Path.of("../../examples/kubernetes").toAbsolutePath();
+  private static final HttpClient HTTP = HttpClient.newHttpClient();
   private static final String PROBE = "/initContainers/0/readinessProbe";
+
+  /* The probe of preview 10, which users have copied. */
+  private static final String RELEASED_SCRIPT =
+      """
+      exec 3<>/dev/tcp/127.0.0.1/8440 && printf 'GET /metrics HTTP/1.0\\r\\n\\r\\n' >&3 &&
+        grep -Ec '^primacy_(store_refused.*} 0|session_incarnation.*} [1-9])' <&3
+      """;
 
   @TempDir Path directory;
   private final List<Process> processes = new ArrayList<>();
   private String config;
   private JsonNode pod;
+  private int minReadySeconds;
+  private volatile int programStatus = 200;
 
   private record Sidecar(String port, Path log) {
 
@@ -54,6 +69,7 @@ class SidecarExampleTest {
     JsonNode resources = parse(Files.readString(EXAMPLES.resolve("sidecar.yaml")));
     config = resources.at("/0/data/node.conf").asText().replace("${POD_IP}", "192.0.2.1");
     pod = resources.at("/1/spec/template/spec");
+    minReadySeconds = resources.requiredAt("/1/spec/minReadySeconds").asInt();
   }
 
   @AfterEach
@@ -83,9 +99,10 @@ class SidecarExampleTest {
   void theManualShowsTheSameProbe() throws IOException {
     String block =
         Files.readString(Path.of("../../docs/operate/monitoring.md")).split("```yaml", 2)[1];
+    String probes = block.substring(0, block.indexOf("```")).replace("8440", "primacy");
 
-    assertThat(parse(block.substring(0, block.indexOf("```"))).requiredAt("/0/readinessProbe"))
-        .isEqualTo(pod.at(PROBE));
+    assertThat(parse(probes).requiredAt("/0/readinessProbe")).isEqualTo(pod.at(PROBE));
+    assertThat(block).contains("`minReadySeconds: " + minReadySeconds + "`");
   }
 
   @Test
@@ -93,7 +110,7 @@ class SidecarExampleTest {
   @EnabledIf(
       value = "io.primacy.kubernetes.KubernetesServer#isInstalled",
       disabledReason = KubernetesServer.MISSING)
-  void onlyASidecarThatWasAlwaysRefusedIsNotReady() throws Exception {
+  void onlyASidecarThatWasAlwaysRefusedOrFailsItsCheckIsNotReady() throws Exception {
     HttpServer program = startProgram();
     config = config.replace(":8080", ":" + program.getAddress().getPort());
     try (KubernetesProcesses kubernetes = KubernetesProcesses.started(directory)) {
@@ -102,29 +119,36 @@ class SidecarExampleTest {
       Files.writeString(directory.resolve("pod.yaml"), server.kubeconfig(server.address()));
       Sidecar leader = start().awaitLog("leads payments");
       Sidecar standby = start().awaitLog("is a candidate");
-      assertThat(isReady(leader)).isTrue();
-      assertThat(isReady(standby)).isTrue();
+      assertBothProbes(leader, true);
+      assertBothProbes(standby, true);
 
       server.allow(List.of("watch"));
-      assertThat(isReady(start().awaitLog("answered 403"))).isFalse();
-      assertThat(isReady(leader.awaitLog("no longer leads"))).isTrue();
+      assertBothProbes(start().awaitLog("answered 403"), false);
+      assertBothProbes(leader.awaitLog("no longer leads"), true);
 
       kubernetes.stop();
-      assertThat(isReady(start().awaitLog("does not accept connections"))).isTrue();
-      assertThat(isReady(leader)).isTrue();
-      assertThat(isReady(standby)).isTrue();
+      assertBothProbes(start().awaitLog("does not accept connections"), true);
+      assertBothProbes(leader, true);
+      assertBothProbes(standby, true);
+
+      programStatus = 204; // The kubelet's own probe of the program accepts it.
+      standby.awaitLog("answered 204");
+      assertThat(probe(standby).statusCode()).isEqualTo(503);
+      programStatus = 401;
+      standby.awaitLog("still fails").awaitLog("answered 401");
+      assertThat(probe(standby).body()).contains("answered 401");
     } finally {
       program.stop(0);
     }
   }
 
-  private static HttpServer startProgram() throws IOException {
+  private HttpServer startProgram() throws IOException {
     HttpServer program =
         HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
     program.createContext(
         "/alive",
         exchange -> {
-          exchange.sendResponseHeaders(200, -1);
+          exchange.sendResponseHeaders(programStatus, -1);
           exchange.close();
         });
     program.start();
@@ -145,11 +169,23 @@ class SidecarExampleTest {
     return new Sidecar(port, log).awaitLog("started in namespace");
   }
 
-  private boolean isReady(Sidecar sidecar) throws IOException, InterruptedException {
-    List<String> command = new ArrayList<>();
-    pod.at(PROBE + "/exec/command")
-        .forEach(word -> command.add(word.asText().replace("8440", sidecar.port())));
-    return Processes.start(command, directory.resolve("probe.log")).waitFor() == 0;
+  private void assertBothProbes(Sidecar sidecar, boolean ready) throws Exception {
+    HttpResponse<String> answer =
+        await("the check passes")
+            .until(() -> probe(sidecar), each -> !each.body().contains("health check"));
+    assertThat(answer.statusCode()).as(answer.body()).isEqualTo(ready ? 200 : 503);
+
+    List<String> script = List.of("bash", "-c", RELEASED_SCRIPT.replace("8440", sidecar.port()));
+    assertThat(Processes.start(script, directory.resolve("probe.log")).waitFor())
+        .isEqualTo(ready ? 0 : 1);
+  }
+
+  private HttpResponse<String> probe(Sidecar sidecar) throws IOException, InterruptedException {
+    String path = pod.requiredAt(PROBE + "/httpGet/path").asText();
+    URI uri = URI.create("http://127.0.0.1:" + sidecar.port() + path);
+    return HTTP.send(
+        HttpRequest.newBuilder(uri).timeout(Duration.ofMinutes(1)).build(),
+        BodyHandlers.ofString());
   }
 
   private static JsonNode parse(String yaml) {

@@ -66,6 +66,7 @@ public final class NodeEndpoints implements NodeExtension {
       all.put("active", ofOne(Probe::active));
       all.put("standby", ofOne(electionStatus -> Probe.standby(electionStatus, node.session())));
       all.put("ready", this::ready);
+      all.put("healthy", this::healthy);
       all.put("live", this::live);
       all.put("status", this::status);
       all.put("metrics", this::metrics);
@@ -81,6 +82,15 @@ public final class NodeEndpoints implements NodeExtension {
             Endpoint.Response.BAD_REQUEST, "/live checks the process. Omit the election.");
       }
       Probe verdict = Probe.live(node.failure(), loopMonitor.beats(node.session()));
+      return Endpoint.Response.yesOrNo(verdict.yes(), about(verdict));
+    }
+
+    private Endpoint.Response healthy(Endpoint.Request request) {
+      if (request.election().isPresent()) {
+        return Endpoint.Response.problem(
+            Endpoint.Response.BAD_REQUEST, "/healthy checks the process. Omit the election.");
+      }
+      Probe verdict = Probe.healthy(node.problem(), node.checks());
       return Endpoint.Response.yesOrNo(verdict.yes(), about(verdict));
     }
 

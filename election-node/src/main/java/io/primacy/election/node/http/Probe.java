@@ -1,11 +1,14 @@
 package io.primacy.election.node.http;
 
 import io.primacy.election.SessionView;
+import io.primacy.election.internal.FailureText;
 import io.primacy.election.service.ElectionStatus;
 import io.primacy.election.service.LifecycleState;
+import io.primacy.election.service.health.HealthCheck;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** The result of a probe: yes, or no with the reason. Computed from the state of the node only. */
 record Probe(Optional<String> no) {
@@ -60,6 +63,16 @@ record Probe(Optional<String> no) {
     return beats ? YES : no("its event loop has not run for at least one lease");
   }
 
+  /**
+   * Whether this process is fit to replace a working one. A drain and an unreachable store do not
+   * count, because they say nothing about this process.
+   */
+  static Probe healthy(Optional<String> problem, List<HealthCheck.Status> checks) {
+    Stream<String> failed = checks.stream().filter(check -> !check.healthy()).map(Probe::why);
+    List<String> reasons = Stream.concat(problem.stream(), failed).toList();
+    return reasons.isEmpty() ? YES : no(String.join("; ", reasons));
+  }
+
   private static boolean takesPart(LifecycleState.Phase state) {
     return switch (state) {
       case STANDBY, ACTIVATING, ACTIVE -> true;
@@ -82,6 +95,13 @@ record Probe(Optional<String> no) {
   private static String why(ElectionStatus status) {
     LifecycleState state = status.state();
     return "it is " + state.phase().word() + " in " + status.election() + with(state.detail());
+  }
+
+  private static String why(HealthCheck.Status check) {
+    return "its health check '"
+        + check.name()
+        + "' does not pass"
+        + with(FailureText.redact(check.detail()));
   }
 
   private static String with(String detail) {

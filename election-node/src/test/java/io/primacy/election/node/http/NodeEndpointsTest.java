@@ -48,10 +48,10 @@ class NodeEndpointsTest {
   private final Contender nobody = Contender.withoutWork();
 
   @Test
-  void beforeItHasASessionItIsAliveAndNothingElse() {
+  void beforeItHasASessionItIsOnlyAliveAndHealthy() {
     turn("ledger", LifecycleState.Phase.STANDBY, 0);
 
-    assertEquals(Set.of("live", "status", "metrics"), yes());
+    assertEquals(Set.of("healthy", "live", "status", "metrics"), yes());
     assertEquals(
         "{\"node\":\"n1\",\"yes\":false,\"reason\":\"its session is none\",\"elections\":"
             + "{\"ledger\":\"standby\"}}\n",
@@ -63,7 +63,7 @@ class NodeEndpointsTest {
     stand();
     turn("ledger", LifecycleState.Phase.STANDBY, 0);
 
-    assertEquals(Set.of("standby", "ready", "live", "status", "metrics"), yes());
+    assertEquals(Set.of("standby", "ready", "healthy", "live", "status", "metrics"), yes());
     assertEquals(
         "{\"node\":\"n1\",\"yes\":false,\"reason\":\"it is standby in ledger\",\"election\":"
             + "\"ledger\",\"state\":\"standby\",\"token\":"
@@ -78,7 +78,7 @@ class NodeEndpointsTest {
     lead();
     turn("ledger", LifecycleState.Phase.ACTIVATING, token());
 
-    assertEquals(Set.of("ready", "live", "status", "metrics"), yes());
+    assertEquals(Set.of("ready", "healthy", "live", "status", "metrics"), yes());
   }
 
   @Test
@@ -86,7 +86,8 @@ class NodeEndpointsTest {
     lead();
     turn("ledger", LifecycleState.Phase.ACTIVE, token());
 
-    assertEquals(Set.of("leader", "active", "ready", "live", "status", "metrics"), yes());
+    assertEquals(
+        Set.of("leader", "active", "ready", "healthy", "live", "status", "metrics"), yes());
     assertEquals(
         "{\"node\":\"n1\",\"yes\":true,\"election\":\"ledger\",\"state\":\"active\",\"token\":"
             + token()
@@ -115,6 +116,7 @@ class NodeEndpointsTest {
             + "\"election\":\"ledger\",\"state\":\"active\",\"token\":null}\n",
         ask("leader").body());
     assertEquals(503, ask("ready").status());
+    assertEquals(200, ask("healthy").status());
     assertEquals(
         200, ask("live").status(), "to start it anew would bring the store back no sooner");
   }
@@ -128,7 +130,7 @@ class NodeEndpointsTest {
             LifecycleState.Phase.FAILED,
             LifecycleState.Phase.PASSIVE)) {
       turn("ledger", state, token());
-      assertEquals(Set.of("live", "status", "metrics"), yes(), state.toString());
+      assertEquals(Set.of("healthy", "live", "status", "metrics"), yes(), state.toString());
     }
   }
 
@@ -152,6 +154,30 @@ class NodeEndpointsTest {
         endpoints.get("ready").answer(new Endpoint.Request(Optional.empty(), ""));
     assertEquals(503, ready.status(), ready.body());
     assertThat(ready.body()).contains("another process runs as this node");
+    Endpoint.Response healthy =
+        endpoints.get("healthy").answer(new Endpoint.Request(Optional.empty(), ""));
+    assertEquals(503, healthy.status());
+    assertThat(healthy.body()).contains("another process runs as this node");
+  }
+
+  @Test
+  void healthyNamesEachCheckThatDoesNotPassWithoutItsSecrets() {
+    HealthCheck.Status damped =
+        new HealthCheck.Status("disk", true, "failed 1 of 3", Instant.EPOCH);
+    checks =
+        List.of(
+            damped,
+            new HealthCheck.Status("program", false, "no answer yet", Instant.EPOCH),
+            new HealthCheck.Status("database", false, "password=hunter2", Instant.EPOCH));
+
+    assertEquals(503, ask("healthy").status());
+    assertEquals(
+        "its health check 'program' does not pass: no answer yet;"
+            + " its health check 'database' does not pass: password=***",
+        Json.parse(ask("healthy").body()).orElseThrow().path("reason").asText());
+
+    checks = List.of(damped);
+    assertEquals(200, ask("healthy").status());
   }
 
   @Test
@@ -201,7 +227,7 @@ class NodeEndpointsTest {
               + " ledger.\"}\n",
           answer.body());
     }
-    for (String name : List.of("live", "metrics")) {
+    for (String name : List.of("healthy", "live", "metrics")) {
       assertEquals(
           400,
           endpoints.get(name).answer(new Endpoint.Request(Optional.of("ledger"), "")).status(),

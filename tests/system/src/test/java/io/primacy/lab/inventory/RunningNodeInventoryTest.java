@@ -59,6 +59,7 @@ class RunningNodeInventoryTest {
           "/active",
           "/standby",
           "/ready",
+          "/healthy",
           "/live",
           "/status",
           "/metrics",
