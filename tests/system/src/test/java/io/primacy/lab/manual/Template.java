@@ -26,10 +26,12 @@ import javax.tools.ToolProvider;
  * contains TEXT, with each OLD replaced by NEW.
  */
 public enum Template {
+  GUICE_VOTER("GuiceVoter", "guice"),
   PLAIN("Plain", "guice"),
   SERVERS("Servers", "fence-jdbc"),
   SHARD_NODE("ShardNode", "guice"),
-  SPRING("Spring", "spring-boot-starter");
+  SPRING("Spring", "spring-boot-starter"),
+  SPRING_VOTER("SpringVoter", "spring-boot-starter");
 
   static final Path FOLDER = Path.of("src/test/resources/manual");
 
@@ -72,16 +74,23 @@ public enum Template {
   }
 
   /* Guice and Spring Boot stay off this module's class path, which its other tests give to nodes. */
-  private List<Path> libraries() {
+  List<Path> libraries() {
     Path target = Snippet.ROOT.resolve(Path.of("integrations", integration, "target"));
     List<Path> libraries = new ArrayList<>(List.of(target.resolve("classes")));
     Path listed = target.resolve("compile-class-path.txt");
     if (Files.exists(listed)) {
       Stream.of(Snippet.read(listed).split(File.pathSeparator))
-          .filter(entry -> !entry.matches(".*spring-boot-(health|actuator).*"))
+          .filter(entry -> !entry.matches(unwantedLibraries()))
           .forEach(entry -> libraries.add(Path.of(entry)));
     }
     return libraries;
+  }
+
+  /* The voter runs Spring Boot's own auto-configuration, which sets up every library that it finds. */
+  private String unwantedLibraries() {
+    return this == SPRING_VOTER
+        ? ".*spring-(boot-health|integration|jdbc|jms|kafka|web).*"
+        : ".*spring-boot-(health|actuator).*";
   }
 
   private Matcher includes() {
