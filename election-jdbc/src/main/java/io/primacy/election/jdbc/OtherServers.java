@@ -13,6 +13,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 
 /**
  * Asks the other servers in the URL whether they accept writes. An unresponsive server delays only
@@ -23,24 +24,31 @@ final class OtherServers {
 
   private static final Logger LOG = System.getLogger(OtherServers.class.getName());
 
-  private final Primary<?> primary;
+  private final Supplier<Map<String, JdbcLogin>> listed;
+  private final JdbcLogin.Opener<ServerIdentity> visit;
   private final Executor threads;
   private final Duration firstAnswerTimeout;
   private final Map<String, CompletableFuture<Optional<ServerIdentity>>> open = new HashMap<>();
   private final Map<String, Optional<ServerIdentity>> answers = new HashMap<>();
 
   /**
+   * @param listed returns a new map with a login for each address in the URL
    * @param firstAnswerTimeout how long to wait for a server that has never been asked before
    */
-  OtherServers(Primary<?> primary, Executor threads, Duration firstAnswerTimeout) {
-    this.primary = primary;
+  OtherServers(
+      Supplier<Map<String, JdbcLogin>> listed,
+      JdbcLogin.Opener<ServerIdentity> visit,
+      Executor threads,
+      Duration firstAnswerTimeout) {
+    this.listed = listed;
+    this.visit = visit;
     this.threads = threads;
     this.firstAnswerTimeout = firstAnswerTimeout;
   }
 
   /** The latest answer of each other server that can be reached. */
   List<ServerIdentity> survey(ServerIdentity self) {
-    Map<String, JdbcLogin> others = primary.listed();
+    Map<String, JdbcLogin> others = listed.get();
     others.remove(self.address());
     others.forEach((address, login) -> open.computeIfAbsent(address, key -> ask(login)));
     List<CompletableFuture<?>> awaited = new ArrayList<>();
@@ -68,7 +76,7 @@ final class OtherServers {
     return CompletableFuture.supplyAsync(
         () -> {
           try {
-            return Optional.of(primary.visit(server));
+            return Optional.of(visit.open(server));
           } catch (SQLException | RuntimeException e) {
             LOG.log(
                 Level.DEBUG,

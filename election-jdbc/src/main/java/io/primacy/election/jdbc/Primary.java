@@ -84,7 +84,8 @@ public final class Primary<C extends SqlConnection> {
     if (self.mode() != Mode.WRITABLE) {
       return List.of();
     }
-    List<ServerIdentity> others = new OtherServers(this, Primary::onOwnThread, limit).survey(self);
+    List<ServerIdentity> others =
+        new OtherServers(this::listed, this::visit, Primary::onOwnThread, limit).survey(self);
     return others.stream()
         .filter(other -> other.mode() == Mode.WRITABLE)
         .map(ServerIdentity::address)

@@ -78,7 +78,11 @@ final class SqlRecovery<C extends SqlConnection> implements StoreRecovery {
         };
     private final ExecutorService thread = Executors.newSingleThreadExecutor(daemons);
     private final OtherServers others =
-        new OtherServers(primary, task -> daemons.newThread(task).start(), context.callTimeout());
+        new OtherServers(
+            primary::listed,
+            primary::visit,
+            task -> daemons.newThread(task).start(),
+            context.callTimeout());
     private volatile @Nullable C connection;
     private @Nullable Inspector inspector;
 

@@ -2,8 +2,8 @@ package io.primacy.election.service.health;
 
 import io.primacy.election.ConfigurationException;
 import io.primacy.election.internal.FailureText;
+import io.primacy.election.service.health.internal.ReasonListener;
 import io.primacy.election.service.internal.ElectionSnapshot;
-import io.primacy.election.service.internal.ReasonListener;
 import io.primacy.election.spi.Environment;
 import io.primacy.election.spi.EventLoop;
 import java.time.Instant;

@@ -1,4 +1,4 @@
-package io.primacy.election.service.internal;
+package io.primacy.election.service.health.internal;
 
 import java.util.Set;
 
