@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.primacy.election.Candidacy;
 import io.primacy.election.Elections;
+import io.primacy.election.service.health.DatabaseConfig;
+import io.primacy.election.service.health.DatabaseConfig.Role;
 import io.primacy.election.service.health.HealthCheck.Result;
 import io.primacy.election.service.health.NamedCheck;
 import io.primacy.election.service.health.Schedule;
@@ -16,6 +18,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 import java.util.logging.Level;
 import org.junit.jupiter.api.AfterEach;
@@ -113,6 +116,29 @@ class CurrentReasonTest {
 
     assertThat(publishedAfter("answered 503", TWO_CHECKS)).isEmpty();
     assertThat(log.messages()).isEmpty();
+  }
+
+  @Test
+  void theDatabaseShowsItsCurrentReasonToo() {
+    AtomicReference<Role> role = new AtomicReference<>(Role.UNREACHABLE);
+    var server = new DatabaseConfig.Server("north", true, limit -> role.get());
+    Elections n2 = store.elections("n2");
+    ElectionService.builder(n2)
+        .environment(time)
+        .candidate("reports", Candidacy.plain())
+        .database(new DatabaseConfig(List.of(server), Schedule.DEFAULT, 0, Set.of()))
+        .build()
+        .start();
+    time.advance(TWO_CHECKS);
+
+    role.set(Role.STANDBY);
+    time.advance(Duration.ofSeconds(30));
+    assertThat(n2.election("reports").view().orElseThrow().candidates().get(0).attributes())
+        .containsValue("database: no server is writable: north standby");
+
+    role.set(Role.PRIMARY);
+    time.advance(Duration.ofSeconds(30));
+    assertThat(log.messages()).singleElement().asString().endsWith("north standby");
   }
 
   private int writesInTheSecondTenMinutes() {

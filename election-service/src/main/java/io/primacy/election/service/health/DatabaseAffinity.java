@@ -1,7 +1,8 @@
 package io.primacy.election.service.health;
 
 import io.primacy.election.service.health.DatabaseAffinity.Decision.ServerStatus;
-import io.primacy.election.service.internal.PromotionListener;
+import io.primacy.election.service.health.internal.PromotionListener;
+import io.primacy.election.service.health.internal.ReasonListener;
 import io.primacy.election.spi.Environment;
 import io.primacy.election.spi.EventLoop;
 import java.time.Instant;
@@ -87,6 +88,8 @@ public final class DatabaseAffinity implements AutoCloseable {
       } else {
         listener.unavailable(affinity.why(statuses()));
       }
+    } else if (keepsFailing() && listener instanceof ReasonListener reasons) {
+      reasons.stillFails(NAME, config.elections(), affinity.why(statuses()));
     }
     if (again || affinity.near() != before.near()) {
       listener.moved(affinity.near());
@@ -98,6 +101,13 @@ public final class DatabaseAffinity implements AutoCloseable {
     isReporting = false;
     boolean open = affinity.gate() == Decision.Gate.OPEN;
     view = new HealthCheck.Status(NAME, open, affinity.why(statuses()), since);
+  }
+
+  /* While the damping holds back a new role, the roles would contradict the decision. */
+  private boolean keepsFailing() {
+    return affinity.gate() != Decision.Gate.OPEN
+        && affinity.gate() != Decision.Gate.UNKNOWN
+        && statuses().stream().allMatch(status -> status.writable().against() == 0);
   }
 
   private Instant now() {

@@ -1,4 +1,4 @@
-package io.primacy.election.service.internal;
+package io.primacy.election.service.health.internal;
 
 /** What a listener of the database affinity can also be told. */
 public interface PromotionListener {
