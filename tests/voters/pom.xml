@@ -38,5 +38,10 @@
       <groupId>io.primacy</groupId>
       <artifactId>primacy-test-support</artifactId>
     </dependency>
+    <dependency>
+      <groupId>org.assertj</groupId>
+      <artifactId>assertj-core</artifactId>
+      <scope>compile</scope>
+    </dependency>
   </dependencies>
 </project>

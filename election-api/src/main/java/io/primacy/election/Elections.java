@@ -227,7 +227,8 @@ public interface Elections extends AutoCloseable {
    *
    * @return completes when everything is closed; never fails. Each step has a limit: two drain
    *     limits for shards, if there are any; the drain limit and one call timeout for the
-   *     elections, two more for the session, one more for the client
+   *     elections, two more for the session, one more for the client. A Raft or Atomix voter does
+   *     not wait for the store if most voters have stopped
    */
   CompletionStage<Void> closeAsync();
 

@@ -8,6 +8,7 @@ import io.primacy.election.StoreStatus;
 import io.primacy.election.VoterStatus;
 import io.primacy.election.atomix.Network.StaticMembership;
 import io.primacy.election.internal.HintedRead;
+import io.primacy.election.internal.StoppedVoters;
 import io.primacy.election.spi.BackendContext;
 import io.primacy.election.spi.BackendException;
 import io.primacy.election.spi.Calls;
@@ -41,7 +42,7 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** Reads, writes and watches records, with a time limit for each call. */
-final class AtomixBackend implements EmbeddedBackend {
+final class AtomixBackend implements EmbeddedBackend, StoppedVoters {
 
   private final String namespace;
   private final Network network;
@@ -122,7 +123,7 @@ final class AtomixBackend implements EmbeddedBackend {
       VoterPort port = new VoterPort(network, settings, self.get());
       opened.push(port::close);
       port.open();
-      AtomixVoter voter = AtomixVoter.open(context, self.get(), directory, network, loop);
+      AtomixVoter voter = AtomixVoter.open(context, self.get(), directory, network, tls, loop);
       opened.push(voter::close);
       AtomixBackend backend = new AtomixBackend(context, loop, tls, network, voter, port);
       port.follow(() -> !voter.isUpToDate());
@@ -203,6 +204,11 @@ final class AtomixBackend implements EmbeddedBackend {
         why -> {
           throw why;
         });
+  }
+
+  @Override
+  public CompletionStage<Boolean> haveTooManyStopped() {
+    return isVoter() ? network.haveTooManyStopped() : CompletableFuture.completedFuture(false);
   }
 
   /** Reports no storage usage, because Atomix has no storage limit. */

@@ -6,6 +6,7 @@ import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.handler.ssl.SslProvider;
+import io.primacy.election.internal.OwnCertificate;
 import io.primacy.election.spi.Settings;
 import io.primacy.election.spi.embedded.TlsFiles;
 import java.io.IOException;
@@ -25,7 +26,7 @@ record AtomixTls(TlsFiles<Contexts> files) {
   private static final Pattern REFUSED_CERTIFICATE =
       Pattern.compile("Received fatal alert: (\\w*certificate\\w*|unknown_ca)");
 
-  record Contexts(SslContext accepting, SslContext connecting) {}
+  record Contexts(OwnCertificate own, SslContext accepting, SslContext connecting) {}
 
   /**
    * TLS as the settings require it; empty for plain connections.
@@ -88,6 +89,7 @@ record AtomixTls(TlsFiles<Contexts> files) {
   private static Contexts contexts(KeyManagerFactory keys, TrustManagerFactory trusted)
       throws IOException {
     return new Contexts(
+        new OwnCertificate(keys, trusted),
         SslContextBuilder.forServer(keys)
             .sslProvider(SslProvider.JDK)
             .trustManager(trusted)

@@ -125,6 +125,7 @@ final class AtomixVoter implements AutoCloseable {
       VoterAddress self,
       DataDirectory directory,
       Network network,
+      Optional<AtomixTls> tls,
       EventLoop loop) {
     Settings settings = context.settings();
     Duration failure = AtomixSettings.failureTimeout(settings, context.lease());
@@ -154,16 +155,20 @@ final class AtomixVoter implements AutoCloseable {
     raft.setSessionTimeout(settings.get(AtomixSettings.SESSION_TIMEOUT));
     LeaderWatch watch = new LeaderWatch(network, loop, raft, readmission, stagger);
     AtomixVoter voter = new AtomixVoter(directory, readmission, messages, raft, watch);
+    Optional<CertificateWatch> certificate = tls.map(CertificateWatch::new);
     network
         .messenger()
         .subscribe(
             VoterSurvey.SUBJECT,
             Function.identity(),
-            question -> voter.report(context.node()),
+            question ->
+                voter.report(context.node(), certificate.flatMap(CertificateWatch::obstacle)),
             Function.identity());
     readmission.usable().thenRun(() -> raft.getThreadContext().execute(voter::awaitCatchUp));
     watch.begin();
-    readmission.begin(raft, () -> voter.takePart(members));
+    VoterSurvey survey = new VoterSurvey(network, members, context.callTimeout(), loop);
+    StartElection election = new StartElection(raft, survey, stagger);
+    readmission.begin(raft, () -> voter.takePart(members, election));
     return voter;
   }
 
@@ -197,14 +202,14 @@ final class AtomixVoter implements AutoCloseable {
     }
   }
 
-  private CompletableFuture<byte[]> report(String node) {
+  private CompletableFuture<byte[]> report(String node, Optional<String> expired) {
     return CompletableFuture.supplyAsync(
         () ->
             VoterSurvey.Report.encode(
                 raft.localMemberId().id(),
                 node,
                 new Readmission.LogPosition(raft.getTerm(), raft.getLogWriter().getLastIndex()),
-                obstacle()),
+                expired.orElseGet(this::obstacle)),
         raft.getThreadContext());
   }
 
@@ -219,7 +224,9 @@ final class AtomixVoter implements AutoCloseable {
       return why;
     }
     if (raft.getLeader() == null) {
-      return "this voter knows no leader of the voters. A majority of them has to run and be reachable";
+      return raft.getRole() == RaftServer.Role.INACTIVE
+          ? "this voter is starting or stopping"
+          : VoterSurvey.Report.NO_LEADER;
     }
     Duration longestLag = raft.getElectionTimeout().multipliedBy(2);
     boolean hasEntries = raft.isLeader() || messages.lag().isBelow(longestLag, System.nanoTime());
@@ -262,9 +269,11 @@ final class AtomixVoter implements AutoCloseable {
     directory.close();
   }
 
-  private void takePart(List<MemberId> members) {
+  private void takePart(List<MemberId> members, StartElection election) {
     messages.serve(raft);
+    messages.whenVoterStarts(election::voterStarted);
     raft.getCluster().bootstrap(members);
+    election.voterStarted();
     FirstCommit.watch(raft);
   }
 

@@ -9,6 +9,7 @@ import io.atomix.cluster.MemberId;
 import io.atomix.cluster.messaging.ClusterCommunicationService;
 import io.atomix.utils.net.Address;
 import io.netty.util.NetUtil;
+import io.primacy.election.internal.StoppedVoters;
 import io.primacy.election.spi.BackendException;
 import io.primacy.election.spi.EventLoop;
 import io.primacy.election.spi.embedded.VoterAddress;
@@ -23,6 +24,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
@@ -163,6 +165,13 @@ final class Network implements AutoCloseable {
   Optional<String> problem(MemberId voter) {
     Address at = requireNonNull(membership.getMember(voter)).address();
     return connections.problem(at).or(() -> connections.mismatch(at));
+  }
+
+  /** See {@link StoppedVoters#haveTooManyStopped}. */
+  CompletionStage<Boolean> haveTooManyStopped() {
+    return StoppedVoters.areTooMany(
+        others().map(voter -> connections.isPortClosed(voter.address())).toList(),
+        membership.voters.size());
   }
 
   private Stream<Member> others() {

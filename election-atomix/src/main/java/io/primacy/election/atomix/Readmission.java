@@ -169,7 +169,7 @@ final class Readmission {
           + " log entry; missing: "
           + missing();
     }
-    return index > 0 ? "this voter's directory was empty; it votes when it has caught up" : "";
+    return index > 0 ? VoterSurvey.Report.REFILLING : "";
   }
 
   void close() {

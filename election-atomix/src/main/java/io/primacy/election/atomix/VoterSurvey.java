@@ -30,6 +30,12 @@ final class VoterSurvey {
    */
   record Report(VoterStatus status, Optional<LogPosition> reached) {
 
+    // StartElection recognizes these two obstacles, also in the answers of other releases.
+    static final String NO_LEADER =
+        "this voter knows no leader of the voters. A majority of them has to run and be reachable";
+    static final String REFILLING =
+        "this voter's directory was empty; it votes when it has caught up";
+
     /**
      * Encodes an answer. Later releases can add lines.
      *
@@ -69,8 +75,13 @@ final class VoterSurvey {
 
   /** Never fails. The limits of its steps add up to less than the call timeout. */
   CompletableFuture<List<VoterStatus>> run() {
-    return all(voters.stream().map(this::report).toList())
+    return reports()
         .thenCompose(reports -> all(reports.stream().map(each -> judge(each, reports)).toList()));
+  }
+
+  /** What each voter says about itself. Never fails. */
+  CompletableFuture<List<Report>> reports() {
+    return all(voters.stream().map(this::report).toList());
   }
 
   private CompletableFuture<Report> report(MemberId voter) {

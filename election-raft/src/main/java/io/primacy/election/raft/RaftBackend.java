@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import io.primacy.election.StoreStatus;
 import io.primacy.election.VoterStatus;
+import io.primacy.election.internal.StoppedVoters;
 import io.primacy.election.raft.Command.RequestId;
 import io.primacy.election.raft.Command.WriteResult;
 import io.primacy.election.raft.ReplicatedRecords.Authors;
@@ -35,7 +36,7 @@ import java.util.function.UnaryOperator;
 import org.jgroups.stack.Protocol;
 
 /** Reads, writes and watches records, with a time limit for each call. */
-final class RaftBackend implements EmbeddedBackend {
+final class RaftBackend implements EmbeddedBackend, StoppedVoters {
 
   private final String namespace;
   private final BackendContext context;
@@ -196,6 +197,13 @@ final class RaftBackend implements EmbeddedBackend {
         failure -> {
           throw failure;
         });
+  }
+
+  @Override
+  public CompletionStage<Boolean> haveTooManyStopped() {
+    return store instanceof Voter voter
+        ? voter.haveTooManyStopped()
+        : CompletableFuture.completedFuture(false);
   }
 
   @Override

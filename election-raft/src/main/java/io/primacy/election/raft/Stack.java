@@ -280,7 +280,7 @@ record Stack(
    * would never find a voter whose name did not resolve then, for example because DNS or that
    * machine started later.
    */
-  static final class MemberDiscovery extends TCPPING {
+  static final class MemberDiscovery extends CountingDiscovery {
 
     /** Bounds the former addresses that are still tried; each restart of a pod adds one. */
     private static final int ADDRESSES_PER_VOTER = 3;
@@ -289,6 +289,7 @@ record Stack(
     private final AtomicBoolean resolving = new AtomicBoolean();
 
     MemberDiscovery(List<VoterAddress> others) {
+      super(others.stream().map(VoterAddress::id).toList());
       setId(ClassConfigurator.getProtocolId(TCPPING.class));
       this.others = others;
       max_dynamic_hosts = ADDRESSES_PER_VOTER * (others.size() + 1);

@@ -63,13 +63,19 @@ public final class Certificates {
     if (!Files.exists(file(CA))) {
       selfSigned(CA, "CN=CA", "-ext", "bc:c");
     }
+    return issuedBy(CA, name, subject, options);
+  }
+
+  /** Like {@link #issued}, but signed with the key store {@code authority}. */
+  public Path issuedBy(String authority, String name, String subject, String... options)
+      throws IOException, GeneralSecurityException {
     // keytool signs only with a key in the same store, so the CA is there for a moment.
-    Path draft = Files.copy(file(CA), draft(name));
-    List<String> signed = new ArrayList<>(List.of("-signer", CA));
+    Path draft = Files.copy(file(authority), draft(name));
+    List<String> signed = new ArrayList<>(List.of("-signer", authority));
     signed.addAll(List.of(options));
     generateKey(draft, name, subject, signed);
     KeyStore keys = load(draft);
-    keys.deleteEntry(CA);
+    keys.deleteEntry(authority);
     return save(keys, name);
   }
 

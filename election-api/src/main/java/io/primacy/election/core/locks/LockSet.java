@@ -180,6 +180,10 @@ final class LockSet implements Locks {
     return requests.isEmpty();
   }
 
+  boolean holdsKeys() {
+    return requests.stream().anyMatch(LockRequest::holdsKeys);
+  }
+
   void decideSoon() {
     buckets.values().forEach(LockBucket::decideSoon);
   }

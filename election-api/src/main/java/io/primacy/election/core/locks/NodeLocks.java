@@ -112,6 +112,11 @@ public final class NodeLocks implements NodeScope.Part {
     return all().stream().allMatch(LockSet::isIdle);
   }
 
+  /** Whether the application has yet to release a lock. */
+  public boolean holdsKeys() {
+    return all().stream().anyMatch(LockSet::holdsKeys);
+  }
+
   /** Holding a lock does not shorten an adaptive lease. */
   @Override
   public boolean leads() {

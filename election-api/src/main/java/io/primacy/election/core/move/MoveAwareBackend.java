@@ -5,6 +5,7 @@ import io.primacy.election.VoterGroup;
 import io.primacy.election.core.record.StoreState;
 import io.primacy.election.core.safety.MoveSafety;
 import io.primacy.election.internal.RawBackends;
+import io.primacy.election.internal.StoppedVoters;
 import io.primacy.election.spi.BackendContext;
 import io.primacy.election.spi.ElectionBackend;
 import io.primacy.election.spi.ElectionBackend.RecordKey;
@@ -78,6 +79,9 @@ public sealed interface MoveAwareBackend extends ElectionBackend
 
   /** See {@link io.primacy.election.Operations#voters}. */
   CompletionStage<List<VoterGroup>> voterGroups();
+
+  /** Whether {@link StoppedVoters#haveTooManyStopped} holds for each store that may be in use. */
+  CompletionStage<Boolean> haveTooManyVotersStopped();
 
   /** The procedure that moves the records; empty without the setting {@code move-from}. */
   Optional<Mover> mover();

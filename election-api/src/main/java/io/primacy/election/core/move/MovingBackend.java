@@ -408,6 +408,14 @@ final class MovingBackend implements MoveAwareBackend {
   }
 
   @Override
+  public CompletionStage<Boolean> haveTooManyVotersStopped() {
+    CompletionStage<Boolean> ofNext = next.raw().haveTooManyVotersStopped();
+    return isComplete.get()
+        ? ofNext
+        : old.raw().haveTooManyVotersStopped().thenCombine(ofNext, Boolean::logicalAnd);
+  }
+
+  @Override
   public CompletionStage<List<VoterGroup>> voterGroups() {
     if (isComplete.get()) {
       return next.raw().voterGroups(true);

@@ -5,6 +5,7 @@ import io.primacy.election.VoterGroup;
 import io.primacy.election.core.record.Line;
 import io.primacy.election.internal.NamespaceListing;
 import io.primacy.election.internal.RecordKinds;
+import io.primacy.election.internal.StoppedVoters;
 import io.primacy.election.spi.BackendException;
 import io.primacy.election.spi.ElectionBackend;
 import io.primacy.election.spi.ElectionBackend.RecordKey;
@@ -46,6 +47,12 @@ record RawStore(ElectionBackend backend, String namespace, Supplier<String> desc
     return isEmbedded()
         ? backend.voters().thenApply(all -> List.of(new VoterGroup(description(), inUse, all)))
         : CompletableFuture.completedFuture(List.of());
+  }
+
+  CompletionStage<Boolean> haveTooManyVotersStopped() {
+    return backend instanceof StoppedVoters voters
+        ? voters.haveTooManyStopped()
+        : CompletableFuture.completedFuture(false);
   }
 
   static long version(Optional<StoredRecord> found) {

@@ -133,6 +133,11 @@ final class SingleStoreBackend implements MoveAwareBackend {
   }
 
   @Override
+  public CompletionStage<Boolean> haveTooManyVotersStopped() {
+    return store.raw().haveTooManyVotersStopped();
+  }
+
+  @Override
   public CompletionStage<List<VoterGroup>> voterGroups() {
     return store.raw().voterGroups(true);
   }

@@ -1,0 +1,49 @@
+package io.primacy.election.core.node;
+
+import io.primacy.election.core.move.MoveAwareBackend;
+import io.primacy.election.spi.EventLoop;
+import java.time.Duration;
+import java.util.function.BooleanSupplier;
+
+/**
+ * Tells a closing node that the other voters have stopped. The voter that is stopped last would
+ * otherwise wait for the store until its lease expires. Giving up is as safe as a crash: the
+ * session stays in the store, and expires after the next start. Confined to the event loop.
+ */
+final class LastVoterWatch {
+
+  /** A node whose store works has usually closed before the first check. */
+  private static final Duration INTERVAL = Duration.ofMillis(200);
+
+  private final MoveAwareBackend backend;
+  private final EventLoop loop;
+
+  LastVoterWatch(MoveAwareBackend backend, EventLoop loop) {
+    this.backend = backend;
+    this.loop = loop;
+  }
+
+  /** Checks regularly while the node waits, and runs the action each time the voters are gone. */
+  void during(BooleanSupplier waits, Runnable whenGone) {
+    if (backend.hasEmbeddedVoters()) {
+      loop.schedule(INTERVAL, () -> check(waits, whenGone));
+    }
+  }
+
+  private void check(BooleanSupplier waits, Runnable whenGone) {
+    if (!waits.getAsBoolean()) {
+      return;
+    }
+    backend
+        .haveTooManyVotersStopped()
+        .thenAccept(
+            gone ->
+                loop.execute(
+                    () -> {
+                      during(waits, whenGone);
+                      if (gone && waits.getAsBoolean()) {
+                        whenGone.run();
+                      }
+                    }));
+  }
+}

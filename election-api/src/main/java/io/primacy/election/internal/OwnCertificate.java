@@ -1,0 +1,54 @@
+package io.primacy.election.internal;
+
+import io.primacy.election.spi.embedded.TlsFiles;
+import java.security.cert.CertificateException;
+import java.security.cert.X509Certificate;
+import java.util.Optional;
+import javax.net.ssl.KeyManagerFactory;
+import javax.net.ssl.TrustManagerFactory;
+import javax.net.ssl.X509KeyManager;
+import javax.net.ssl.X509TrustManager;
+
+/**
+ * Checks the certificate of this process as a peer with the same trust store would. Its own date
+ * does not tell: an intermediate CA can expire first, and Java ignores the dates of a certificate
+ * that is itself in the trust store.
+ */
+public final class OwnCertificate {
+
+  private static final String[] KEY_TYPES = {"EC", "EdDSA", "RSA", "RSASSA-PSS"};
+
+  private final X509Certificate[] chain;
+  private final X509TrustManager trusted;
+
+  public OwnCertificate(KeyManagerFactory keys, TrustManagerFactory trusted) {
+    X509KeyManager own = (X509KeyManager) keys.getKeyManagers()[0];
+    String alias = own.chooseClientAlias(KEY_TYPES, null, null);
+    this.chain = alias == null ? new X509Certificate[0] : own.getCertificateChain(alias);
+    this.trusted = (X509TrustManager) trusted.getTrustManagers()[0];
+  }
+
+  /** Which date makes new connections fail now, as in {@link TlsFiles#expired}. Reads no file. */
+  public Optional<String> expired() {
+    if (areDatesValid()) {
+      return Optional.empty(); // Saves checking the signatures.
+    }
+    try {
+      trusted.checkClientTrusted(chain, "UNKNOWN");
+      return Optional.empty();
+    } catch (CertificateException e) {
+      return TlsFiles.expired(e);
+    }
+  }
+
+  private boolean areDatesValid() {
+    try {
+      for (X509Certificate each : chain) {
+        each.checkValidity();
+      }
+      return true;
+    } catch (CertificateException e) {
+      return false;
+    }
+  }
+}

@@ -1,0 +1,85 @@
+package io.primacy.election.atomix;
+
+import io.atomix.protocols.raft.impl.RaftContext;
+import io.atomix.protocols.raft.roles.FollowerRole;
+import io.primacy.election.atomix.LeaderWatch.EarlyElection;
+import io.primacy.election.atomix.LeaderWatch.ElectionStagger;
+import io.primacy.election.atomix.Readmission.LogPosition;
+import io.primacy.election.atomix.VoterSurvey.Report;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Elects a leader as soon as the last voter has started. The library would first wait for one or
+ * two failure timeouts.
+ *
+ * <p>The library's voters grant a pre-vote even while they follow a leader, and a lost pre-vote
+ * restarts the timer. Therefore this begins an election only if every voter answers that it has no
+ * leader. In all other cases it changes nothing, and the timers decide.
+ */
+final class StartElection {
+
+  private final RaftContext raft;
+  private final VoterSurvey survey;
+  private final ElectionStagger stagger;
+
+  StartElection(RaftContext raft, VoterSurvey survey, ElectionStagger stagger) {
+    this.raft = raft;
+    this.survey = survey;
+    this.stagger = stagger;
+  }
+
+  /** This voter or another one has begun to take part. Any thread may call this. */
+  void voterStarted() {
+    raft.getThreadContext().execute(this::askVoters);
+  }
+
+  private void askVoters() {
+    if (raft.getLeader() == null && raft.getRaftRole() instanceof FollowerRole) {
+      long term = raft.getTerm();
+      survey.reports().thenAcceptAsync(all -> standIfChosen(all, term), raft.getThreadContext());
+    }
+  }
+
+  private void standIfChosen(List<Report> reports, long termWhenAsked) {
+    if (candidate(reports).equals(Optional.of(raft.getCluster().getMember().memberId().id()))
+        && raft.getTerm() == termWhenAsked
+        && raft.getLeader() == null
+        && raft.getRaftRole() instanceof FollowerRole follower
+        && stagger.take(System.nanoTime(), raft.getElectionTimeout())) {
+      // Voters in a later term would reject the pre-vote.
+      reports.forEach(report -> raft.setTerm(end(report).term()));
+      EarlyElection.begin(raft, follower);
+    }
+  }
+
+  /**
+   * The voter with the longest log, and among equals the first by name. All voters choose the same
+   * one, so the votes are not split. Whether its log is recent enough is still up to Raft.
+   */
+  static Optional<String> candidate(List<Report> reports) {
+    if (!reports.stream().allMatch(report -> mayStand(report) || isRefilling(report))) {
+      return Optional.empty();
+    }
+    return reports.stream()
+        .filter(StartElection::mayStand)
+        .min(
+            Comparator.<Report>comparingLong(report -> -end(report).index())
+                .thenComparing(report -> report.status().name()))
+        .map(report -> report.status().name());
+  }
+
+  private static boolean mayStand(Report report) {
+    return report.status().detail().equals(Report.NO_LEADER);
+  }
+
+  /* It cannot be the leader, and needs one to get its entries. */
+  private static boolean isRefilling(Report report) {
+    return report.status().detail().equals(Report.REFILLING);
+  }
+
+  private static LogPosition end(Report report) {
+    return report.reached().orElseThrow();
+  }
+}
