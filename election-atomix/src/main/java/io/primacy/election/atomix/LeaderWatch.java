@@ -128,6 +128,7 @@ final class LeaderWatch {
 
   private void leads(RaftMember leader) {
     MemberId id = leader.memberId();
+    stagger.leaderKnown(System.nanoTime());
     loop.execute(
         () -> {
           held = false;
@@ -282,6 +283,7 @@ final class LeaderWatch {
     private final MemberId self;
     private final List<MemberId> voters;
     private long notBefore; // Guarded by this.
+    private boolean hasKnownLeader; // Guarded by this.
 
     /**
      * @param now in nanoseconds, on the monotonic clock
@@ -303,6 +305,14 @@ final class LeaderWatch {
      */
     synchronized void leave(long now, Duration failureTimeout) {
       notBefore = now + failureTimeout.toNanos();
+    }
+
+    /** The election at the start holds nothing back, because its winner may be stopped at once. */
+    synchronized void leaderKnown(long now) {
+      if (!hasKnownLeader) {
+        hasKnownLeader = true;
+        notBefore = now;
+      }
     }
 
     /** Starts an election if the last one was long enough ago; returns whether it did. */

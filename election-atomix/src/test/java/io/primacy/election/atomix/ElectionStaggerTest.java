@@ -54,4 +54,18 @@ final class ElectionStaggerTest {
   private static ElectionStagger stagger(MemberId self) {
     return new ElectionStagger(self, List.of(W, N2, N1), NOW);
   }
+
+  @Test
+  void onlyTheElectionAtTheStartHoldsNothingBack() {
+    MemberId self = MemberId.from("n1");
+    Duration timeout = Duration.ofSeconds(1);
+    ElectionStagger stagger = new ElectionStagger(self, List.of(self), 0);
+
+    stagger.leave(1, timeout);
+    stagger.leaderKnown(2);
+    assertTrue(stagger.take(3, timeout));
+
+    stagger.leaderKnown(4);
+    assertFalse(stagger.take(5, timeout));
+  }
 }

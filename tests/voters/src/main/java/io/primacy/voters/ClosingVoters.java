@@ -191,6 +191,7 @@ public abstract class ClosingVoters<V extends LocalVoters<?>> {
   private void assertGivesUp(CompletionStage<Void> closed) {
     awaitEnd(closed);
     assertThat(log.messages()).filteredOn(line -> line.contains(GIVES_UP)).hasSize(1);
+    assertThat(log.messages()).noneMatch(line -> line.contains("this backend is closed"));
   }
 
   private static void assertKeepsWaiting(CompletionStage<Void> closed) {

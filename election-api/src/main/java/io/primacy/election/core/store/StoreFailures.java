@@ -44,6 +44,7 @@ public final class StoreFailures {
   private volatile @Nullable Failure failedRenewal; // Cleared when a renewal is answered.
 
   private boolean isMuted;
+  private boolean isClosed;
 
   StoreFailures(TimeSource time, Advice advice) {
     this.advice = advice;
@@ -53,6 +54,11 @@ public final class StoreFailures {
   /** Keeps failures out of the log while something else reports their cause. */
   void mute(boolean muted) {
     isMuted = muted;
+  }
+
+  /** Logs nothing more, because closing the backend makes all open calls fail. */
+  public void close() {
+    isClosed = true;
   }
 
   /**
@@ -188,7 +194,7 @@ public final class StoreFailures {
   }
 
   private void log(Level level, Failure failure) {
-    if (isMuted) {
+    if (isMuted || isClosed) {
       return;
     }
     long now = time.nanoTime();
