@@ -132,7 +132,7 @@ public abstract class ClosingVoters<V extends LocalVoters<?>> {
     voters.ids().forEach(voters::stop);
     work.mayStop.complete(true);
     ServerSocket silent =
-        new ServerSocket(checkedPort(voters, "w"), 100, InetAddress.getByName("127.0.0.1"));
+        new ServerSocket(checkedPort(voters, "w"), 100, InetAddress.getLoopbackAddress());
 
     try (silent) {
       assertKeepsWaiting(leader.closeAsync(), TIMING.callTimeout().plus(SEVERAL_CHECKS));
