@@ -141,6 +141,29 @@ class CurrentReasonTest {
     assertThat(log.messages()).singleElement().asString().endsWith("north standby");
   }
 
+  @Test
+  void theStatusOfTheDatabaseHidesSecrets() {
+    var server =
+        new DatabaseConfig.Server(
+            "north",
+            true,
+            limit -> {
+              throw new IllegalStateException("no answer from https://db/role?token=hunter2");
+            });
+    ElectionService n2 =
+        ElectionService.builder(store.elections("n2"))
+            .environment(time)
+            .candidate("reports", Candidacy.plain())
+            .database(new DatabaseConfig(List.of(server), Schedule.DEFAULT, 0, Set.of()))
+            .build();
+    n2.start();
+    time.advance(TWO_CHECKS);
+
+    assertThat(n2.status().checks().get(0).detail())
+        .contains("no answer from")
+        .doesNotContain("hunter2");
+  }
+
   private int writesInTheSecondTenMinutes() {
     Set<Long> versions = ConcurrentHashMap.newKeySet();
     n1.election("ledger").observe(view -> versions.add(view.version()));

@@ -1,5 +1,6 @@
 package io.primacy.election.service.health;
 
+import io.primacy.election.internal.FailureText;
 import io.primacy.election.service.health.DatabaseAffinity.Decision.ServerStatus;
 import io.primacy.election.service.health.internal.PromotionListener;
 import io.primacy.election.service.health.internal.ReasonListener;
@@ -152,7 +153,9 @@ public final class DatabaseAffinity implements AutoCloseable {
       DatabaseConfig.Role role = answer.value().orElse(DatabaseConfig.Role.UNREACHABLE);
       DampedHealth writable =
           status.writable().after(role == DatabaseConfig.Role.PRIMARY, config.schedule());
-      status = new ServerStatus(status.name(), status.near(), writable, role, answer.failure());
+      status =
+          new ServerStatus(
+              status.name(), status.near(), writable, role, FailureText.redact(answer.failure()));
       decide();
     }
 
