@@ -4,7 +4,10 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/** A backend that can tell voters that have stopped from voters that are only cut off or slow. */
+/**
+ * A backend that can tell stopped voters from silent ones. A firewall that resets connections makes
+ * a voter look stopped.
+ */
 public interface StoppedVoters {
 
   /**

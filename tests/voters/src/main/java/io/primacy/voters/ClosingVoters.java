@@ -98,8 +98,29 @@ public abstract class ClosingVoters<V extends LocalVoters<?>> {
     await("all shards are owned").until(() -> shards.owned().size() == 20);
     voters.ids().forEach(voters::stop);
 
+    CompletionStage<Void> left = CompletableFuture.runAsync(shards::close, OwnThread::start);
+    assertKeepsWaiting(left);
+    work.mayStop.complete(true);
+
+    awaitEnd(left);
+    assertThat(shards.owned()).isEmpty();
+    assertThat(work.stoppedWhileHeld).isCompletedWithValue(true);
+    assertGivesUp(last.closeAsync());
+  }
+
+  @Test
+  public void theLastVoterStopsItsShardsBeforeItsElections() throws IOException {
+    V voters = running("n1", "n2", "w");
+    Elections last = node(voters, "n1");
+    awaitEnd(last.election("ledger").campaign(Candidacy.plain()));
+    Shards shards = last.shards("accounts", 20, shard -> work);
+    await("all shards are owned").until(() -> shards.owned().size() == 20);
+    Leadership ledger = last.election("ledger").leadership().orElseThrow();
+    voters.ids().forEach(voters::stop);
+
     CompletionStage<Void> closed = last.closeAsync();
     assertKeepsWaiting(closed);
+    assertThat(ledger.ending().toCompletableFuture()).isNotDone();
     work.mayStop.complete(true);
 
     assertGivesUp(closed);

@@ -9,6 +9,7 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import java.util.function.Consumer;
 
 /** What a shard group needs from its node. */
 interface GroupContext {
@@ -59,8 +60,13 @@ interface GroupContext {
   /** Runs a task on {@link #serial} after a delay. */
   Registration schedule(Duration delay, Runnable task);
 
-  /** Waits until this node has left a group, unless a callback calls this. */
-  void await(CompletionStage<Void> left);
+  /**
+   * Waits until this node has left a group, unless a callback calls this.
+   *
+   * @param withoutStore called repeatedly while the embedded voters are gone, with an action that
+   *     ends the wait
+   */
+  void await(CompletionStage<Void> left, Consumer<Runnable> withoutStore);
 
   /** The record of the plan. Calls the listener on {@link #serial}. */
   PlanRecord follow(String group, PlanListener listener);

@@ -16,6 +16,7 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import java.util.function.Consumer;
 
 /** Gives a shard group access to its node and to the record of its plan. */
 public final class ShardGroupContext implements GroupContext {
@@ -39,7 +40,7 @@ public final class ShardGroupContext implements GroupContext {
 
     void hasLeft(String group);
 
-    void awaitLeft(CompletionStage<Void> left);
+    void awaitLeft(CompletionStage<Void> left, Consumer<Runnable> withoutStore);
   }
 
   private final Host node;
@@ -114,8 +115,8 @@ public final class ShardGroupContext implements GroupContext {
   }
 
   @Override
-  public void await(CompletionStage<Void> left) {
-    node.awaitLeft(left);
+  public void await(CompletionStage<Void> left, Consumer<Runnable> withoutStore) {
+    node.awaitLeft(left, withoutStore);
   }
 
   @Override
