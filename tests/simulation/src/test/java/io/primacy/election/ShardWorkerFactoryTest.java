@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.primacy.election.tck.sim.SimulatedStore;
 import io.primacy.election.tck.sim.VirtualTime;
+import io.primacy.testing.Seeds;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -14,7 +15,7 @@ import org.junit.jupiter.api.Test;
 /** Which worker serves a shard that a node loses and gets again. */
 class ShardWorkerFactoryTest {
 
-  private final VirtualTime time = VirtualTime.seeded(1);
+  private final VirtualTime time = VirtualTime.seeded(Seeds.shifted(1));
   private final SimulatedStore store = SimulatedStore.in(time);
   private final List<String> calls = new ArrayList<>();
   private int created;
