@@ -17,6 +17,7 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.serialization.StringSerializer;
+import org.springframework.util.ClassUtils;
 
 /**
  * Kafka in a process of its own. Each topic has one partition, and a consumer group of the same
@@ -49,6 +50,9 @@ final class KafkaBroker implements Broker {
         group.initial.rebalance.delay.ms=0
         """
             .formatted(address, FreePorts.one(), directory.resolve("data")));
+    if (!ClassUtils.isPresent("kafka.Kafka", null)) {
+      throw new IllegalStateException("The Kafka broker is missing. Run Maven with -Dsoak.");
+    }
     Path log = Path.of("target", "kafka.log").toAbsolutePath();
     ChildProcess.run(
         ChildProcess.command("kafka.tools.StorageTool")
