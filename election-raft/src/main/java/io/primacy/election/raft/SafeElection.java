@@ -35,6 +35,9 @@ final class SafeElection extends ELECTION2 {
   private static final Logger LOG = System.getLogger(SafeElection.class.getName());
   private static final int LONGEST_ROUND = 16; // As a multiple of the first round's timeout.
 
+  /** Bounds how often two rival coordinators can overtake each other without a pause. */
+  static final int MAX_ABANDONED_ROUNDS = 10;
+
   private final SafeRaft safe;
   private final Admission admission;
   private final TermSurvey terms = new TermSurvey();
@@ -43,7 +46,9 @@ final class SafeElection extends ELECTION2 {
   private final Object views = new Object(); // Held while a new view is handled.
 
   private volatile boolean over;
-  // The last round in which a vote came too late. Guarded by the vote lock.
+  private volatile boolean hasKnownLeader;
+  private int abandonedRounds; // Guarded by the vote lock.
+  // The last round that had a late vote or was abandoned. Guarded by the vote lock.
   private long lateTerm;
   private volatile long firstVoteTimeout;
   private long newcomersTerm; // Guarded by the vote lock.
@@ -79,6 +84,9 @@ final class SafeElection extends ELECTION2 {
     View now = view;
     Address leader = safe.leader();
     long time = System.nanoTime();
+    if (leader != null) {
+      hasKnownLeader = true;
+    }
     if (now == null || !isViewCoordinator() || !isMajorityAvailable() || safe.hasFailed()) {
       leaderAt = time;
     } else if (leader != null) {
@@ -227,21 +235,61 @@ final class SafeElection extends ELECTION2 {
   @Override
   protected void handleMessage(Message message, RaftHeader header) {
     if (!safe.hasFailed()) {
+      boolean abandonsRound;
       synchronized (safe.voteLock()) {
         if (safe.hasFailed()) {
           return; // It has waited for a hung disk, and the log may belong to the next channel.
         }
         if (header instanceof VoteResponse vote) {
           count(message.getSrc(), vote);
-        } else if (hasStaleTerm(header) || isForDecidedElection(header)) {
+        } else if (hasStaleTerm(header)
+            || isForDecidedElection(header)
+            || hasVotedForAnother(message.getSrc(), header)) {
           sendCurrentTerm(message.getSrc());
         } else {
           adoptTerm(header);
           super.handleMessage(message, header);
         }
         noteAnswer(message, header);
+        abandonsRound = isRefusalOfRound(message, header) && mayAbandonRound();
+        if (abandonsRound) {
+          abandonedRounds++;
+          lateTerm = header.currTerm(); // Its remaining votes are no sign of a slow disk.
+        }
+      }
+      if (abandonsRound) {
+        synchronized (views) { // Not while determineLeader() compares the logs.
+          getVotes().reset();
+        }
       }
     }
+  }
+
+  private boolean isRefusalOfRound(Message message, RaftHeader header) {
+    return header instanceof LeaderElected answer
+        && answer.leader() == null
+        && answer.currTerm() == safe.currentTerm()
+        && safe.leader() == null
+        && !local_addr.equals(message.getSrc())
+        && !getVotes().hasAllResponses();
+  }
+
+  /*
+   * After a start, the coordinator may ask for a term that the others have used since it stopped.
+   * The library would wait for their votes until its timeout. An abandoned round elects nobody, and
+   * the next one begins at once. A voter that is not admitted cannot tell a refusal from an answer
+   * to its survey.
+   */
+  private boolean mayAbandonRound() {
+    return !hasKnownLeader && admission.isAdmitted() && abandonedRounds < MAX_ABANDONED_ROUNDS;
+  }
+
+  private boolean hasVotedForAnother(Address candidate, RaftHeader header) {
+    Address chosen = safe.votedFor();
+    return header instanceof VoteRequest
+        && header.currTerm() == safe.currentTerm()
+        && chosen != null
+        && !chosen.equals(candidate);
   }
 
   private boolean hasStaleTerm(RaftHeader header) {
