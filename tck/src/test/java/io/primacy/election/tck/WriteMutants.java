@@ -200,6 +200,14 @@ final class WriteMutants {
         mutant("compares the version before it writes", WriteMutants::inTwoSteps),
         mutant("compares the value instead of the version", WriteMutants::byValue),
         mutant(
+            "checks the version in the client and only the value in the server",
+            (b, c, h) -> new ContentTags(b, c)),
+        mutant(
+            "lists only the first page of records",
+            (b, c, h) ->
+                new ListingBackend(
+                    b, c, paths -> Set.copyOf(paths.subList(0, Math.min(1_000, paths.size()))))),
+        mutant(
             "reports a conflict with an equal value as committed",
             (b, c, h) ->
                 new MutantBackend(b, c) {
@@ -426,6 +434,41 @@ final class WriteMutants {
 
   static Mutant mutant(String name, StoreMutantHarness.Wrong wrong) {
     return new Mutant(name, time -> new StoreMutantHarness(time, wrong));
+  }
+
+  /** Acts like an object store whose ETag is a hash of the value, and leaves out the version. */
+  private static final class ContentTags extends MutantBackend {
+
+    private final Map<RecordKey, StoredRecord> lastWritten = new HashMap<>();
+
+    ContentTags(ElectionBackend right, BackendContext context) {
+      super(right, context);
+    }
+
+    @Override
+    public CompletionStage<WriteOutcome> write(RecordKey key, long expected, byte[] value) {
+      StoredRecord known = lastWritten.get(key);
+      return right
+          .write(key, expected, value)
+          .thenCompose(
+              outcome ->
+                  known != null
+                          && known.version() == expected
+                          && outcome instanceof WriteOutcome.Conflict conflict
+                          && conflict
+                              .current()
+                              .filter(now -> Arrays.equals(now.value(), known.value()))
+                              .isPresent()
+                      ? right.write(key, version(conflict.current()), value)
+                      : CompletableFuture.completedStage(outcome))
+          .thenApply(
+              outcome -> {
+                if (outcome instanceof WriteOutcome.Committed committed) {
+                  lastWritten.put(key, new StoredRecord(committed.version(), value));
+                }
+                return outcome;
+              });
+    }
   }
 
   /** Starts the versions of each record at 1 again whenever it is created. */
