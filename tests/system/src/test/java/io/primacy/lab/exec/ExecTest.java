@@ -214,6 +214,7 @@ class ExecTest {
 
     assertEquals(0, drill.code(), drill.out());
     assertThat(drill.out()).contains("The work of n2 is active", "Not checked: whether n2 stopped");
+    assertThat(drill.out()).contains("n1 -> n2: took ").doesNotContain("without a leader");
   }
 
   @Test
