@@ -39,12 +39,14 @@ final class PostgresSchema {
 
   /*
    * Skips published tables, because a new table in a publication would stop every subscriber that
-   * lacks it.
+   * lacks it. Also skips a dump that is loading, which would fail to create its own trigger.
    */
   private static final String SHOULD_ADD_SLOTS =
       "select pg_has_role(relowner, 'usage') and has_schema_privilege(relnamespace, 'create')"
           + " and not exists (select from pg_publication_tables"
           + " where tablename = relname and quote_ident(schemaname) = relnamespace::regnamespace::text)"
+          + " and "
+          + PostgresRestore.HAS_KEY
           + " and not "
           + PostgresSlots.INSTALLED
           + " from pg_class where oid = to_regclass('primacy_fence')";

@@ -3,6 +3,7 @@ package io.primacy.fence.jdbc;
 import static io.primacy.fence.jdbc.Postgres.prepared;
 import static io.primacy.fence.jdbc.Postgres.run;
 import static io.primacy.fence.jdbc.PostgresOutcome.RUN;
+import static io.primacy.fence.jdbc.PostgresRestore.AND_LOADED;
 
 import java.sql.Connection;
 import java.sql.PreparedStatement;
@@ -34,10 +35,10 @@ final class PostgresTable implements FenceTable {
   private static final String CANCELLED = "57014";
 
   private static final String ROW =
-      "select token, node, process from primacy_fence where election = ?";
+      "select token, node, process from primacy_fence where election = ?" + AND_LOADED;
 
   private static final String SCHEMA =
-      "select relnamespace::regnamespace::text, session_user from pg_class"
+      "select relnamespace::regnamespace::text, session_user, oid::bigint from pg_class"
           + " where oid = 'primacy_fence'::regclass";
 
   /* A guard in a session that the next leader cannot end would keep that leader out. */
@@ -63,12 +64,14 @@ final class PostgresTable implements FenceTable {
   private static final String TRY_SLOT =
       "with participant as (select from primacy_fence for share) select "
           + PostgresSlots.TAKE
-          + " = 1 from primacy_fence f where election = ? and token = ? and process = ?";
+          + " = 1 from primacy_fence f where election = ? and token = ? and process = ?"
+          + AND_LOADED;
 
   private static final String GUARD =
       "select token, node, process, txid_current(), "
           + RUN
-          + "%s from primacy_fence f where election = ?";
+          + "%s from primacy_fence f where election = ?"
+          + AND_LOADED;
 
   /* Finds no row if the advisory lock is not free. */
   private static final String TRY_GUARD =
@@ -79,7 +82,9 @@ final class PostgresTable implements FenceTable {
   private static final String TRY_GUARD_WITH_SLOT =
       "select token, node, process, txid_current(), "
           + RUN
-          + " from (select tableoid, * from primacy_fence where election = ? offset 0) f"
+          + " from (select tableoid, * from primacy_fence where election = ?"
+          + AND_LOADED
+          + " offset 0) f"
           + " where coalesce("
           + PostgresSlots.TAKE
           + ", (select 1 from primacy_fence r where r.election = f.election and r.token = f.token"
@@ -96,12 +101,16 @@ final class PostgresTable implements FenceTable {
   row changed while it waited for the lock. The result is 1 with the advisory lock, 0 without it. */
   private static final String COMMIT =
       "select 1 / coalesce(%s(select case when %s then 1 else 2 end from primacy_fence f"
-          + " where election = ? and token = ? and process = ? for share), 0); commit";
+          + " where election = ? and token = ? and process = ?"
+          + AND_LOADED
+          + " for share), 0); commit";
 
   private static final String SLOT_FIRST =
       "(select "
           + PostgresSlots.TAKE
-          + " from primacy_fence f where election = ? and token = ? and process = ?), ";
+          + " from primacy_fence f where election = ? and token = ? and process = ?"
+          + AND_LOADED
+          + "), ";
 
   private static final String TRY_COMMIT = COMMIT.formatted("", AdvisoryLock.TRY_SHARE);
   private static final String COMMIT_IN_ORDER = COMMIT.formatted("", AdvisoryLock.SHARE);
@@ -388,7 +397,9 @@ final class PostgresTable implements FenceTable {
             connection,
             wait,
             () -> {
-              requireNotStale(connection, election, mine);
+              Optional<Row> last = row(connection, election);
+              PostgresRestore.requireFinished(connection);
+              requireNotStale(election, mine, last);
               beforeWriting.run();
               write(connection, election, mine, wait);
               boolean hasSlots = PostgresSlots.create(connection, election);
@@ -423,9 +434,8 @@ final class PostgresTable implements FenceTable {
   }
 
   /* Checked first, so that a stale leader neither delays nor terminates other transactions. */
-  private void requireNotStale(Connection connection, String election, Row mine)
-      throws SQLException, StaleTokenException {
-    Optional<Row> last = row(connection, election);
+  private static void requireNotStale(String election, Row mine, Optional<Row> last)
+      throws StaleTokenException {
     if (last.isPresent() && last.get().token() >= mine.token()) {
       mine.requireSame(election, last.get());
     }

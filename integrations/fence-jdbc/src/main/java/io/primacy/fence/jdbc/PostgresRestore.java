@@ -1,0 +1,43 @@
+package io.primacy.fence.jdbc;
+
+import java.sql.Connection;
+import java.sql.SQLException;
+
+/**
+ * Recognizes a dump that is still loading. A dump creates its keys after all its data, so while
+ * {@code primacy_fence} has no key, the application's tables may be empty.
+ */
+final class PostgresRestore {
+
+  /**
+   * An SQL condition. Any unique index counts, because an administrator may have made the table.
+   */
+  static final String HAS_KEY =
+      "exists (select from pg_index i, pg_attribute a where i.indrelid = to_regclass('primacy_fence')"
+          + " and i.indisunique and a.attrelid = i.indrelid and a.attname = 'election'"
+          + " and (a.attnum = any (i.indkey) or i.indexprs is not null))";
+
+  /**
+   * Extends a filter on {@code primacy_fence}, so that it finds no row while a dump is loading. The
+   * dump can contain the entry of a leader that is still running. The first comparison spares
+   * ordinary transactions the look at the indexes.
+   */
+  static final String AND_LOADED =
+      " and (tableoid = '" + FenceLocation.TABLE_ID + "' or pg_indexes_size(tableoid) > 0)";
+
+  private static final String NOT_READY = "55000";
+
+  private PostgresRestore() {}
+
+  /** Call this after reading the table, whose lock then keeps a restore from dropping the key. */
+  static void requireFinished(Connection connection) throws SQLException {
+    if (!Postgres.isTrue(connection, "select " + HAS_KEY)) {
+      throw new SQLException(
+          "A restore seems to be under way: the table primacy_fence has no primary key, so other tables"
+              + " may still lack their data. Stop all nodes until the restore has finished. If none is running,"
+              + " check your data, keep only the row with the highest token of each election, and let the table's owner run:"
+              + " ALTER TABLE primacy_fence ADD PRIMARY KEY (election);",
+          NOT_READY);
+    }
+  }
+}
