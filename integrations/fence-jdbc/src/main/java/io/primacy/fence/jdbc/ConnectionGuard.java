@@ -49,6 +49,7 @@ final class ConnectionGuard {
   private GuardedTransaction transaction;
   private boolean isBegunInSql;
   private boolean isReadOnly;
+  private boolean hasFailed;
   private boolean isExposed; // The application has the driver's own objects, and can work unseen.
 
   private boolean isDatabaseKnown;
@@ -333,6 +334,9 @@ final class ConnectionGuard {
       transaction.abandon(table);
       transaction = new GuardedTransaction(connection);
     }
+    if (hasFailed) {
+      MysqlDemotion.discardIfDemoted(connection);
+    }
     return call.run();
   }
 
@@ -373,6 +377,7 @@ final class ConnectionGuard {
 
   private SQLException reported(SQLException e, boolean mayHaveCommitted) {
     Caller caller = caller();
+    hasFailed |= caller != null;
     if (caller != null && Jdbc.isLost(connection, e)) {
       caller.lostConnection(mayHaveCommitted);
     }

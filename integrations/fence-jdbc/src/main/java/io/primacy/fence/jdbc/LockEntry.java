@@ -161,13 +161,16 @@ public final class LockEntry {
       isInDoubt = true;
     }
 
-    /** Rolls back unless it was committed. If that fails, the lock is lost. */
+    /**
+     * Rolls back unless it was committed. If that fails, the lock is lost. After a rollback on a
+     * read-only MySQL or MariaDB server, this closes the connection.
+     */
     @Override
     public void close() {
       if (!isCommitted && !(Jdbc.hasRolledBack(connection) && (!isInDoubt || isOver()))) {
         abandonInDoubt(pin);
       }
-      entry.release(connection);
+      entry.release(connection, isCommitted);
       pin.close();
     }
 

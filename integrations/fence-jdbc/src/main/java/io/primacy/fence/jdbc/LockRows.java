@@ -122,7 +122,7 @@ record LockRows(DataSource source, Duration patience, MysqlDurability durability
   private void endFormerWork(String name, Row found) throws SQLException, StaleTokenException {
     long now = System.nanoTime();
     long latest = now + fence(name).longestEnter().toNanos();
-    try (Connection connection = source.getConnection()) {
+    try (Connection connection = MysqlDemotion.borrow(source)) {
       FenceTables.of(connection, durability)
           .endFormerWork(connection, name, found, now + patience.toNanos(), latest);
     }
@@ -178,7 +178,7 @@ record LockRows(DataSource source, Duration patience, MysqlDurability durability
 
   /** In a transaction of its own, so that it sees every commit before this call. */
   private <T> T query(Query<T> query) throws SQLException {
-    try (Connection connection = source.getConnection()) {
+    try (Connection connection = MysqlDemotion.borrow(source)) {
       if (connection.getAutoCommit()) {
         return query.on(connection);
       }

@@ -17,6 +17,11 @@ import java.util.regex.Pattern;
  */
 final class MysqlSettings {
 
+  static final String READ_ONLY_ADVICE =
+      "Connect to the primary. The drivers for MySQL and MariaDB do not look for the primary in a list"
+          + " of servers, so use one address that follows it. During maintenance, wait until the server"
+          + " accepts writes again.";
+
   private static final String SETTINGS =
       "show variables where variable_name in ('version', 'aurora_version', 'read_only', 'wsrep_on',"
           + " 'group_replication_single_primary_mode', 'innodb_flush_log_at_trx_commit', 'log_bin',"
@@ -80,7 +85,7 @@ final class MysqlSettings {
           + " Set group_replication_single_primary_mode = ON, or remove the fence.";
     }
     if (isOn(settings, "read_only")) {
-      return "this server is a replica (read_only = ON). Connect to the primary.";
+      return "this server is a replica (read_only = ON). " + READ_ONLY_ADVICE;
     }
     return durability.unsyncedVariable(settings).map(MysqlSettings::notSynced).orElse("");
   }

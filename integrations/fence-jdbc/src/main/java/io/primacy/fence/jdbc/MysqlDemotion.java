@@ -1,0 +1,92 @@
+package io.primacy.fence.jdbc;
+
+import java.sql.Connection;
+import java.sql.PreparedStatement;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import javax.sql.DataSource;
+
+/**
+ * Removes the connections to a demoted primary from their pool. MySQL and MariaDB keep them open
+ * when {@code read_only} is set, so a pool takes them for healthy, and never reaches the new
+ * primary.
+ */
+final class MysqlDemotion {
+
+  /* This ends the search if an address leads to several read-only servers, whose ids are unrelated. */
+  private static final int MAX_DISCARDED = 100;
+
+  private MysqlDemotion() {}
+
+  /**
+   * Borrows a connection, and skips those that a pool has kept to a read-only server. Otherwise
+   * each of them would fail one leadership. If even a new connection reaches a read-only server,
+   * this returns it.
+   */
+  static Connection borrow(DataSource source) throws SQLException {
+    Connection connection = source.getConnection();
+    long lastOldId = Long.MAX_VALUE;
+    for (int discarded = 0; discarded < MAX_DISCARDED; discarded++) {
+      try {
+        if (!isDemoted(connection)
+            || Long.parseLong(Jdbc.text(connection, "select connection_id()")) > lastOldId) {
+          return connection;
+        }
+        lastOldId = Math.min(lastOldId, lastConnectionId(connection));
+      } catch (SQLException | RuntimeException e) {
+        Jdbc.discard(connection);
+        throw e;
+      }
+      evict(connection);
+      connection = replacement(source);
+    }
+    return connection;
+  }
+
+  private static Connection replacement(DataSource source) throws SQLException {
+    try {
+      return source.getConnection();
+    } catch (SQLException e) {
+      throw new SQLException(
+          "The fence has closed a connection to a server with read_only = ON, and got no other one. "
+              + MysqlSettings.READ_ONLY_ADVICE,
+          e.getSQLState(),
+          e);
+    }
+  }
+
+  /**
+   * Call this after a failed transaction. It asks the server, because the application may have
+   * hidden the error, and because error 1290 has other causes too. It never throws.
+   */
+  static void discardIfDemoted(Connection connection) {
+    try {
+      if (!connection.isClosed() && isDemoted(connection)) {
+        evict(connection);
+      }
+    } catch (SQLException e) {
+      // The caller reports the transaction's own failure, and the next failure asks again.
+    }
+  }
+
+  private static boolean isDemoted(Connection connection) throws SQLException {
+    return FenceTables.of(connection) instanceof MysqlTable table && table.isReadOnly(connection);
+  }
+
+  private static long lastConnectionId(Connection connection) throws SQLException {
+    try (PreparedStatement statement =
+            connection.prepareStatement("show global status like 'Connections'");
+        ResultSet rows = statement.executeQuery()) {
+      return rows.next() ? rows.getLong(2) : 0;
+    }
+  }
+
+  private static void evict(Connection connection) {
+    try (connection) {
+      connection.abort(Runnable::run);
+      Jdbc.text(connection, "select 1");
+    } catch (SQLException expected) {
+      // HikariCP would lend an aborted connection again unless it has seen such an error.
+    }
+  }
+}
