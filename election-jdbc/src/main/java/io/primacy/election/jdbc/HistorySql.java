@@ -27,6 +27,15 @@ public interface HistorySql {
    */
   default void requireCreator() throws SQLException {}
 
+  /**
+   * Whether the server, as it was last read, is a member that runs outside its cluster. Any write
+   * would keep it from rejoining, so only an operator may begin its recovery. {@link
+   * ServerState#difference} describes it.
+   */
+  default boolean isOutsideCluster() {
+    return false;
+  }
+
   /** Records the server, as it was last read, as the owner of the tables if the owner differs. */
   void claim() throws SQLException;
 

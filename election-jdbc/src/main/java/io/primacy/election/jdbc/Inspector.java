@@ -15,9 +15,11 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Collectors;
 
@@ -83,30 +85,15 @@ final class Inspector {
     } else if (hasProgress) {
       history.follow(self);
     }
-    Predecessors previous =
-        new Predecessors(
-            self,
-            state,
-            ServerNote.decode(sql.row(ServerNote.PATH).value()),
-            known.servers(),
-            !hidden.isEmpty());
-    List<ServerIdentity> seen = others.survey(self);
-    Servers servers =
-        new Servers(
-            self.id(),
-            self.name(),
-            previous.names(hasProgress),
-            seen.stream()
-                .filter(other -> other.mode() == Mode.READ_ONLY)
-                .map(ServerIdentity::name)
-                .collect(Collectors.toUnmodifiableSet()),
-            seen.stream()
-                .filter(other -> other.mode() == Mode.WRITABLE)
-                .map(ServerIdentity::address)
-                .sorted()
-                .toList(),
-            previous.wasLeftBehind()
-                || (previous.wasWritableBeside() && !history.wasSeenReadOnly(self.address())));
+    Optional<ServerNote> note = ServerNote.decode(sql.row(ServerNote.PATH).value());
+    Predecessors previous = new Predecessors(self, state, note, known.servers(), !hidden.isEmpty());
+    Servers servers = survey(previous, hasProgress);
+    // A server that the nodes have been using alone may repeat its own recovery.
+    boolean isOwnRecovery =
+        state.isMarked() && note.filter(last -> last.name().equals(self.name())).isPresent();
+    if (isOutsideCluster() && !isOwnRecovery) {
+      servers = leftToOperator(servers, state);
+    }
     return new Steps(
         progress.version(),
         lost,
@@ -123,6 +110,40 @@ final class Inspector {
             sql.missingPermission(),
             // Earlier releases ignore the owner if the storage is trusted.
             !state.trustsStorage()));
+  }
+
+  boolean isOutsideCluster() {
+    return server.isOutsideCluster();
+  }
+
+  private Servers survey(Predecessors previous, boolean hasProgress) {
+    List<ServerIdentity> seen = others.survey(self);
+    return new Servers(
+        self.id(),
+        self.name(),
+        previous.names(hasProgress),
+        seen.stream()
+            .filter(other -> other.mode() == Mode.READ_ONLY)
+            .map(ServerIdentity::name)
+            .collect(Collectors.toUnmodifiableSet()),
+        seen.stream()
+            .filter(other -> other.mode() == Mode.WRITABLE)
+            .map(ServerIdentity::address)
+            .sorted()
+            .toList(),
+        previous.wasLeftBehind()
+            || (previous.wasWritableBeside() && !history.wasSeenReadOnly(self.address())));
+  }
+
+  /* The cluster may live on out of sight, so it counts as an unknown server, which nothing shows to be read-only. */
+  private Servers leftToOperator(Servers servers, ServerState state) {
+    if (!servers.writable().isEmpty()) {
+      // The recovery would advise stopping that other server, which is probably the real primary.
+      throw BackendException.refused(primary.title() + ": " + state.difference() + ".");
+    }
+    Set<String> previous = new HashSet<>(servers.previous());
+    previous.add(Predecessors.UNKNOWN);
+    return new Servers(servers.id(), servers.name(), previous, Set.of(), List.of(), true);
   }
 
   private ServerState requireTables() throws SQLException {

@@ -58,6 +58,9 @@ final class ServerHistory {
 
     /** Evidence that the server may lack commits, found without examining individual records. */
     Optional<String> signOfLoss(ServerState state, ServerIdentity self, HistorySql sql) {
+      if (sql.isOutsideCluster()) {
+        return Optional.of(state.difference());
+      }
       if (state.isMarked()) {
         return Optional.of(MARKED);
       }

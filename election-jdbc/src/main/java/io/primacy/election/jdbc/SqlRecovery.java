@@ -109,6 +109,9 @@ final class SqlRecovery<C extends SqlConnection> implements StoreRecovery {
     }
 
     Inspection inspect() throws SQLException {
+      if (inspector != null && inspector.isOutsideCluster()) {
+        disconnect(); // The member may have rejoined, or its cluster may have a primary again.
+      }
       if (inspector == null) {
         C opened = primary.open();
         connection = opened;

@@ -38,6 +38,7 @@ final class MysqlConnection implements SqlConnection {
           "server_uuid",
           "sync_binlog",
           "version",
+          "wsrep_cluster_address",
           "wsrep_on",
           "wsrep_sync_wait");
 
@@ -140,14 +141,15 @@ final class MysqlConnection implements SqlConnection {
             + (server.containsKey("server_uuid")
                 ? "@@server_uuid = '" + server.get("server_uuid") + "'"
                 : "@@server_id = " + server.get("server_id"))
+            + (isOn(server, "wsrep_on") ? " AND CONCAT(@@GLOBAL.wsrep_on) IN ('1', 'ON')" : "")
             + " AND CONCAT(@@GLOBAL.read_only) IN ('0', 'OFF')"
             + " AND CONCAT(@@GLOBAL.innodb_read_only) IN ('0', 'OFF'))";
   }
 
   /**
    * An SQL condition that holds only on the server that this connection was opened to, and only
-   * while it accepts writes. It is needed because a proxy can route each statement to a different
-   * server, and an administrator account can write even to a replica.
+   * while it accepts writes and has not turned Galera off. It is needed because a proxy can route
+   * each statement to a different server, and an administrator account can write even to a replica.
    */
   String here() {
     return here;

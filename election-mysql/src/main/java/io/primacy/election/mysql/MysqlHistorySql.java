@@ -4,6 +4,7 @@ import io.primacy.election.jdbc.HistorySql;
 import io.primacy.election.jdbc.RaiseSql;
 import io.primacy.election.jdbc.RecoverySql;
 import io.primacy.election.jdbc.ServerState;
+import io.primacy.election.spi.BackendException;
 import io.primacy.election.spi.jdbc.MysqlDurability;
 import java.sql.SQLException;
 import java.util.ArrayList;
@@ -19,9 +20,15 @@ import org.jspecify.annotations.Nullable;
  */
 final class MysqlHistorySql implements HistorySql {
 
+  static final String IS_ONLINE =
+      "SELECT COUNT(*) FROM performance_schema.replication_group_members"
+          + " WHERE MEMBER_ID = @@server_uuid AND MEMBER_STATE = 'ONLINE'";
+
   private final MysqlConnection database;
   private final MysqlDurability durability;
   private @Nullable ServerState last;
+  private @Nullable Membership membership; // Null if the storage is trusted.
+  private boolean isOutside;
 
   MysqlHistorySql(MysqlConnection database, MysqlDurability durability) {
     this.database = database;
@@ -39,16 +46,26 @@ final class MysqlHistorySql implements HistorySql {
 
   @Override
   public ServerState create() throws SQLException {
+    Map<String, String> variables = database.variables();
+    if (!durability.trustsStorage(variables)
+        && new Membership(database, variables, names(database, variables)).isOutside("")) {
+      throw BackendException.refused(
+          ("MySQL: %s runs outside its cluster, so Primacy creates no tables there. Let it rejoin. If it is to stay alone,"
+                  + " ask an administrator to run this SQL, and then accept the server:\n%s")
+              .formatted(
+                  Drivers.address(database.login()), MysqlTables.forAdministrator(database)));
+    }
     MysqlTables.create(database);
-    return state(stored(database).orElse(""), database.variables());
+    return state(stored(database).orElse(""), variables);
   }
 
   private ServerState state(String owner, Map<String, String> variables) throws SQLException {
     long lastVersion = Origins.counter(database) * Origins.PER_ORIGIN - 1;
     boolean trustsStorage = durability.trustsStorage(variables);
     List<String> names = trustsStorage ? List.of() : names(database, variables);
-    String difference =
-        trustsStorage ? "" : "its tables belong to " + owner + ", and this is " + names.get(0);
+    membership = trustsStorage ? null : new Membership(database, variables, names);
+    isOutside = membership != null && membership.isOutside(owner);
+    String difference = trustsStorage ? "" : difference(owner, names.get(0));
     last =
         new ServerState(
             owner,
@@ -63,6 +80,21 @@ final class MysqlHistorySql implements HistorySql {
     return last;
   }
 
+  private String difference(String owner, String name) {
+    String tables = "its tables belong to " + owner + ", and ";
+    if (!isOutside) {
+      return tables + "this is " + name;
+    }
+    return (owner.isEmpty() || owner.equals(name) ? "" : tables)
+        + Drivers.address(database.login())
+        + " runs outside its cluster (let it rejoin; accept it only if it is a copy or the last member)";
+  }
+
+  @Override
+  public boolean isOutsideCluster() {
+    return isOutside;
+  }
+
   @Override
   public void claim() throws SQLException {
     ServerState state = Objects.requireNonNull(last);
@@ -70,6 +102,9 @@ final class MysqlHistorySql implements HistorySql {
       database.update(
           "UPDATE primacy_server SET history = ? WHERE history = ? AND " + database.here(),
           List.of(state.names().get(0), state.owner()));
+    }
+    if (membership != null) {
+      membership.note();
     }
   }
 
@@ -123,10 +158,7 @@ final class MysqlHistorySql implements HistorySql {
 
   private static boolean isOnline(MysqlConnection database) throws SQLException {
     try {
-      return database.number(
-              "SELECT COUNT(*) FROM performance_schema.replication_group_members"
-                  + " WHERE MEMBER_ID = @@server_uuid AND MEMBER_STATE = 'ONLINE'")
-          > 0;
+      return database.number(IS_ONLINE) > 0;
     } catch (SQLException e) {
       if (MysqlErrors.isMissingPrivilege(e)) {
         return false; // Treat it as a standalone server.

@@ -149,6 +149,9 @@ final class MysqlRecoverySql implements RecoverySql {
   @Override
   public void finish(long expectedVersion, long floor) throws SQLException {
     if (raiseNewVersions(PROGRESS, expectedVersion, floor, expectedVersion + 1)) {
+      update(
+          "UPDATE primacy_record SET value = ? WHERE path = ?",
+          List.of(new byte[0], Membership.PATH));
       replaceProgress(expectedVersion, new byte[0], owner.get());
     }
   }

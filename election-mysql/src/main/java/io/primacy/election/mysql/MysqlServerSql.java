@@ -122,7 +122,7 @@ final class MysqlServerSql implements ServerSql<MysqlConnection> {
         database,
         Drivers.address(server),
         identify(database, variables, names).id(),
-        ownsTables(database, names, isManaged),
+        ownsTables(database, variables, names, isManaged),
         Optional.empty());
   }
 
@@ -136,15 +136,21 @@ final class MysqlServerSql implements ServerSql<MysqlConnection> {
             + " ('hostname', 'port', 'datadir', 'server_id', 'server_uid')");
   }
 
-  private static boolean ownsTables(MysqlConnection database, List<String> names, boolean isManaged)
+  private static boolean ownsTables(
+      MysqlConnection database,
+      Map<String, String> variables,
+      List<String> names,
+      boolean isManaged)
       throws SQLException {
     if (database.lacksTables()) {
       return false;
     }
     try {
-      return MysqlHistorySql.stored(database)
-          .filter(owner -> isManaged || owner.isEmpty() || names.contains(owner))
-          .isPresent();
+      Optional<String> own =
+          MysqlHistorySql.stored(database)
+              .filter(owner -> isManaged || owner.isEmpty() || names.contains(owner));
+      return own.isPresent()
+          && (isManaged || !new Membership(database, variables, names).isOutside(own.get()));
     } catch (BackendException e) {
       if (e.getCause() instanceof SQLException cause && MysqlErrors.isConnectionError(cause)) {
         throw cause; // A Galera member that has lost its cluster also answers this way.

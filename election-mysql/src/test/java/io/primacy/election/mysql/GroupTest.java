@@ -12,6 +12,9 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.primacy.election.Candidacy;
+import io.primacy.election.Elections;
+import io.primacy.election.LeaderElection;
 import io.primacy.election.spi.BackendException;
 import io.primacy.election.spi.ElectionBackend;
 import io.primacy.election.spi.ElectionBackend.WriteOutcome;
@@ -24,12 +27,18 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Servers that replicate each commit before they confirm it. */
 final class GroupTest {
 
   private static final String GROUP = "6d9f1c52-0f4c-4a52-9d0e-2f6a7f1f0c11";
   private static final String SEVERAL = "group_replication_single_primary_mode = OFF";
+  private static final String CONTENT =
+      "SELECT CONCAT_WS(' ', COUNT(*), SUM(origin), SUM(writes), MAX(history)) FROM primacy_record, primacy_server";
+  private static final String STATUS =
+      "SELECT variable_value FROM information_schema.global_status WHERE variable_name = ";
 
   @Test
   void aGroupWithSeveralPrimariesIsRefusedByItsSettings() {
@@ -84,6 +93,145 @@ final class GroupTest {
             .until(() -> read(later, "ledger").contains("its tables belong to group " + GROUP));
       }
     }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"history", "''", "'" + MysqlRecoverySql.MARK + "'"})
+  @Tag("service")
+  void aMemberOutsideItsGroupGetsNoWriteUntilItIsAccepted(String owner) throws Exception {
+    assumeTrue(MysqlServer.isMysql(), "MariaDB has no Group Replication");
+    try (MysqlServer server = member(addresses(), 0)) {
+      assertUntouchedUntilAccepted(
+          server,
+          "STOP GROUP_REPLICATION",
+          "SET GLOBAL super_read_only = OFF",
+          "UPDATE primacy_server SET history = " + owner,
+          "SET GLOBAL read_only = OFF");
+    }
+  }
+
+  @Test
+  @Tag("service")
+  void aMemberOutsideItsGaleraClusterGetsNoWriteUntilItIsAccepted() throws Exception {
+    assumeTrue(MysqlServer.hasGalera(), ".ci/database-servers unpacks Galera");
+    try (MysqlServer server = MysqlServer.startGalera()) {
+      assertUntouchedUntilAccepted(server, "SET GLOBAL wsrep_on = OFF");
+    }
+  }
+
+  @Test
+  @Tag("service")
+  void aMemberOutsideItsGroupIsRecognizedWithoutTheGrantOnTheMembers() throws Exception {
+    assumeTrue(MysqlServer.isMysql(), "MariaDB has no Group Replication");
+    try (MysqlServer server = member(addresses(), 0)) {
+      await("the primary").until(() -> sql(server.url(), "SELECT @@read_only").equals("0"));
+      sql(
+          server.administratorUrl(),
+          "REVOKE SELECT ON performance_schema.replication_group_members FROM primacy");
+      assertUntouchedUntilAccepted(server, "STOP GROUP_REPLICATION", "SET GLOBAL read_only = OFF");
+    }
+  }
+
+  @Test
+  @Tag("service")
+  void aMemberOutsideItsGroupGetsNoTables() throws Exception {
+    assumeTrue(MysqlServer.isMysql(), "MariaDB has no Group Replication");
+    try (MysqlServer server = member(addresses(), 0)) {
+      await("the primary").until(() -> sql(server.url(), "SELECT @@read_only").equals("0"));
+      sql(server.url(), "CREATE TABLE invoice (id INT PRIMARY KEY)");
+      sql(server.administratorUrl(), "STOP GROUP_REPLICATION");
+      sql(server.administratorUrl(), "SET GLOBAL read_only = OFF");
+      try (ElectionBackend backend = Nodes.open("n1", Nodes.url(server))) {
+        assertThat(unknown(write(backend, "ledger", 0, "1")))
+            .contains("runs outside its cluster", "CREATE TABLE");
+      }
+      assertThat(sql(server.url(), "SHOW TABLES LIKE 'primacy%'")).isEmpty();
+    }
+  }
+
+  private static void assertUntouchedUntilAccepted(MysqlServer server, String... leave)
+      throws Exception {
+    String url = Nodes.url(server);
+    try (Elections node = Elections.open(Nodes.config("n1", url, "recovery", "always"))) {
+      LeaderElection election = node.election("ledger");
+      election.campaign(Candidacy.plain());
+      long token = awaitTokenAbove(0, election);
+      for (String statement : leave) {
+        sql(server.administratorUrl(), statement);
+      }
+      String before = sql(server.url(), CONTENT);
+
+      await("the lease ends").until(() -> election.leadership().isEmpty());
+      await("the refusal")
+          .ignoreExceptions()
+          .atMost(Nodes.LEASE.multipliedBy(10))
+          .untilAsserted(
+              () ->
+                  assertThat(Nodes.get(node.operations().pendingRecovery()).orElse(""))
+                      .contains("runs outside its cluster", "Bring the primary back"));
+      assertThat(sql(server.url(), CONTENT)).isEqualTo(before);
+
+      Nodes.accept(url);
+      awaitTokenAbove(token, election);
+    }
+  }
+
+  private static long awaitTokenAbove(long earlier, LeaderElection election) {
+    return await("a token above " + earlier)
+        .until(
+            () -> election.leadership().map(held -> held.token().value()).orElse(0L),
+            token -> token > earlier);
+  }
+
+  @Test
+  @Tag("soak")
+  void aGaleraClusterOfThreeKeepsItsElectionsWhenItLosesAMember() throws Exception {
+    assumeTrue(MysqlServer.hasGalera(), ".ci/database-servers unpacks Galera");
+    try (MysqlServer first = MysqlServer.startGalera();
+        MysqlServer second = first.galeraMember();
+        MysqlServer third = first.galeraMember();
+        Elections node =
+            Elections.open(
+                Nodes.config("n1", Nodes.url(first, second, third), "recovery", "manual"))) {
+      LeaderElection election = node.election("ledger");
+      election.campaign(Candidacy.plain());
+      long token = awaitTokenAbove(0, election);
+      List<MysqlServer> members = new ArrayList<>(List.of(first, second, third));
+      for (MysqlServer member : members) {
+        await("a member that has caught up")
+            .ignoreExceptions()
+            .until(
+                () ->
+                    sql(member.administratorUrl(), STATUS + "'wsrep_local_state_comment'")
+                        .equals("Synced"));
+      }
+      MysqlServer used =
+          await("one connection").until(() -> inUse(members), found -> found.size() == 1).get(0);
+
+      used.crash();
+      members.remove(used);
+
+      String survivor = members.get(0).administratorUrl();
+      await("a cluster of two")
+          .ignoreExceptions()
+          .until(() -> sql(survivor, STATUS + "'wsrep_cluster_size'").equals("2"));
+      LeaderElection another = node.election("payments");
+      another.campaign(Candidacy.plain());
+      awaitTokenAbove(0, another);
+      awaitTokenAbove(token - 1, election);
+      assertThat(sql(survivor, "SELECT history FROM primacy_server")).startsWith("cluster ");
+    }
+  }
+
+  private static List<MysqlServer> inUse(List<MysqlServer> members) throws Exception {
+    List<MysqlServer> used = new ArrayList<>();
+    for (MysqlServer member : members) {
+      String query = "SELECT id FROM information_schema.processlist WHERE user = 'primacy'";
+      if (!sql(member.administratorUrl(), query).isEmpty()) {
+        used.add(member);
+      }
+    }
+    return used;
   }
 
   private static List<String> addresses() throws IOException {

@@ -70,9 +70,15 @@ final class Nodes {
 
   /** Does what 'primacy accept' does, and returns when the store has been recovered. */
   static void accept(String url, String... settings) throws Exception {
+    try (Elections command = Elections.open(config("operator", url, settings).asClientOnly())) {
+      get(command.operations().accept(new Actor("alice", "the old server is off"), false));
+    }
+  }
+
+  static ElectionsConfig config(String node, String url, String... settings) {
     ElectionsConfig.Builder config =
         ElectionsConfig.builder()
-            .node("operator")
+            .node(node)
             .provider(new MysqlProvider())
             .lease(LEASE)
             .set("election.mysql.url", url)
@@ -80,9 +86,7 @@ final class Nodes {
     for (int i = 0; i < settings.length; i += 2) {
       config.set("election.mysql." + settings[i], settings[i + 1]);
     }
-    try (Elections command = Elections.open(config.build().asClientOnly())) {
-      get(command.operations().accept(new Actor("alice", "the old server is off"), false));
-    }
+    return config.build();
   }
 
   static <T> T get(CompletionStage<T> stage) throws Exception {

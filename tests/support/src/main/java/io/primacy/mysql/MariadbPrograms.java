@@ -2,12 +2,14 @@ package io.primacy.mysql;
 
 import io.primacy.testing.Platform;
 import io.primacy.testing.Processes;
+import io.primacy.testing.ServerPorts;
 import io.primacy.testing.SharedFiles;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.JarURLConnection;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
@@ -41,6 +43,37 @@ record MariadbPrograms(Path server, Path share, String scriptPrefix) implements 
   /** The scripts of the server that create its own tables. */
   private static final List<String> SYSTEM_TABLES =
       List.of("_system_tables.sql", "_performance_tables.sql", "_system_tables_data.sql");
+
+  /*
+   * This state transfer copies the donor's files into the folder of a Galera member that is joining.
+   * MariaDB's own scripts need more packages, and the method "skip" never lets a member finish joining.
+   */
+  private static final String STATE_TRANSFER =
+      """
+      #!/bin/sh
+      while [ $# -gt 0 ]; do
+        case $1 in
+          --role) role=$2 ;; --datadir) data=$2 ;; --address) joiner=$2 ;;
+        esac
+        shift
+      done
+      cd "$data" || exit
+      await() { while [ -d "$data" ] && [ ! -s "$1" ]; do sleep 0.1; done; }
+      if [ "$role" = donor ]; then
+        echo 'flush tables'
+        await tables_flushed
+        position=$(cat tables_flushed)
+        rm tables_flushed
+        cp -R ib* undo* aria_log* app mysql "$joiner"
+        echo continue
+        echo "$position" >"$joiner/position"
+        echo "done $position"
+      else
+        echo "ready $data"
+        await position
+        cat position
+      fi
+      """;
 
   /** What this platform lacks to run the programs in a library. */
   static Optional<String> missing() {
@@ -77,16 +110,37 @@ record MariadbPrograms(Path server, Path share, String scriptPrefix) implements 
     return new MariadbPrograms(Path.of("/usr/sbin/mariadbd"), share, "mysql");
   }
 
-  /** Options of the only member of a Galera cluster, which needs another port. */
-  List<String> galera(int port) {
+  /**
+   * Options of a member of a Galera cluster.
+   *
+   * @param port for the other members
+   * @param founder the address of the first member, or empty for that member itself
+   */
+  List<String> galera(int port, String founder) throws IOException {
     return List.of(
         "--binlog-format=ROW",
         "--innodb-autoinc-lock-mode=2",
         "--wsrep-on=ON",
         "--wsrep-provider=" + server.resolveSibling("usr/lib/galera/libgalera_smm.so"),
-        "--wsrep-cluster-address=gcomm://",
+        "--wsrep-cluster-address=gcomm://" + founder,
+        "--wsrep-sst-method=copy",
         "--wsrep-node-address=127.0.0.1",
-        "--wsrep-provider-options=gmcast.listen_addr=tcp://127.0.0.1:" + port);
+        "--wsrep-provider-options=gmcast.listen_addr=tcp://127.0.0.1:"
+            + port
+            + ";gcache.size=8M;ist.recv_addr=127.0.0.1:"
+            + ServerPorts.reserve());
+  }
+
+  /** The beginning of a Galera member's command, which puts its state transfer on the path. */
+  static List<String> galeraLauncher(Path target) throws IOException {
+    Path folder =
+        SharedFiles.createOnce(
+            target.resolve("galera"),
+            empty -> {
+              Path script = Files.writeString(empty.resolve("wsrep_sst_copy"), STATE_TRANSFER);
+              Files.setPosixFilePermissions(script, PosixFilePermissions.fromString("rwxr-xr-x"));
+            });
+    return List.of("env", "PATH=" + folder + ":" + System.getenv("PATH"));
   }
 
   @Override

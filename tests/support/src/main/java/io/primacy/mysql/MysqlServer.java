@@ -38,6 +38,7 @@ public final class MysqlServer implements AutoCloseable {
 
   private final int port;
   private final SupervisedServer process;
+  private String galeraAddress = "";
 
   private MysqlServer(int port, SupervisedServer process) {
     this.port = port;
@@ -52,7 +53,7 @@ public final class MysqlServer implements AutoCloseable {
    */
   public static MysqlServer start(String... options) {
     try {
-      return start(Programs.chosen(target()), List.of(options));
+      return start(List.of(), Programs.chosen(target()), List.of(options));
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
@@ -71,15 +72,28 @@ public final class MysqlServer implements AutoCloseable {
 
   /** Starts MariaDB as the only member of a Galera cluster. */
   public static MysqlServer startGalera() {
+    return startGalera("");
+  }
+
+  /** Starts another member of this server's Galera cluster. */
+  public MysqlServer galeraMember() {
+    return startGalera(galeraAddress);
+  }
+
+  private static MysqlServer startGalera(String founder) {
     try {
       MariadbPrograms programs = MariadbPrograms.ofDebian();
-      return start(programs, programs.galera(ServerPorts.reserve()));
+      int port = ServerPorts.reserve();
+      MysqlServer member =
+          start(MariadbPrograms.galeraLauncher(target()), programs, programs.galera(port, founder));
+      member.galeraAddress = "127.0.0.1:" + port;
+      return member;
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
   }
 
-  private static MysqlServer start(Programs programs, List<String> options) {
+  private static MysqlServer start(List<String> launcher, Programs programs, List<String> options) {
     try {
       Path target = target();
       Path data = Files.createTempDirectory("mysql-");
@@ -87,6 +101,7 @@ public final class MysqlServer implements AutoCloseable {
       int port = ServerPorts.reserve();
       programs.createDatabase(data, log, TABLES);
       List<String> command = command(programs, data, port);
+      command.addAll(0, launcher);
       command.addAll(options);
       MysqlServer server =
           new MysqlServer(port, new SupervisedServer(command, "KILL", data, "pid", log));
