@@ -1,7 +1,8 @@
 spring:
   application.name: payments # Also the name of the election.
   datasource:
-    url: jdbc:postgresql://localhost/payments
+    # Set socketTimeout, in seconds, above your longest statement or migration.
+    url: jdbc:postgresql://localhost/payments?targetServerType=primary&socketTimeout=60
     username: payments
   artemis.broker-url: tcp://localhost:61616
   jpa.open-in-view: false

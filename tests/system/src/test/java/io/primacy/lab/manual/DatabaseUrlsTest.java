@@ -21,13 +21,14 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.locks.LockSupport;
+import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import javax.net.SocketFactory;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** The URLs that the manual and the examples give to applications survive their first server. */
+/** The URLs that the manual and the examples give to applications follow a failover. */
 class DatabaseUrlsTest {
 
   private static final String OPTIONS =
@@ -37,9 +38,9 @@ class DatabaseUrlsTest {
   private static final Pattern SEVERAL_SERVERS =
       Pattern.compile("(?<!postgres\\.url = \")jdbc:postgresql://[^/\\s]*,[^\\s\"`]*");
 
-  /* Primacy sets the timeouts for the URLs in its own settings. */
+  /* Primacy sets the timeouts for the URLs in its own settings and commands. */
   private static final Pattern OF_A_POOL =
-      Pattern.compile("(?<!url = \")jdbc:\\w+://[^/\\s]*,[^\\s\"`]*");
+      Pattern.compile("(?<!url = \"|--url |PRIMACY_URL=|`)jdbc:\\w+://[^\\s\"`]*");
 
   @Test
   void everyUrlWithSeveralServersHasTheOptions() throws IOException {
@@ -49,22 +50,78 @@ class DatabaseUrlsTest {
   }
 
   @Test
-  void everyPoolWithAStandbyHasASocketTimeout() throws IOException {
+  void everyPoolHasASocketTimeout() throws IOException {
     assertThat(urls(OF_A_POOL))
         .isNotEmpty()
         .allSatisfy(url -> assertThat(url).contains("socketTimeout="));
   }
 
+  @Test
+  void everyMysqlPoolHasOneAddressAndATimeoutInMilliseconds() throws IOException {
+    assertThat(urls(OF_A_POOL))
+        .filteredOn(url -> !isPostgres(url))
+        .isNotEmpty()
+        .allSatisfy(
+            url -> assertThat(url).doesNotContain(",").containsPattern("socketTimeout=\\d{5}"));
+  }
+
+  @Test
+  void everyPoolWithSeveralServersSoonGivesUpOnALostOne() throws IOException {
+    assertThat(sources())
+        .filteredOn(text -> urls(OF_A_POOL, text).anyMatch(url -> url.contains(",")))
+        .isNotEmpty()
+        .allSatisfy(
+            text ->
+                assertThat(text)
+                    .contains(OPTIONS + "&connectTimeout=3&")
+                    .containsPattern("(?i)hikari.validation-?timeout\\D+1000\\b")
+                    .containsPattern("(?i)hikari.initialization-?fail-?timeout"));
+  }
+
+  @Test
+  @Tag("service")
+  void everyPostgresPoolUsesAPrimaryAndRefusesAStandby() throws IOException {
+    try (PostgresServer primary = PostgresServer.start();
+        PostgresServer standby = primary.standby()) {
+      assertThat(urls(OF_A_POOL))
+          .filteredOn(DatabaseUrlsTest::isPostgres)
+          .isNotEmpty()
+          .allSatisfy(
+              url -> {
+                execute(withOptionsOf(url, primary), "select 1");
+                assertThatThrownBy(() -> execute(withOptionsOf(url, standby), "select 1"))
+                    .hasMessageContaining("targetServerType");
+              });
+    }
+  }
+
+  /* The test server's user comes last, so that it replaces the printed one. */
+  private static String withOptionsOf(String printed, PostgresServer server) {
+    return server.url().replace("?", printed.substring(printed.indexOf('?')) + "&");
+  }
+
+  private static boolean isPostgres(String url) {
+    return url.startsWith("jdbc:postgresql:");
+  }
+
   private static List<String> urls(Pattern kind) throws IOException {
-    List<String> urls = new ArrayList<>();
+    return sources().stream().flatMap(text -> urls(kind, text)).toList();
+  }
+
+  private static Stream<String> urls(Pattern kind, String text) {
+    return kind.matcher(text).results().map(MatchResult::group);
+  }
+
+  private static List<String> sources() throws IOException {
+    List<String> texts = new ArrayList<>();
     for (String place : List.of("README.md", "docs", "examples")) {
       try (Stream<Path> files = Files.walk(Path.of("../..", place))) {
         for (Path file : files.filter(DatabaseUrlsTest::isSource).toList()) {
-          kind.matcher(Files.readString(file)).results().forEach(url -> urls.add(url.group()));
+          texts.add(Files.readString(file));
         }
       }
     }
-    return urls;
+    return texts;
   }
 
   @Test
