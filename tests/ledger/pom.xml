@@ -94,6 +94,16 @@
       <artifactId>primacy-election-atomix</artifactId>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>org.mariadb.jdbc</groupId>
+      <artifactId>mariadb-java-client</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>com.mysql</groupId>
+      <artifactId>mysql-connector-j</artifactId>
+      <scope>test</scope>
+    </dependency>
     <!-- The ZooKeeper server needs these two. -->
     <dependency>
       <groupId>io.dropwizard.metrics</groupId>

@@ -12,6 +12,9 @@ bootstrap:
     retry_timeout: 20
     maximum_lag_on_failover: 1073741824 # A failover may lose commits.
     synchronous_mode: ${synchronous}
+    postgresql:
+      parameters:
+        max_connections: 200 # The workers have ten pools of ten.
   initdb:
     - encoding: UTF8
     - no-sync

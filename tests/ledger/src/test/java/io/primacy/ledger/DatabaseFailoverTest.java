@@ -4,17 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.primacy.testing.NeedsLinux;
 import java.io.IOException;
-import java.io.StringReader;
 import java.nio.file.Path;
 import java.sql.Connection;
+import java.time.Duration;
 import java.time.Instant;
-import java.util.List;
-import java.util.Properties;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
@@ -26,6 +23,11 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(value = 40, unit = TimeUnit.MINUTES)
 final class DatabaseFailoverTest {
 
+  private static final int TARGET_SECONDS = 20;
+
+  /* By default, Patroni promotes a standby up to this long after the primary has fallen silent. */
+  private static final Duration PATRONI_TTL = Duration.ofSeconds(30);
+
   private final Verdict verdict = new Verdict();
 
   @TempDir private Path servers;
@@ -33,12 +35,76 @@ final class DatabaseFailoverTest {
   private Entries entries;
 
   @Test
-  void everyWorkerBooksAgainAndNoOldTokenWritesAfterANewerOne() throws Throwable {
+  void behindHaproxyEveryWorkerSoonLeavesASilentPatroniPrimary() throws Exception {
     try (Patroni patroni = new Patroni(Patroni.Replication.ASYNCHRONOUS, servers)) {
-      patroni.start();
-      entries = new Entries(patroni);
-      try (WorkerPair workers = new WorkerPair(urlOfTheManual(patroni), files)) {
-        applyFaults(patroni, workers);
+      PostgresLedger ledger = start(patroni);
+      try (WorkerPair workers = new WorkerPair(patroni.poolSettings(), files)) {
+        deploy(workers);
+
+        freezeDuringQueries(patroni, ledger);
+        judgeAgainstTarget("a silent primary", patroni.failOver());
+        patroni.replaceStandby();
+
+        freezeDuringQueries(patroni, ledger);
+        Thread.sleep(PATRONI_TTL.toMillis());
+        judgeAgainstTarget("a primary that was silent for 30 s", patroni.failOver());
+
+        verdict.assertClean("Patroni's failovers");
+      }
+    }
+  }
+
+  @Test
+  void behindHaproxyEveryWorkerSoonFollowsASwitchoverAndACrashOfMariadb() throws Exception {
+    try (MariadbPair mariadb = new MariadbPair();
+        WorkerPair workers = new WorkerPair(mariadb.poolSettings(), files)) {
+      start(mariadb);
+      deploy(workers);
+
+      judgeAgainstTarget("a switchover of MariaDB", mariadb.switchOver());
+
+      mariadb.killPrimary();
+      judgeAgainstTarget("a crash of MariaDB", mariadb.failOver());
+
+      verdict.assertClean("MariaDB's failovers");
+    }
+  }
+
+  @Test
+  void behindHaproxyEveryWorkerSoonLeavesASilentMariadbPrimary() throws Exception {
+    try (MariadbPair mariadb = new MariadbPair();
+        WorkerPair workers = new WorkerPair(mariadb.poolSettings(), files)) {
+      start(mariadb);
+      deploy(workers);
+
+      mariadb.freezePrimary();
+      judgeAgainstTarget("a silent MariaDB primary", mariadb.failOver());
+
+      verdict.assertClean("MariaDB's failover");
+    }
+  }
+
+  @Test
+  void haproxyAdmitsNobodyWhileTwoServersAcceptWrites() throws IOException {
+    try (MariadbPair mariadb = new MariadbPair()) {
+      mariadb.start();
+
+      mariadb.setReplicaReadOnly(false);
+      Timeline.waitFor("the proxy refuses clients")
+          .during(Duration.ofSeconds(2))
+          .until(() -> !mariadb.proxyAdmitsClients());
+
+      mariadb.setReplicaReadOnly(true);
+      Timeline.waitFor("the proxy admits clients again").until(mariadb::proxyAdmitsClients);
+    }
+  }
+
+  @Test
+  void withAListOfServersEveryWorkerBooksAgainAfterFailoversAndRestores() throws Exception {
+    try (Patroni patroni = new Patroni(Patroni.Replication.ASYNCHRONOUS, servers)) {
+      PostgresLedger ledger = start(patroni);
+      try (WorkerPair workers = new WorkerPair(patroni.poolSettingsWithoutProxy(), files)) {
+        applyFaults(patroni, ledger, workers);
 
         verdict.assertClean("The database's failovers");
         assertThat(workers.log().lines().filter(line -> line.contains("has lost commits")))
@@ -49,53 +115,70 @@ final class DatabaseFailoverTest {
     }
   }
 
-  private void applyFaults(Patroni patroni, WorkerPair workers) throws Throwable {
-    Path withoutFenceRows = entries.backUp(files.resolve("empty.dump"));
-    workers.deploy();
-    assertThat(entries.awaitBookings()).as("idle workers at the start").isEmpty();
-    Path withOldTokens = entries.backUp(files.resolve("early.dump"));
+  private void applyFaults(Patroni patroni, PostgresLedger ledger, WorkerPair workers)
+      throws Exception {
+    Path withoutFenceRows = ledger.backUp(files.resolve("empty.dump"));
+    deploy(workers);
+    Path withOldTokens = ledger.backUp(files.resolve("early.dump"));
 
-    judge("a switchover", patroni::switchOver);
+    patroni.switchOver();
+    judge("a switchover", Instant.now());
 
-    judge(
-        "a silent primary",
-        () -> {
-          Connection blocker = entries.blockAllWorkers();
-          patroni.freezePrimary();
-          blocker.abort(Runnable::run);
-          patroni.failOver();
-        });
+    freezeDuringQueries(patroni, ledger);
+    judge("a silent primary without a proxy", patroni.failOver());
     patroni.replaceStandby();
 
     patroni.stallReplication();
-    judge("a deployment", workers::deploy);
-    judge(
-        "a failover that loses the fence entries",
-        () -> {
-          patroni.killPrimary();
-          patroni.failOver();
-        });
+    workers.deploy();
+    judge("a deployment", Instant.now());
+    patroni.killPrimary();
+    judge("a failover that loses the fence entries", patroni.failOver());
 
-    judge("a restore with old tokens", () -> entries.restore(withOldTokens));
-    judge("a restore without the fence's rows", () -> entries.restore(withoutFenceRows));
+    ledger.restore(withOldTokens);
+    judge("a restore with old tokens", Instant.now());
+    ledger.restore(withoutFenceRows);
+    judge("a restore without the fence's rows", Instant.now());
   }
 
-  private void judge(String fault, Executable strike) throws Throwable {
-    Timeline.note("Applying " + fault);
-    Instant began = Instant.now();
-    strike.execute();
-    List<String> idle = entries.awaitBookings();
-    verdict.forbid("Idle workers after " + fault, idle);
+  private PostgresLedger start(Patroni patroni) throws Exception {
+    patroni.start();
+    PostgresLedger ledger = new PostgresLedger(patroni);
+    entries = new Entries(ledger::source, "entries-postgres.sql");
+    return ledger;
+  }
+
+  private void start(MariadbPair mariadb) throws Exception {
+    mariadb.start();
+    entries = new Entries(mariadb::ledger, "entries-mariadb.sql");
+  }
+
+  private void deploy(WorkerPair workers) throws IOException {
+    workers.deploy();
+    assertThat(entries.awaitBookings(Instant.now())).as("idle workers at the start").isEmpty();
+  }
+
+  private static void freezeDuringQueries(Patroni patroni, PostgresLedger ledger) throws Exception {
+    Connection blocker = ledger.blockAllWorkers();
+    patroni.freezePrimary();
+    blocker.abort(Runnable::run);
+  }
+
+  private void judgeAgainstTarget(String fault, Instant promoted) {
+    judge(fault, promoted);
+    verdict.forbid(
+        "Workers that took over %d s after %s".formatted(TARGET_SECONDS, fault),
+        entries.secondsUntilBooking(promoted).entrySet().stream()
+            .filter(worker -> worker.getValue() > TARGET_SECONDS)
+            .map(Object::toString)
+            .toList());
+  }
+
+  private void judge(String fault, Instant ended) {
+    Timeline.note("Applied " + fault);
+    verdict.forbid("Idle workers after " + fault, entries.awaitBookings(ended));
     verdict.forbid("Late writes after " + fault, entries.lateWrites());
     Timeline.note(
-        "Without a booking after %s: %s, still idle: %s"
-            .formatted(fault, entries.longestPauses(began), idle));
-  }
-
-  private static String urlOfTheManual(Patroni patroni) throws IOException {
-    Properties printed = new Properties();
-    printed.load(new StringReader(Manual.example("spring-boot.md", "//db1,db2/")));
-    return printed.getProperty("spring.datasource.url").replace("db1,db2", patroni.hosts())
-        + "&user=payments";
+        "Seconds until the next booking after %s: %s"
+            .formatted(fault, entries.secondsUntilBooking(ended)));
   }
 }

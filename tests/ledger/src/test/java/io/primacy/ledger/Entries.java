@@ -4,22 +4,20 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.primacy.fence.jdbc.JdbcFence;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
-import java.sql.Statement;
-import java.sql.Timestamp;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Supplier;
 import javax.sql.DataSource;
 import org.awaitility.core.ConditionTimeoutException;
 import org.springframework.core.io.ClassPathResource;
 import org.springframework.jdbc.core.JdbcTemplate;
 
-/** The database of a {@link WorkerPair}, as its administrator sees it. */
+/** What a {@link WorkerPair} has booked, in PostgreSQL or MariaDB. */
 final class Entries {
 
   /** For each worker, how many shards, nodes or leaders must book. */
@@ -30,60 +28,32 @@ final class Entries {
   /* The socket timeout, the pool's timeout and the longest back-off, with room for a busy machine. */
   private static final Duration RESUMES_WITHIN = Duration.ofMinutes(4);
 
-  private final Patroni patroni;
+  /* Each shard must book, and so must each node that takes locks. */
+  private static final String FIRST_BOOKINGS =
+      """
+      select worker, count(*), max(earliest) from
+        (select worker, min(at_millis) as earliest from entry where is_booking and at_millis > ?
+         group by worker, shard, node) parts
+      group by worker
+      """;
 
-  Entries(Patroni patroni) throws IOException, SQLException {
-    this.patroni = patroni;
-    admin().execute("create user payments");
-    admin().execute("create database payments owner payments");
-    ledger().execute(new ClassPathResource("entries.sql").getContentAsString(UTF_8));
-    try (Connection connection = source().getConnection()) {
+  private final Supplier<DataSource> primary;
+
+  /** Creates the fence's tables, and runs a script that creates the workers' table. */
+  Entries(Supplier<DataSource> primary, String script) throws IOException, SQLException {
+    this.primary = primary;
+    ledger().execute(new ClassPathResource(script).getContentAsString(UTF_8));
+    try (Connection connection = primary.get().getConnection()) {
       JdbcFence.migrate(connection);
     }
   }
 
-  private JdbcTemplate admin() {
-    return new JdbcTemplate(patroni.primary("postgres"));
-  }
-
-  private DataSource source() {
-    return patroni.primary("payments");
-  }
-
   private JdbcTemplate ledger() {
-    return new JdbcTemplate(source());
-  }
-
-  /** Waits until every worker is inside a statement. They stay there while the result is open. */
-  Connection blockAllWorkers() throws SQLException {
-    Connection blocker = source().getConnection();
-    blocker.setAutoCommit(false);
-    try (Statement statement = blocker.createStatement()) {
-      statement.execute("lock table entry");
-    }
-    String waiting =
-        "select split_part(application_name, '/', 1) from pg_stat_activity where wait_event = 'relation'";
-    Timeline.waitFor("every worker waits for a query")
-        .until(() -> admin().queryForList(waiting, String.class).containsAll(PARTS.keySet()));
-    return blocker;
-  }
-
-  Path backUp(Path file) throws IOException {
-    patroni.runClient("pg_dump", "--format=custom", "--file=" + file, "payments");
-    return file;
-  }
-
-  /** Replaces the database while the workers keep running. */
-  void restore(Path backup) throws IOException {
-    admin().execute("create database restored owner payments");
-    patroni.runClient("pg_restore", "--dbname=restored", backup.toString());
-    admin().execute("drop database payments with (force)");
-    admin().execute("alter database restored rename to payments");
+    return new JdbcTemplate(primary.get());
   }
 
   /** Waits until every worker has booked again, and returns the workers that never did. */
-  List<String> awaitBookings() {
-    Instant since = Instant.now();
+  List<String> awaitBookings(Instant since) {
     try {
       return Timeline.waitFor("every worker books")
           .pollInterval(Duration.ofSeconds(1))
@@ -95,16 +65,24 @@ final class Entries {
   }
 
   private List<String> idleWorkers(Instant since) {
-    List<String> booking =
-        ledger()
-            .queryForList(
-                "select worker from booking where at > ? group by worker, part",
-                String.class,
-                Timestamp.from(since));
-    return PARTS.keySet().stream()
-        .filter(worker -> Collections.frequency(booking, worker) < PARTS.get(worker))
-        .sorted()
-        .toList();
+    Map<String, Double> booking = secondsUntilBooking(since);
+    return PARTS.keySet().stream().filter(worker -> !booking.containsKey(worker)).sorted().toList();
+  }
+
+  /** For each worker whose parts have all booked, how long the last of them took. */
+  Map<String, Double> secondsUntilBooking(Instant since) {
+    Map<String, Double> seconds = new TreeMap<>();
+    ledger()
+        .query(
+            FIRST_BOOKINGS,
+            row -> {
+              String worker = row.getString(1);
+              if (row.getInt(2) >= PARTS.get(worker)) {
+                seconds.put(worker, (row.getLong(3) - since.toEpochMilli()) / 1000.0);
+              }
+            },
+            since.toEpochMilli());
+    return seconds;
   }
 
   /** The writes that followed one with a higher token. */
@@ -117,21 +95,5 @@ final class Entries {
             where token < highest
             """,
             String.class);
-  }
-
-  /** For each worker, the longest time for which one of its parts booked nothing. */
-  List<String> longestPauses(Instant since) {
-    Timestamp start = Timestamp.from(since);
-    return ledger()
-        .queryForList(
-            """
-            select worker || ' ' || round(extract(epoch from max(pause))) || ' s' from
-              (select worker, at - coalesce(lag(at) over (partition by worker, part order by at), ?) pause
-               from booking where at > ?) b
-            group by worker order by worker
-            """,
-            String.class,
-            start,
-            start);
   }
 }

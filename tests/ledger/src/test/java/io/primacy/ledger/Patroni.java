@@ -20,6 +20,7 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Base64;
@@ -41,12 +42,7 @@ final class Patroni implements AutoCloseable {
 
   private static final String PATRONI = "/usr/bin/patroni";
   private static final String ETCD = "/usr/bin/etcd";
-  private static final String HAPROXY = "/usr/sbin/haproxy";
   private static final String POSTGRES = "/usr/lib/postgresql";
-
-  /* Stops the program when the pipe from this JVM closes, so also if the test is killed. */
-  private static final String SUPERVISOR =
-      "\"$@\" </dev/null & trap '' HUP INT TERM; read -r line; kill $!; wait";
 
   private static final HttpClient HTTP =
       HttpClient.newBuilder()
@@ -59,7 +55,7 @@ final class Patroni implements AutoCloseable {
     ASYNCHRONOUS
   }
 
-  private record Member(String name, int port, int api) {}
+  record Member(String name, int port, int api) {}
 
   private final Replication replication;
   private final Path data;
@@ -68,15 +64,16 @@ final class Patroni implements AutoCloseable {
   private final List<Member> members = new ArrayList<>(); // The primary comes first.
   private final Map<String, Process> supervisors = new HashMap<>();
   private final List<ProcessHandle> frozen = new ArrayList<>();
+  private final Haproxy proxy;
   private int etcd;
-  private int port;
 
   Patroni(Replication replication, Path data) throws IOException {
     Platform.require(
-        Stream.of(PATRONI, ETCD, HAPROXY, POSTGRES).map(Path::of).allMatch(Files::exists),
-        "the Debian packages patroni, python3-etcd, etcd-server, haproxy and postgresql");
+        Stream.of(PATRONI, ETCD, POSTGRES).map(Path::of).allMatch(Files::exists),
+        "the Debian packages patroni, python3-etcd, etcd-server and postgresql");
     this.replication = replication;
     this.data = data;
+    proxy = new Haproxy();
     logs = Files.createTempDirectory(Path.of("target").toAbsolutePath(), "patroni-");
     Timeline.note("Patroni's logs are in " + logs);
   }
@@ -85,13 +82,13 @@ final class Patroni implements AutoCloseable {
     etcd = startEtcd();
     awaitRole(startMember("db1"), "primary");
     awaitRole(startMember("db2"), "replica");
-    startHaproxy();
+    proxy.startForPatroni(members.get(0), members.get(1));
     awaitStandby();
   }
 
   /** A superuser's URL, through HAProxy. */
   String url() {
-    return "jdbc:postgresql://127.0.0.1:" + port + "/postgres?user=postgres&socketTimeout=20";
+    return "jdbc:postgresql://" + proxy.address() + "/postgres?user=postgres&socketTimeout=20";
   }
 
   /** Does what {@code patronictl switchover} does, and waits until the old primary is a standby. */
@@ -107,11 +104,16 @@ final class Patroni implements AutoCloseable {
     awaitStandby();
   }
 
-  /** Both servers, for a URL that does without HAProxy. */
-  String hosts() {
-    return members.stream()
-        .map(each -> "127.0.0.1:" + each.port())
-        .collect(Collectors.joining(","));
+  /** The printed settings of a pool that connects through HAProxy. */
+  String poolSettings() throws IOException {
+    return proxy.poolSettings("postgresql");
+  }
+
+  /** The printed settings of a pool that lists both servers. */
+  String poolSettingsWithoutProxy() throws IOException {
+    String hosts =
+        members.stream().map(each -> "127.0.0.1:" + each.port()).collect(Collectors.joining(","));
+    return Manual.example(Manual.REPLICATED_DATABASE, "//db1,db2/").replace("db1,db2", hosts);
   }
 
   /** Connects a user to the database of the same name, directly on the current primary. */
@@ -168,21 +170,27 @@ final class Patroni implements AutoCloseable {
     frozen.clear();
   }
 
-  /** Deletes the lost primary's key in etcd, as its expiry would, and waits for the promotion. */
-  void failOver() throws IOException, InterruptedException {
+  /**
+   * Deletes the lost primary's key in etcd, as its expiry would, and returns the time of the
+   * promotion.
+   */
+  Instant failOver() throws IOException, InterruptedException {
     String key = Base64.getEncoder().encodeToString("/service/ledger/leader".getBytes(UTF_8));
     HttpResponse<String> answer =
         request(etcd, "POST", "v3/kv/deleterange", "{\"key\": \"" + key + "\"}");
     assertThat(answer.statusCode()).as(answer.body()).isEqualTo(200);
     Collections.reverse(members);
-    awaitRole(members.get(0), "primary");
+    JdbcTemplate successor = new JdbcTemplate(primary("postgres"));
+    Timeline.waitFor("the standby is promoted")
+        .until(() -> successor.queryForObject("select not pg_is_in_recovery()", Boolean.class));
+    return Instant.now();
   }
 
   /** After a failover, starts the former primary again with a new copy of the database. */
   void replaceStandby() throws IOException {
     killFrozen();
     Member lost = members.get(1);
-    Files.move(data.resolve(lost.name()), data.resolve(lost.name() + "-lost"));
+    Files.move(data.resolve(lost.name()), data.resolve(lost.name() + "-lost-" + processes.size()));
     startPatroni(lost);
     awaitStandby();
   }
@@ -197,10 +205,7 @@ final class Patroni implements AutoCloseable {
     awaitRole(members.get(1), state);
     String streams =
         "select state = 'streaming' and sync_state = '" + state + "' from pg_stat_replication";
-    // A new HAProxy uses both members until its first checks, so one answer is not enough.
-    Timeline.waitFor("the standby streams")
-        .during(Duration.ofSeconds(2))
-        .until(() -> holds(streams));
+    Timeline.waitFor("the standby streams").until(() -> holds(streams));
   }
 
   private boolean holds(String query) {
@@ -270,16 +275,6 @@ final class Patroni implements AutoCloseable {
     launch(name, PATRONI, configure("patroni.yml", name + ".yml", values));
   }
 
-  private void startHaproxy() throws IOException {
-    port = FreePorts.one();
-    String servers =
-        members.stream()
-            .map(m -> "  server %s 127.0.0.1:%d check port %d".formatted(m.name, m.port, m.api))
-            .collect(Collectors.joining("\n"));
-    String file = configure("haproxy.cfg", "haproxy.cfg", Map.of("port", port, "servers", servers));
-    launch("haproxy", HAPROXY, "-db", "-f", file);
-  }
-
   private String configure(String template, String file, Map<String, Object> values)
       throws IOException {
     String text = new ClassPathResource(template).getContentAsString(UTF_8);
@@ -290,17 +285,9 @@ final class Patroni implements AutoCloseable {
   }
 
   private void launch(String name, String... program) throws IOException {
-    List<String> command = new ArrayList<>(List.of("sh", "-c", SUPERVISOR, name));
-    command.addAll(PostgresServer.asOwnerOf(data));
+    List<String> command = new ArrayList<>(PostgresServer.asOwnerOf(data));
     command.addAll(List.of(program));
-    ProcessBuilder builder =
-        new ProcessBuilder(command)
-            .directory(data.toFile())
-            .redirectErrorStream(true)
-            .redirectOutput(ProcessBuilder.Redirect.appendTo(logs.resolve(name + ".log").toFile()));
-    // Variables such as PGHOST or ETCD_ENDPOINTS would override the configuration.
-    builder.environment().keySet().retainAll(List.of("PATH"));
-    processes.push(builder.start());
+    processes.push(Supervisor.start(command, data, logs.resolve(name + ".log")));
     supervisors.put(name, processes.getFirst());
   }
 
@@ -318,9 +305,9 @@ final class Patroni implements AutoCloseable {
   @Override
   public void close() throws IOException {
     killFrozen();
+    proxy.close();
     for (Process process : processes) {
-      process.getOutputStream().close();
-      Timeline.waitFor("a server stops").until(() -> !process.isAlive());
+      Supervisor.stop(process);
     }
   }
 }

@@ -19,12 +19,12 @@ final class WorkerPair implements AutoCloseable {
 
   private final Map<String, Process> processes = new HashMap<>();
   private final int zookeeper = FreePorts.one();
-  private final String url;
+  private final String poolSettings;
   private final Path logs;
   private int launched;
 
-  WorkerPair(String url, Path data) throws IOException {
-    this.url = url;
+  WorkerPair(String poolSettings, Path data) throws IOException {
+    this.poolSettings = poolSettings;
     logs = Files.createTempDirectory(Path.of("target").toAbsolutePath(), "workers-");
     Timeline.note("The workers' logs are in " + logs);
     launch("zookeeper", ChildProcess.zookeeper(data, zookeeper));
@@ -41,7 +41,7 @@ final class WorkerPair implements AutoCloseable {
       launch(
           node,
           ChildProcess.command(Workers.class.getName())
-              .arguments(node, "127.0.0.1:" + zookeeper, url));
+              .arguments(node, "127.0.0.1:" + zookeeper, poolSettings));
     }
   }
 

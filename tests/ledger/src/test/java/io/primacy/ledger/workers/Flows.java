@@ -40,7 +40,7 @@ record Flows(DataSource database) {
   int complete(Connection connection, Flow flow) {
     return on(connection)
         .update(
-            "update entry set is_booking = true, at = clock_timestamp() where flow = ? and not is_booking",
+            "update entry set is_booking = true, at_millis = default where flow = ? and not is_booking",
             flow.id());
   }
 

@@ -1,6 +1,5 @@
 package io.primacy.ledger.workers;
 
-import com.zaxxer.hikari.HikariDataSource;
 import io.primacy.election.Candidacy;
 import io.primacy.election.Elections;
 import io.primacy.election.HeldLock;
@@ -34,15 +33,15 @@ public final class Workers {
 
   private Workers() {}
 
-  /** The arguments are the node's name, ZooKeeper's address and the ledger's URL. */
+  /** The arguments are the node's name, ZooKeeper's address and the settings of the pools. */
   public static void main(String[] arguments) throws Exception {
     String node = arguments[0];
     String zookeeper = arguments[1];
-    String url = arguments[2];
+    PoolSettings database = PoolSettings.parse(arguments[2]);
+    System.getProperties().putAll(database.properties());
     SpringApplication.run(
         PaymentJob.class,
         "--spring.main.web-application-type=none",
-        "--spring.datasource.url=" + url + "&ApplicationName=job/" + node,
         "--primacy.election.provider=zookeeper",
         "--primacy.election.zookeeper.connect=" + zookeeper);
 
@@ -54,33 +53,29 @@ public final class Workers {
     ServiceConfig config = ServiceConfig.parse(settings);
     Elections elections = Elections.open(config.elections());
 
-    DataSource ofShards = pool(url, "shards/" + node);
+    DataSource ofShards = database.newPool();
     CustomerWorker worker =
         new CustomerWorker(
-            elections, ofShards, new DriverManagerDataSource(url), new Flows(ofShards));
+            elections,
+            ofShards,
+            new DriverManagerDataSource(database.url(), "payments", ""),
+            new Flows(ofShards));
     ElectionService.builder(elections)
         .configure(config)
-        .components("ledger", new Bookkeeper(elections, pool(url, "component/" + node)))
+        .components("ledger", new Bookkeeper(elections, database.newPool()))
         .healthCheck(new NamedCheck("flows", Set.of(), Schedule.DEFAULT, worker))
         .build()
         .start();
     sendFlows(worker.join(), worker);
 
     LeaderElection retrying = elections.election("retrying");
-    JdbcFence fence = JdbcFence.of(pool(url, "contender/" + node), "retrying");
+    JdbcFence fence = JdbcFence.of(database.newPool(), "retrying");
     retrying.campaign(
         Candidacy.plain(), new FencedContender(retrying, fence, node, new RetryingWorker()));
 
-    LockFence lockFence = LockFence.of(pool(url, "locks/" + node));
-    everySecond("locks", () -> spend(elections.locks("coins"), lockFence));
+    LockFence lockFence = LockFence.of(database.newPool());
+    everySecond("locks", () -> spend(elections.locks("coins"), lockFence, node));
     throw elections.failed().toCompletableFuture().join();
-  }
-
-  private static DataSource pool(String url, String name) {
-    HikariDataSource pool = new HikariDataSource();
-    pool.setJdbcUrl(url + "&ApplicationName=" + name);
-    pool.setMaximumPoolSize(4);
-    return pool;
   }
 
   private static void sendFlows(Shards customers, CustomerWorker worker) {
@@ -101,7 +96,7 @@ public final class Workers {
     }
   }
 
-  private static int spend(Locks coins, LockFence fence) throws Exception {
+  private static int spend(Locks coins, LockFence fence, String node) throws Exception {
     try (HeldLock lock =
         coins.tryLock(Set.of("coin"), "flow", Duration.ofSeconds(5)).orElseThrow()) {
       return fence
@@ -110,8 +105,9 @@ public final class Workers {
               connection -> {
                 try (var insert =
                     connection.prepareStatement(
-                        "insert into entry (worker, token) values ('locks', ?)")) {
+                        "insert into entry (worker, token, node) values ('locks', ?, ?)")) {
                   insert.setLong(1, lock.token("coin").value());
+                  insert.setString(2, node);
                   return insert.executeUpdate();
                 }
               });
