@@ -15,6 +15,11 @@ public interface ReportingContender extends Contender {
     return false;
   }
 
+  /** Whether work that it has stopped waiting for still runs. Called on the event loop. */
+  default boolean hasStuckWork() {
+    return false;
+  }
+
   /** Whether the last call of {@code revoked} had to end the work by force at its drain limit. */
   default boolean exceededDrainLimit() {
     return false;

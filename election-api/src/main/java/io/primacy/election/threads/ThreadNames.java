@@ -57,6 +57,11 @@ public final class ThreadNames {
     return "store-close-" + node;
   }
 
+  /** Writes the file with which a closing voter leaves its session to its next process. */
+  public static String endedRun(String node) {
+    return eventLoop(node) + "-ended-run";
+  }
+
   /** Connects to one database server on behalf of another thread. */
   public static String connect(Thread caller) {
     return caller.getName() + "-connect";

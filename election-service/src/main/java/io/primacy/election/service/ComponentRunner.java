@@ -78,6 +78,11 @@ final class ComponentRunner implements LeaderWork {
   }
 
   @Override
+  public boolean hasStuckWork() {
+    return !stuck.isEmpty();
+  }
+
+  @Override
   public boolean hasStartLimit() {
     return true;
   }

@@ -35,6 +35,11 @@ interface LeaderWork {
     return false;
   }
 
+  /** See {@link ReportingContender#hasStuckWork}. Any thread may call this. */
+  default boolean hasStuckWork() {
+    return false;
+  }
+
   /** See {@link ReportingContender#exceededDrainLimit}. */
   default boolean exceededDrainLimit() {
     return false;

@@ -185,6 +185,11 @@ final class Lifecycle implements Contender, ElectionObserver {
       }
 
       @Override
+      public boolean hasStuckWork() {
+        return work.hasStuckWork();
+      }
+
+      @Override
       public boolean exceededDrainLimit() {
         return work.exceededDrainLimit();
       }

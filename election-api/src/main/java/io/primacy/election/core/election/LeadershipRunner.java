@@ -52,6 +52,7 @@ public final class LeadershipRunner {
   private boolean isStopping; // The contender was asked to stop.
   private @Nullable HeldLeadership unfinished; // It has ended before the contender returned.
   private @Nullable HeldLeadership overdue; // The same, but a lease or more ago.
+  private @Nullable HeldLeadership outlasted; // The last one that ended before its work.
   private @Nullable Timer returnLimit;
 
   LeadershipRunner(
@@ -79,6 +80,15 @@ public final class LeadershipRunner {
   /** Whether the contender hangs in a call for a past leadership, so that no work could start. */
   boolean isStuck() {
     return overdue != null && overdue.hasCallsLeft();
+  }
+
+  boolean mayStillWork() {
+    return held != null || (outlasted != null && hasWorkLeft(outlasted));
+  }
+
+  private static boolean hasWorkLeft(HeldLeadership leadership) {
+    return leadership.hasCallsLeft()
+        || (leadership.contender() instanceof ReportingContender own && own.hasStuckWork());
   }
 
   /** Whether the present start has taken so long that a warning was logged. */
@@ -208,6 +218,9 @@ public final class LeadershipRunner {
     cancelDrainLimit();
     cancelSlowStart();
     awaitReturn(leadership);
+    if (hasWorkLeft(leadership)) {
+      outlasted = leadership;
+    }
     held = null;
     isStopping = false;
     LOG.log(

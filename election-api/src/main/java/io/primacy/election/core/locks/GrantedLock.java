@@ -34,6 +34,7 @@ final class GrantedLock implements HeldLock {
   private final Lease lease;
   private final LeaseGuard guard;
   private final CompletableFuture<End> endOnLoop = new CompletableFuture<>();
+  private final AtomicBoolean isInUse = new AtomicBoolean(true);
   private volatile @Nullable End end; // Written under the lock on this.
   private int pins; // Guarded by this, as the next two.
   private boolean isAbandoned;
@@ -52,6 +53,7 @@ final class GrantedLock implements HeldLock {
     this.holder = holder;
     this.lease = session.lease();
     this.guard = session.guard();
+    scope.uses().incrementAndGet();
   }
 
   @Override
@@ -123,7 +125,7 @@ final class GrantedLock implements HeldLock {
    * @param delivery completes the result
    */
   CompletionStage<Void> release(Executor delivery) {
-    endAs(End.RELEASED);
+    endUse();
     return scope
         .node()
         .<Optional<ElectionException>>callUntilClosed(result -> confirmRelease(result, delivery))
@@ -154,8 +156,16 @@ final class GrantedLock implements HeldLock {
 
   @Override
   public void close() {
-    endAs(End.RELEASED);
+    endUse();
     settleSoon();
+  }
+
+  /** The application is done with this lock, or has never received it. */
+  void endUse() {
+    endAs(End.RELEASED);
+    if (isInUse.getAndSet(false)) {
+      scope.uses().decrementAndGet();
+    }
   }
 
   @Override
@@ -164,6 +174,7 @@ final class GrantedLock implements HeldLock {
       return Optional.empty();
     }
     pins++;
+    scope.uses().incrementAndGet();
     return Optional.of(new OpenPin());
   }
 
@@ -191,6 +202,7 @@ final class GrantedLock implements HeldLock {
   /** Returns whether the lock has ended, so that the event loop has something to do. */
   private synchronized boolean unpin(boolean abandons) {
     pins--;
+    scope.uses().decrementAndGet();
     if (abandons) {
       isAbandoned = true;
       endAs(End.LOST);

@@ -266,6 +266,9 @@ final class LockRequest {
 
   /** The caller was interrupted, and has not received the lock even if it was granted. */
   void cancel() {
+    if (lock != null) {
+      lock.endUse();
+    }
     if (reply != null) {
       withdraw(reply::refuse);
     }

@@ -3,10 +3,12 @@ package io.primacy.election.core.locks;
 import io.primacy.election.core.election.NodeScope;
 import io.primacy.election.core.safety.LockSafety;
 import io.primacy.election.core.store.CoreContext;
+import java.util.concurrent.atomic.AtomicInteger;
 
 /**
  * What all sets of locks of one node share.
  *
+ * @param uses counts the locks and pins that the application has yet to close, even lost ones
  * @param onIdle called when a set has no request left
  */
 record LockScope(
@@ -15,6 +17,7 @@ record LockScope(
     CoreContext context,
     LockSession session,
     WriteWindow window,
+    AtomicInteger uses,
     Runnable onIdle) {
 
   LockSafety safety() {

@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
@@ -39,7 +40,9 @@ public final class NodeLocks implements NodeScope.Part {
             window,
             this::decideSoon,
             () -> each(LockSet::restartWaiting));
-    this.scope = new LockScope(node, host, context, session, window, () -> node.settled(this));
+    this.scope =
+        new LockScope(
+            node, host, context, session, window, new AtomicInteger(), () -> node.settled(this));
   }
 
   /** From any thread. */
@@ -115,6 +118,11 @@ public final class NodeLocks implements NodeScope.Part {
   /** Whether the application has yet to release a lock. */
   public boolean holdsKeys() {
     return all().stream().anyMatch(LockSet::holdsKeys);
+  }
+
+  /** Whether the application may still work under a lock, even under one that it has lost. */
+  public boolean areInUse() {
+    return scope.uses().get() > 0;
   }
 
   /** Holding a lock does not shorten an adaptive lease. */

@@ -1,0 +1,125 @@
+package io.primacy.election.core.node;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.primacy.election.Names;
+import io.primacy.election.core.admin.DeadSessionClosing;
+import io.primacy.election.core.election.NodeScope;
+import io.primacy.election.core.store.CoreContext;
+import io.primacy.election.spi.ShortFile;
+import io.primacy.election.spi.embedded.DataDirectory;
+import io.primacy.election.threads.ThreadNames;
+import io.primacy.election.threads.Threads;
+import java.io.IOException;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * Lets a voter's next process close the session that this one could not close, usually because the
+ * other voters had stopped.
+ *
+ * <p>A file in the voter's directory names the node and the run of a process whose work has
+ * stopped, and which opens no other session. That stays true for ever, so a stale, restored or
+ * copied file is harmless, and nothing needs to delete it.
+ */
+final class EndedRun {
+
+  private static final Logger LOG = System.getLogger(NodeScope.LOGGER_NAME);
+  private static final String FILE = "ended-run";
+  private static final Pattern CONTENT = Pattern.compile("(\\S+) ([0-9a-f]+)\\s*");
+  private static final int MAX_BYTES = 1000;
+
+  private final Supplier<List<Path>> directories;
+  private final String run;
+  private final CoreContext context;
+
+  EndedRun(Supplier<List<Path>> directories, String run, CoreContext context) {
+    this.directories = directories;
+    this.run = run;
+    this.context = context;
+  }
+
+  /**
+   * Notes that this process has ended, unless its work may still run. Call this only after the
+   * session has begun to close. Blocks for at most a call timeout, even if the disk hangs.
+   */
+  void note(String node, boolean mayStillWork) {
+    List<Path> all = directories.get();
+    if (all.isEmpty()) {
+      return;
+    }
+    if (mayStillWork) {
+      warn(
+          node
+              + " leaves its session open, because its work has not stopped or a lock was not released");
+      return;
+    }
+    try {
+      Thread writer =
+          Threads.start(ThreadNames.endedRun(node), () -> all.forEach(each -> write(each, node)));
+      writer.join(context.timing().callTimeout().toMillis());
+      if (writer.isAlive()) {
+        warn("Cannot write " + FILE + " in " + all + ", because the disk is not responding");
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    } catch (OutOfMemoryError noThread) {
+      warn("Cannot write " + FILE + ", because no thread can be created");
+    }
+  }
+
+  private void write(Path directory, String node) {
+    try {
+      DataDirectory.replace(directory, FILE, (node + " " + run + "\n").getBytes(UTF_8));
+    } catch (IOException e) {
+      warn("Cannot write " + directory.resolve(FILE) + ": " + e + ". Free or repair the disk");
+    }
+  }
+
+  /**
+   * Reads the files, and then tries in the background until the store answers or the node closes.
+   */
+  void closePreviousSession(BooleanSupplier isClosing) {
+    for (Path directory : directories.get()) {
+      Path file = directory.resolve(FILE);
+      try {
+        Matcher note = CONTENT.matcher(new String(ShortFile.read(file, MAX_BYTES), UTF_8));
+        if (note.matches() && Names.isValid(note.group(1))) {
+          context.loop().execute(() -> close(note.group(1), note.group(2), isClosing));
+        } else {
+          warn("Ignoring " + file + ", which names no node and run. Delete it");
+        }
+      } catch (NoSuchFileException e) {
+        // The earlier processes have closed their sessions, or have crashed.
+      } catch (IOException e) {
+        warn("Ignoring " + file + ", which cannot be read: " + e + ". Delete it");
+      }
+    }
+  }
+
+  /* A failure is not logged here, because the new session needs the same record and reports it. */
+  private void close(String node, String ended, BooleanSupplier isClosing) {
+    if (!isClosing.getAsBoolean()) {
+      Duration pause = Duration.ofNanos(context.retryNanos());
+      DeadSessionClosing.start(
+          node,
+          ended,
+          context,
+          outcome -> {},
+          why -> context.loop().schedule(pause, () -> close(node, ended, isClosing)));
+    }
+  }
+
+  private void warn(String problem) {
+    String message = problem + ". The restarted node may have to wait one lease, as after a crash.";
+    context.log().write(() -> LOG.log(Level.WARNING, message));
+  }
+}
