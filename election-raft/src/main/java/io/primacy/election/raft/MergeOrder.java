@@ -26,7 +26,7 @@ final class MergeOrder extends Protocol {
 
   private MergeOrder() {}
 
-  /** Sets the policy of {@code membership}. The result belongs directly below it in the stack. */
+  /** Sets the policy of {@code membership}. The result belongs below it in the stack. */
   static MergeOrder of(GMS membership) {
     MergeOrder order = new MergeOrder();
     membership.setMembershipChangePolicy(

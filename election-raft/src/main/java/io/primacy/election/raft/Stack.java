@@ -58,9 +58,10 @@ record Stack(
     raft.resendInterval(RESEND_MILLIS).maxLogSize(settings.get(RaftSettings.SNAPSHOT_AFTER));
     election.voteTimeout(Math.max(200, millis(0.5)));
     Optional<String> own = settings.find(RaftSettings.CONFIG_FILE);
-    return own.isPresent()
-        ? StackFile.read(own.get()).protocols(raft, election)
-        : typed(raft, election, address);
+    return Suspicions.addTo(
+        own.isPresent()
+            ? StackFile.read(own.get()).protocols(raft, election)
+            : typed(raft, election, address));
   }
 
   /** The names of all voters. */

@@ -66,6 +66,7 @@ final class StackFileTest {
       TP transport = voters.channel("n1").getProtocolStack().getTransport();
       assertInstanceOf(ParallelTcp.class, transport);
       assertEquals("sender-sends", transport.getBundlerType());
+      SuspicionsTest.assertSuspicionIsWithdrawn(voters);
     }
   }
 

@@ -1,0 +1,85 @@
+package io.primacy.election.raft;
+
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import org.jgroups.Address;
+import org.jgroups.Event;
+import org.jgroups.Message;
+import org.jgroups.View;
+import org.jgroups.protocols.FailureDetection;
+import org.jgroups.protocols.pbcast.GMS;
+import org.jgroups.stack.Protocol;
+import org.jgroups.util.MessageBatch;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Withdraws a suspicion at the suspect's next message. The library does so only if missing
+ * heartbeats have caused it, and not after a connection was reset. A voter would remember such a
+ * suspicion until the view changes, and exclude a healthy voter when it becomes the coordinator.
+ */
+final class Suspicions extends Protocol {
+
+  private final Set<Address> suspects = ConcurrentHashMap.newKeySet();
+
+  private Suspicions() {}
+
+  /** Returns a stack with this correction. Both are ordered from the bottom to the top. */
+  static List<Protocol> addTo(List<Protocol> stack) {
+    Suspicions suspicions = new Suspicions();
+    List<Protocol> corrected = new ArrayList<>();
+    for (Protocol protocol : stack) {
+      if (protocol instanceof FailureDetection) {
+        corrected.add(suspicions.new SignsOfLife());
+      } else if (protocol instanceof GMS) {
+        corrected.add(suspicions);
+      }
+      corrected.add(protocol);
+    }
+    return corrected;
+  }
+
+  @Override
+  public @Nullable Object up(Event event) {
+    Object result = up_prot.up(event); // This comes first, so that no withdrawal overtakes it.
+    if (event.getType() == Event.SUSPECT) {
+      suspects.addAll(
+          event.getArg() instanceof Address one
+              ? List.of(one)
+              : event.<Collection<Address>>getArg());
+    }
+    return result;
+  }
+
+  @Override
+  public @Nullable Object down(Event event) {
+    if (event.getType() == Event.VIEW_CHANGE) {
+      suspects.retainAll(event.<View>getArg().getMembers());
+    }
+    return down_prot.down(event);
+  }
+
+  private void heardFrom(@Nullable Address sender) {
+    if (sender != null && suspects.remove(sender)) {
+      up_prot.up(new Event(Event.UNSUSPECT, sender));
+    }
+  }
+
+  /** Two followers exchange only heartbeats, which are visible only below the failure detector. */
+  private final class SignsOfLife extends Protocol {
+
+    @Override
+    public @Nullable Object up(Message message) {
+      heardFrom(message.getSrc());
+      return up_prot.up(message);
+    }
+
+    @Override
+    public void up(MessageBatch batch) {
+      heardFrom(batch.sender());
+      up_prot.up(batch);
+    }
+  }
+}
