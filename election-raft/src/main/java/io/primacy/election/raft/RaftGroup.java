@@ -248,6 +248,30 @@ final class RaftGroup {
             : ", and it follows no leader until it has heard from more voters");
   }
 
+  /**
+   * The remedy if a majority is connected and yet does not serve, as a sentence without its full
+   * stop. An admitted voter gives it too, because it cannot tell whether the others are admitted.
+   */
+  Optional<String> votersToStart() {
+    List<String> missing = new ArrayList<>(stack.names());
+    missing.removeAll(connected());
+    return missing.isEmpty() || !seesMajority()
+        ? Optional.empty()
+        : Optional.of(
+            "If this lasts, start "
+                + String.join(" and ", missing)
+                + ", because a voter with a new log does not count until it has caught up");
+  }
+
+  boolean seesMajority() {
+    return connected().size() > stack.members().size() / 2;
+  }
+
+  /** Whether this voter has {@linkplain #fail left} the others until its next start. */
+  boolean hasFailed() {
+    return failed;
+  }
+
   /** The voters in this voter's view, sorted. */
   List<String> connected() {
     JChannel channel = channel();

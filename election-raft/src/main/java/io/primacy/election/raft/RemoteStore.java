@@ -429,7 +429,7 @@ final class RemoteStore implements RecordStore {
               .collect(Collectors.joining("; "));
       return "last result for each voter: "
           + seen
-          + ". A majority of them must run and reach each other, and this process must reach one.";
+          + ". A majority of them must be up to date and reach each other, and this process must reach one.";
     }
 
     void close() {

@@ -14,19 +14,29 @@ import java.io.IOException;
  * @param node the name of the node that it runs in; empty if it is not known
  * @param voter its name in {@code members}; empty if it is not known
  * @param process a random id that tells two processes of one voter apart; empty if it is not known
+ * @param awaitsAdmission whether it has yet to catch up for its {@link Admission}. An earlier
+ *     release does not tell, so this is assumed until it is open
  */
 record VoterState(
-    boolean open, String detail, String clusterId, String node, String voter, String process) {
+    boolean open,
+    String detail,
+    String clusterId,
+    String node,
+    String voter,
+    String process,
+    boolean awaitsAdmission) {
 
   static VoterState decode(Frame frame) throws IOException {
     DataInputStream in = frame.content();
+    boolean open = in.readBoolean();
     return new VoterState(
-        in.readBoolean(),
+        open,
         textIfAny(in),
         textIfAny(in),
         textIfAny(in),
         textIfAny(in),
-        textIfAny(in));
+        textIfAny(in),
+        in.available() > 0 ? in.readBoolean() : !open);
   }
 
   byte[] encode() {
@@ -39,6 +49,7 @@ record VoterState(
           out.writeUTF(node);
           out.writeUTF(voter);
           out.writeUTF(process);
+          out.writeBoolean(awaitsAdmission);
         });
   }
 

@@ -7,11 +7,11 @@
  * <ul>
  *   <li>Raft's rules: {@code SafeRaft}, {@code SafeElection}, {@code Transfer}, {@code
  *       NoDuplicates}
- *   <li>Voters that have lost their log: {@code Admission}, {@code TermSurvey}
+ *   <li>Voters that have lost their log: {@code Admission}, {@code TermSurvey}, {@code LateVoters}
  *   <li>Logs of another cluster: {@code ClusterId}, {@code LogOrigin}, {@code ClusterFilter},
  *       {@code ForeignVoters}
  *   <li>Connections between voters: {@code Stack}, {@code ParallelTcp}, {@code PlainMessages},
- *       {@code VerifyByPort}, {@code MergeOrder}
+ *       {@code VerifyByPort}, {@code Suspicions}, {@code MergeOrder}
  *   <li>Its log messages: {@code LibraryLog}
  * </ul>
  *

@@ -1,0 +1,70 @@
+package io.primacy.election.raft;
+
+import io.primacy.election.VoterStatus;
+import io.primacy.election.spi.embedded.VoterAddress;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Function;
+
+/**
+ * The voters that may have missed the founding of the cluster. Such a voter looks like one that has
+ * lost its log, so it gets its {@link Admission} only while a majority of other voters runs. A
+ * founder that closed before then would leave the rest without a leader. Thread-safe.
+ */
+final class LateVoters {
+
+  private static final Logger LOG = System.getLogger(LateVoters.class.getName());
+
+  private final VoterAddress self;
+  private final Duration limit;
+  private final Set<VoterAddress> unconfirmed = ConcurrentHashMap.newKeySet();
+
+  LateVoters(VoterAddress self, List<VoterAddress> possiblyLate, Duration callTimeout) {
+    this.self = self;
+    // A backend must close within the call timeout, and leaving the group needs the rest of it.
+    this.limit = callTimeout.multipliedBy(3).dividedBy(4);
+    unconfirmed.addAll(possiblyLate);
+    unconfirmed.remove(self);
+  }
+
+  /** A voter that has once been up to date never delays closing, even if it is silent by then. */
+  void observed(VoterStatus status) {
+    if (status.state() == VoterStatus.State.UP_TO_DATE) {
+      unconfirmed.removeIf(voter -> voter.id().equals(status.name()));
+    }
+  }
+
+  /**
+   * Blocks until the running ones are admitted, or until the limit.
+   *
+   * @param admission see {@link VoterProbe#awaitAdmission}
+   */
+  void await(Function<VoterAddress, CompletableFuture<Boolean>> admission) {
+    Map<String, CompletableFuture<Boolean>> waits = new TreeMap<>();
+    try {
+      unconfirmed.forEach(voter -> waits.put(voter.id(), admission.apply(voter)));
+      CompletableFuture.allOf(waits.values().toArray(CompletableFuture<?>[]::new))
+          .get(limit.toNanos(), TimeUnit.NANOSECONDS);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    } catch (ExecutionException | TimeoutException e) {
+      waits.values().removeIf(CompletableFuture::isDone);
+      LOG.log(
+          Level.WARNING,
+          "The voter %s closes, although %s did not catch up within %d ms. If the others find no leader, start %s again."
+              .formatted(self.id(), waits.keySet(), limit.toMillis(), self.id()));
+    } finally {
+      waits.values().forEach(wait -> wait.complete(false));
+    }
+  }
+}
