@@ -173,6 +173,8 @@ final class ConnectionGuard {
     } catch (IOException | RuntimeException e) {
       if (e instanceof EOFException || e.getCause() instanceof EOFException) {
         close(socket); // Just a port probe, such as voters make; not worth logging.
+      } else if (closed.getCount() == 0) {
+        close(socket); // This voter has cut the greeting short itself, because it closes.
       } else {
         refuse(socket, e);
       }
