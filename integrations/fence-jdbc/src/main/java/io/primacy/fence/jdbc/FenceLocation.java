@@ -11,30 +11,25 @@ import java.util.concurrent.ConcurrentHashMap;
  */
 final class FenceLocation {
 
-  /** Stands in a query for the OID that the table had in PostgreSQL when the leader entered. */
-  static final String TABLE_ID = "{table}";
-
   /** Whichever table the connection finds by itself. */
-  static final FenceLocation DEFAULT = new FenceLocation("", "", "", "", 0);
+  static final FenceLocation DEFAULT = new FenceLocation("", "", "", "");
 
   private final String url;
   private final String catalog;
   private final String schema;
   private final String user;
-  private final long tableId;
   private final Map<String, String> qualified = new ConcurrentHashMap<>();
 
-  private FenceLocation(String url, String catalog, String schema, String user, long tableId) {
+  private FenceLocation(String url, String catalog, String schema, String user) {
     this.url = url;
     this.catalog = catalog;
     this.schema = schema;
     this.user = user;
-    this.tableId = tableId;
   }
 
   /**
-   * @param schemaQuery returns the schema of the fence's tables, quoted for SQL, the user that has
-   *     logged in, and the id of the table, or 0
+   * @param schemaQuery returns the schema of the fence's tables, quoted for SQL, and the user that
+   *     has logged in
    */
   static FenceLocation of(Connection connection, String schemaQuery) throws SQLException {
     try (var statement = connection.prepareStatement(schemaQuery);
@@ -44,8 +39,7 @@ final class FenceLocation {
           urlOf(connection),
           String.valueOf(connection.getCatalog()),
           rows.getString(1),
-          rows.getString(2),
-          rows.getLong(3));
+          rows.getString(2));
     }
   }
 
@@ -58,16 +52,12 @@ final class FenceLocation {
     return user;
   }
 
-  /** Adds the schema to the fence's tables in a constant query, and fills in {@link #TABLE_ID}. */
+  /** Adds the schema to the fence's tables in a constant query. */
   String qualify(String query) {
-    return qualified.computeIfAbsent(query, this::complete);
-  }
-
-  private String complete(String query) {
-    String sql = query.replace(TABLE_ID, Long.toString(tableId));
     return schema.isEmpty()
-        ? sql
-        : sql.replace("from primacy_fence", "from " + schema + ".primacy_fence");
+        ? query
+        : qualified.computeIfAbsent(
+            query, sql -> sql.replace("from primacy_fence", "from " + schema + ".primacy_fence"));
   }
 
   boolean hasUrlOf(Connection connection) throws SQLException {

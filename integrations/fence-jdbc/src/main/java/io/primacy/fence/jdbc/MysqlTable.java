@@ -45,7 +45,7 @@ final class MysqlTable implements FenceTable {
 
   private static final String USER = "substring_index(user(), '@', 1)";
   private static final String SCHEMA =
-      "select concat('`', replace(database(), '`', '``'), '`'), " + USER + ", 0";
+      "select concat('`', replace(database(), '`', '``'), '`'), " + USER;
 
   private static final Duration MIGRATION_WAIT = Duration.ofSeconds(5);
 

@@ -19,11 +19,10 @@ final class PostgresRestore {
 
   /**
    * Extends a filter on {@code primacy_fence}, so that it finds no row while a dump is loading. The
-   * dump can contain the entry of a leader that is still running. The first comparison spares
-   * ordinary transactions the look at the indexes.
+   * dump can contain the entry of a leader that is still running. The table's OID proves nothing,
+   * because a dump gives it the same one on each new server.
    */
-  static final String AND_LOADED =
-      " and (tableoid = '" + FenceLocation.TABLE_ID + "' or pg_indexes_size(tableoid) > 0)";
+  static final String AND_LOADED = " and pg_indexes_size(tableoid) > 0";
 
   private static final String NOT_READY = "55000";
 

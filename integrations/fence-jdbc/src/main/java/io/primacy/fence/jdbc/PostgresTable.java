@@ -38,7 +38,7 @@ final class PostgresTable implements FenceTable {
       "select token, node, process from primacy_fence where election = ?" + AND_LOADED;
 
   private static final String SCHEMA =
-      "select relnamespace::regnamespace::text, session_user, oid::bigint from pg_class"
+      "select relnamespace::regnamespace::text, session_user from pg_class"
           + " where oid = 'primacy_fence'::regclass";
 
   /* A guard in a session that the next leader cannot end would keep that leader out. */

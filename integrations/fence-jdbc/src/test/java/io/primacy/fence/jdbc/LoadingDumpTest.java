@@ -78,6 +78,15 @@ class LoadingDumpTest {
   }
 
   @Test
+  void aLeaderCannotWriteEvenIfTheLoadingTableHasTheSameOid() throws Exception {
+    FenceEntry entry = ledger.fence().enter(token(1), "n1");
+    ledger.run("alter table primacy_fence drop constraint primacy_fence_pkey");
+    ledger.run("alter table primacy_fence drop constraint primacy_fence_lock_id_key");
+
+    assertThatThrownBy(() -> entry.transact(connection -> "")).hasMessageContaining("is missing");
+  }
+
+  @Test
   void aLeaderContinuesOnACompleteCopy() throws Exception {
     FenceEntry entry = ledger.fence().enter(token(1), "n1");
     loadData();
