@@ -124,6 +124,22 @@ class DemotedPrimaryTest {
     assertThat(connectionId()).isEqualTo(before);
   }
 
+  @Test
+  void aFrameworkThatHasCommittedCanStillResetItsConnection() throws Exception {
+    FenceEntry entry = ledger.fence().enter(token(1), "n1");
+    try (Connection connection = ledger.open()) {
+      entry.guardUntilReleased(connection);
+      book(connection);
+      entry.guardUntilReleased(connection);
+      connection.commit();
+      setReadOnly(true);
+
+      entry.release(connection);
+
+      assertThat(connection.isClosed()).isFalse();
+    }
+  }
+
   private static boolean book(Connection connection) throws SQLException {
     return Ledger.execute(connection, "insert into line (token) values (1)");
   }
