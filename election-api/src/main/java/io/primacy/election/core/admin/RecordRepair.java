@@ -45,6 +45,9 @@ import java.util.regex.Pattern;
  *       incarnation that never existed. They are still in the text of the record, if it has any, so
  *       the largest numbers there count too, and so does the longest lease.
  * </ul>
+ *
+ * <p>The exception is a number so large that it would leave too little room for later ones. A
+ * repair treats it as damage, and continues below it.
  */
 final class RecordRepair {
 

@@ -28,7 +28,7 @@ import java.util.concurrent.CompletionStage;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** A record that no node can read is replaced: in virtual time. */
+/** Repairs unreadable records, in virtual time. */
 class RepairTest {
 
   private static final Duration LEASE = Duration.ofNanos(Simulation.LEASE);
@@ -37,7 +37,7 @@ class RepairTest {
   private static final RecordKey LEDGER = new RecordKey("elections", "ledger");
   private static final RecordKey SESSION = new RecordKey("sessions", "n1");
 
-  /** What a record may hold that is none of ours. */
+  /** Contents that Primacy cannot read. */
   private static final List<String> DAMAGES =
       List.of(
           "something else",
@@ -45,7 +45,7 @@ class RepairTest {
           "primacy/1\nelection epoch=4611686018427387904 reborn=0ms\n",
           "primacy/1\nelection epoch=1 reborn=0ms\nnote text=" + "x".repeat(70_000) + "\n");
 
-  /** One cluster of two candidates, and an operator whose process does not stand. */
+  /** One cluster of two candidates, and an operator's process, which is not a candidate. */
   private static final class World {
     final SimulatedCluster cluster;
     final SeededScheduler scheduler;
@@ -53,7 +53,7 @@ class RepairTest {
     final SafetyChecker checker;
     final SimulatedNode n1;
     final SimulatedNode n2;
-    final SimulatedNode desk;
+    final SimulatedNode operator;
 
     World(long seed, double rate) {
       cluster = new SimulatedCluster(seed);
@@ -62,7 +62,7 @@ class RepairTest {
       checker = cluster.checker;
       n1 = node("n1", rate);
       n2 = node("n2", 1);
-      desk = node("desk", 1);
+      operator = node("operator", 1);
       n1.campaign("ledger", Candidacy.plain());
       run(Simulation.LEASE);
       n2.campaign("ledger", Candidacy.plain());
@@ -85,7 +85,8 @@ class RepairTest {
 
     CompletableFuture<Void> repair(RecordKey key, long version) {
       CompletableFuture<Void> repaired = new CompletableFuture<>();
-      desk.process
+      operator
+          .process
           .operations()
           .repair(key, version, LEASE, ALICE)
           .whenComplete(
@@ -105,17 +106,15 @@ class RepairTest {
     }
 
     long token() {
-      return ElectionRecordOf.epoch(store.current(LEDGER).orElseThrow());
+      return epochOf(store.current(LEDGER).orElseThrow());
     }
   }
 
-  private static final class ElectionRecordOf {
-    static long epoch(StoredRecord stored) {
-      try {
-        return ElectionRecord.decode(stored.value()).epoch();
-      } catch (UnreadableRecordException e) {
-        throw new AssertionError("unreadable: " + stored, e);
-      }
+  private static long epochOf(StoredRecord stored) {
+    try {
+      return ElectionRecord.decode(stored.value()).epoch();
+    } catch (UnreadableRecordException e) {
+      throw new AssertionError("unreadable: " + stored, e);
     }
   }
 
@@ -134,7 +133,7 @@ class RepairTest {
       assertTrue(!repaired.isDone(), "a leader may still hold by the old record");
       assertEquals(version, world.store.current(LEDGER).orElseThrow().version());
       world.run(TIMING.callTimeout().toNanos());
-      assertTrue(repaired.isDone());
+      assertThat(repaired).isCompleted();
       assertTrue(!world.isLed(), "a later version may lead by what this one cannot read");
       world.run(TIMING.worstCaseFailover(1).toNanos());
 
@@ -160,7 +159,7 @@ class RepairTest {
     world.run(TIMING.patience(LEASE.multipliedBy(3)).toNanos() - 1);
     assertTrue(!repaired.isDone());
     world.run(5 * Simulation.LEASE);
-    assertTrue(repaired.isDone());
+    assertThat(repaired).isCompleted();
     assertTrue(world.isLed());
     assertThat(world.token()).isGreaterThan(1_000_000);
   }
@@ -176,7 +175,7 @@ class RepairTest {
     CompletableFuture<Void> repaired = world.repair(SESSION, version);
     world.run(6 * Simulation.LEASE);
 
-    assertTrue(repaired.isDone());
+    assertThat(repaired).isCompleted();
     assertTrue(world.isLed());
     assertThat(session().incarnation()).isGreaterThan(Math.max(before, version));
     assertNull(world.checker.violation());
@@ -200,7 +199,7 @@ class RepairTest {
     CompletableFuture<Void> repaired = world.repair(SESSION, version);
     world.run(6 * Simulation.LEASE);
 
-    assertTrue(repaired.isDone() && !repaired.isCompletedExceptionally(), repaired.toString());
+    assertThat(repaired).isCompleted();
     assertTrue(world.isLed());
     assertNull(world.checker.violation());
   }
@@ -241,7 +240,7 @@ class RepairTest {
     CompletableFuture<Void> repaired = world.repair(LEDGER, version);
     world.run(6 * Simulation.LEASE);
 
-    assertTrue(repaired.isDone() && !repaired.isCompletedExceptionally(), repaired.toString());
+    assertThat(repaired).isCompleted();
     assertTrue(world.isLed());
     assertThat(world.token()).isGreaterThan(before);
     assertNull(world.checker.violation());
@@ -249,7 +248,8 @@ class RepairTest {
 
   @Test
   void aRecordWithoutATokenForALeaderIsReplaced() {
-    world.damage(LEDGER, "election epoch=" + (Line.LARGEST_COUNT - 1) + "\n");
+    long before = world.token();
+    world.damage(LEDGER, "primacy/1\nelection epoch=" + (Line.LARGEST_COUNT - 1) + " reborn=0ms\n");
     world.run(6 * Simulation.LEASE);
     assertTrue(!world.isLed(), "there is a next token");
     long version = world.store.current(LEDGER).orElseThrow().version();
@@ -257,9 +257,10 @@ class RepairTest {
     CompletableFuture<Void> repaired = world.repair(LEDGER, version);
     world.run(6 * Simulation.LEASE);
 
-    assertTrue(repaired.isDone() && !repaired.isCompletedExceptionally(), repaired.toString());
+    assertThat(repaired).isCompleted();
     assertTrue(world.isLed());
-    assertNull(world.checker.violation());
+    // No token can exceed the damaged epoch, so the safety checker would report a falling token.
+    assertThat(world.token()).isGreaterThan(before);
   }
 
   @Test
@@ -277,7 +278,7 @@ class RepairTest {
   void aDamagedRecordIsReportedWithItsContentAndRemedy() {
     long version = world.damage(LEDGER, "something else");
     CompletableFuture<ElectionView> view = new CompletableFuture<>();
-    world.desk.process.operations().election("ledger").whenComplete((v, e) -> tell(view, v, e));
+    world.operator.process.operations().election("ledger").whenComplete((v, e) -> tell(view, v, e));
     DamagedRecordException why = assertInstanceOf(DamagedRecordException.class, failure(view));
     assertEquals(LEDGER, why.key());
     assertEquals(new StoredRecord(version, "something else".getBytes(UTF_8)), why.stored());
@@ -292,33 +293,34 @@ class RepairTest {
   @Tag("service")
   void noSeedGivesTwoLeadersOrATokenThatFalls() {
     for (long seed = 1; seed <= 300; seed++) {
-      World wild = new World(seed, seed % 2 == 0 ? 1.004 : 0.996);
+      World faulty = new World(seed, seed % 2 == 0 ? 1.004 : 0.996);
       for (int round = 0; round < 6; round++) {
-        disturb(wild);
-        RecordKey key = wild.scheduler.chance(0.5) ? LEDGER : SESSION;
-        String damage = DAMAGES.get(wild.scheduler.random.nextInt(DAMAGES.size()));
-        long version = wild.damage(key, damage);
-        wild.run((long) (wild.scheduler.random.nextDouble() * Simulation.LEASE));
-        CompletableFuture<Void> repaired = wild.repair(key, version);
-        disturb(wild);
-        wild.run((long) ((2 + 4 * wild.scheduler.random.nextDouble()) * Simulation.LEASE));
-        assertTrue(repaired.isDone() && !repaired.isCompletedExceptionally(), "seed " + seed);
+        disturb(faulty);
+        RecordKey key = faulty.scheduler.chance(0.5) ? LEDGER : SESSION;
+        String damage = DAMAGES.get(faulty.scheduler.random.nextInt(DAMAGES.size()));
+        long version = faulty.damage(key, damage);
+        faulty.run((long) (faulty.scheduler.random.nextDouble() * Simulation.LEASE));
+        CompletableFuture<Void> repaired = faulty.repair(key, version);
+        disturb(faulty);
+        faulty.run((long) ((2 + 4 * faulty.scheduler.random.nextDouble()) * Simulation.LEASE));
+        assertThat(repaired).as("seed " + seed).isCompleted();
       }
-      wild.n1.link.cutOff = false;
-      wild.n2.link.cutOff = false;
-      wild.run(8 * Simulation.LEASE);
+      faulty.n1.link.cutOff = false;
+      faulty.n2.link.cutOff = false;
+      faulty.run(8 * Simulation.LEASE);
+      String heading = "seed " + seed + "\n";
       assertNull(
-          wild.checker.violation(), () -> "seed: " + String.join("\n", wild.checker.notes()));
-      assertTrue(wild.isLed(), "seed " + seed + "\n" + wild.store.describe());
+          faulty.checker.violation(), () -> heading + String.join("\n", faulty.checker.notes()));
+      assertTrue(faulty.isLed(), heading + faulty.store.describe());
     }
   }
 
-  private static void disturb(World wild) {
-    SimulatedNode node = wild.scheduler.chance(0.5) ? wild.n1 : wild.n2;
-    switch (wild.scheduler.random.nextInt(4)) {
+  private static void disturb(World faulty) {
+    SimulatedNode node = faulty.scheduler.chance(0.5) ? faulty.n1 : faulty.n2;
+    switch (faulty.scheduler.random.nextInt(4)) {
       case 0 -> node.link.cutOff = !node.link.cutOff;
       case 1 ->
-          node.machine.pause((long) (3 * wild.scheduler.random.nextDouble() * Simulation.LEASE));
+          node.machine.pause((long) (3 * faulty.scheduler.random.nextDouble() * Simulation.LEASE));
       case 2 -> {
         node.kill();
         node.start();
@@ -330,7 +332,7 @@ class RepairTest {
 
   private NodeView session() {
     CompletableFuture<NodeView> view = new CompletableFuture<>();
-    world.desk.process.operations().node("n1").whenComplete((v, e) -> tell(view, v, e));
+    world.operator.process.operations().node("n1").whenComplete((v, e) -> tell(view, v, e));
     world.run(Simulation.LEASE);
     return view.join();
   }
