@@ -2,7 +2,6 @@ package io.primacy.election.atomix;
 
 import static io.primacy.testing.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.primacy.election.spi.ElectionBackend;
 import java.net.ServerSocket;
@@ -31,15 +30,15 @@ final class ClientReconnectTest {
     }
   }
 
-  /* VoterClientTest counts the attempts. This shows that no other part of a client adds any. */
+  /* VoterClientTest counts the attempts. This shows that the whole client pauses too. */
   @Test
-  void aClientWhoseLeaseHasEndedConnectsLessThanOnceASecond() throws Exception {
+  @SuppressWarnings("try")
+  void aClientWhoseLeaseHasEndedEventuallyPausesForTwoSeconds() throws Exception {
     try (TestVoters voters = TestVoters.started("n1");
         ElectionBackend client = TestVoters.open("n9", Map.of("members", voters.members()))) {
       TestVoters.commit(client, "x", 0, "value");
       voters.stop("n1");
       try (ServerSocket n1 = refusing.start(voters.port("n1"))) {
-        assertTrue(n1.isBound());
         client.read(TestVoters.key("x"));
         await("it connects").until(() -> refusing.connections() > 0);
         AtomicInteger seen = new AtomicInteger();

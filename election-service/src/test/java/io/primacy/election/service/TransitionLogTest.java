@@ -1,6 +1,7 @@
 package io.primacy.election.service;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.primacy.election.Elections;
 import io.primacy.election.EndReason;
@@ -41,11 +42,7 @@ class TransitionLogTest {
         activation -> {
           throw new IllegalStateException("a \"quote\"\nand a line");
         });
-    try {
-      lifecycle.granted(new FakeLeadership(9));
-    } catch (StartFailedException expected) {
-      // Told below.
-    }
+    assertThrows(StartFailedException.class, () -> lifecycle.granted(new FakeLeadership(9)));
 
     Internals.log(elections).flush();
     assertEquals(

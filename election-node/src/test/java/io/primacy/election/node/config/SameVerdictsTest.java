@@ -26,7 +26,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** A node, an application and a command agree on each setting, in HOCON and in properties. */
+/**
+ * A node, an application and a command accept and refuse the same settings, in HOCON and in
+ * properties.
+ */
 class SameVerdictsTest {
 
   private static final String FILE =
