@@ -30,7 +30,7 @@ final class VoterSurvey {
    */
   record Report(VoterStatus status, Optional<LogPosition> reached) {
 
-    // StartElection recognizes these two obstacles, also in the answers of other releases.
+    // Do not reword these two texts: other voters, even older ones, compare them in StartElection.
     static final String NO_LEADER =
         "this voter knows no leader of the voters. A majority of them has to run and be reachable";
     static final String REFILLING =

@@ -40,6 +40,15 @@ final class StartElectionTest {
     assertThat(candidate(leaderless("n1", 9), leaderless("n2", 9), missing)).isEmpty();
   }
 
+  @Test
+  void theTextsThatOlderVotersCompareAreUnchanged() {
+    assertThat(Report.NO_LEADER)
+        .isEqualTo(
+            "this voter knows no leader of the voters. A majority of them has to run and be reachable");
+    assertThat(Report.REFILLING)
+        .isEqualTo("this voter's directory was empty; it votes when it has caught up");
+  }
+
   private static Optional<String> candidate(Report... reports) {
     return StartElection.candidate(List.of(reports));
   }
