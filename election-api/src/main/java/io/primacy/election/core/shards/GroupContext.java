@@ -7,9 +7,7 @@ import io.primacy.election.spi.Registration;
 import io.primacy.election.spi.TimeSource;
 import java.time.Duration;
 import java.util.Optional;
-import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
-import java.util.function.Consumer;
 
 /** What a shard group needs from its node. */
 interface GroupContext {
@@ -61,12 +59,10 @@ interface GroupContext {
   Registration schedule(Duration delay, Runnable task);
 
   /**
-   * Waits until this node has left a group, unless a callback calls this.
-   *
-   * @param withoutStore called repeatedly while the embedded voters are gone, with an action that
-   *     ends the wait
+   * Leaves a group, and waits for that unless a callback calls this. If the embedded voters are
+   * gone, it waits only until the shards have stopped.
    */
-  void await(CompletionStage<Void> left, Consumer<Runnable> withoutStore);
+  void leaveAndWait(LocalShards group);
 
   /** The record of the plan. Calls the listener on {@link #serial}. */
   PlanRecord follow(String group, PlanListener listener);

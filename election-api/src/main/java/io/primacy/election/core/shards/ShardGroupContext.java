@@ -14,9 +14,7 @@ import io.primacy.election.spi.Registration;
 import io.primacy.election.spi.TimeSource;
 import java.time.Duration;
 import java.util.Optional;
-import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
-import java.util.function.Consumer;
 
 /** Gives a shard group access to its node and to the record of its plan. */
 public final class ShardGroupContext implements GroupContext {
@@ -40,7 +38,7 @@ public final class ShardGroupContext implements GroupContext {
 
     void hasLeft(String group);
 
-    void awaitLeft(CompletionStage<Void> left, Consumer<Runnable> withoutStore);
+    void leaveAndWait(LocalShards group);
   }
 
   private final Host node;
@@ -115,8 +113,8 @@ public final class ShardGroupContext implements GroupContext {
   }
 
   @Override
-  public void await(CompletionStage<Void> left, Consumer<Runnable> withoutStore) {
-    node.awaitLeft(left, withoutStore);
+  public void leaveAndWait(LocalShards group) {
+    node.leaveAndWait(group);
   }
 
   @Override
