@@ -5,13 +5,13 @@ import java.lang.System.Logger.Level;
 import java.util.concurrent.atomic.AtomicReference;
 
 /**
- * Tracks whether the application or the fence commits the transactions guarded under one entry.
- * Thread-safe.
+ * Tracks who commits the transactions guarded under one entry: {@link FenceEntry#commit}, or the
+ * application directly. Thread-safe.
  *
  * <p>In MySQL, {@code guard} marks its connection as working, and {@code commit} removes the mark.
  * If a framework commits, the mark stays, and the next leader would terminate connections that are
  * back in the pool. {@code guard} does not know who will commit, so it marks connections until the
- * application seems to commit itself.
+ * application appears to commit without the fence.
  *
  * <p>This is a heuristic: a retry after a rollback looks the same. It never affects the checks of
  * {@code guard} and {@code commit}, only the protection of commits inside the work, and it is
@@ -49,7 +49,7 @@ final class CommitTracker {
     }
   }
 
-  boolean isApplication() {
+  boolean applicationCommits() {
     return known.get() == Known.APPLICATION;
   }
 }

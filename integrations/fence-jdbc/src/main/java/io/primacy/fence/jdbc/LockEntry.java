@@ -194,7 +194,7 @@ public final class LockEntry {
 
   private void requireShutOuts(Connection connection, FenceTable.Transaction guarded)
       throws SQLException, StaleTokenException {
-    if (!shutOuts.holdOn(connection, guarded.run(), entry.row(), lock.holder())) {
+    if (!shutOuts.areInForceOn(connection, guarded.run(), entry.row(), lock.holder())) {
       throw loss();
     }
   }

@@ -88,7 +88,7 @@ final class MysqlGuard {
 
   static void untilCommit(Connection connection, String election, Row mine, CommitTracker tracker)
       throws SQLException, StaleTokenException {
-    if (tracker.isApplication()) {
+    if (tracker.applicationCommits()) {
       lock(connection, GUARD_WITHOUT_MARK, election, mine);
       return;
     }
@@ -96,7 +96,7 @@ final class MysqlGuard {
     requireMarked(marks, election);
     if (marks.work == HELD_ALREADY) {
       tracker.sawSecondGuard(election);
-      if (tracker.isApplication()) {
+      if (tracker.applicationCommits()) {
         lock(connection, GUARD_WITHOUT_MARK, election, mine);
       }
     }

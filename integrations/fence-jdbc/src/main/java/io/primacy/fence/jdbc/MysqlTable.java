@@ -147,6 +147,7 @@ final class MysqlTable implements FenceTable {
     return MysqlGuard.peek(connection, election, mine);
   }
 
+  /* This id survives a restart or a restore in place, so only another server begins a new run. */
   @Override
   public String serverRun(Connection connection) throws SQLException {
     return Jdbc.text(connection, "select @@server_id");

@@ -15,7 +15,9 @@ import java.util.concurrent.ConcurrentHashMap;
  *
  * <p>Those writes go to the rows of other nodes, so a failover can lose them while this node's own
  * entry survives. What is remembered therefore holds only for one server run, and a transaction
- * that finds itself in another run reads the rows again.
+ * that finds itself in another run reads the rows again. On PostgreSQL, a restart ends a run. On
+ * MySQL, a run is the {@code server_id}, so the rows are not read again after a restart or a
+ * restore in place.
  */
 final class ShutOuts {
 
@@ -57,7 +59,7 @@ final class ShutOuts {
   }
 
   /** Whether the server of a guarded transaction still shuts out the former holders. */
-  boolean holdOn(Connection connection, String run, FenceTable.Row own, LockHolder holder)
+  boolean areInForceOn(Connection connection, String run, FenceTable.Row own, LockHolder holder)
       throws SQLException {
     for (Map.Entry<String, Long> need : neededBy(holder).entrySet()) {
       if (done(need).filter(known -> known.run().equals(run)).isPresent()) {

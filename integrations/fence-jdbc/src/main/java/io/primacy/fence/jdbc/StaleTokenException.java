@@ -19,7 +19,7 @@ public final class StaleTokenException extends Exception {
   private final String election;
   private final long token;
   private final long highest;
-  private boolean isOfLoss;
+  private final boolean isOfLoss;
 
   StaleTokenException(String election, FencingToken token, FencingToken highest, String node) {
     this(
@@ -32,24 +32,33 @@ public final class StaleTokenException extends Exception {
   }
 
   StaleTokenException(String message, String election, FencingToken token, FencingToken highest) {
+    this(message, election, token, highest, false);
+  }
+
+  private StaleTokenException(
+      String message, String election, FencingToken token, FencingToken highest, boolean isOfLoss) {
     super(message);
     this.election = election;
     this.token = token.value();
     this.highest = highest.value();
+    this.isOfLoss = isOfLoss;
   }
 
   static StaleTokenException ofLoss(String election, FencingToken token, FencingToken found) {
-    StaleTokenException stale =
-        new StaleTokenException(
-            "Token %d of election %s can no longer write: the database has lost commits, and its fence is back at token %d. A new leadership must enter the fence."
-                .formatted(token.value(), election, found.value()),
-            election,
-            token,
-            found);
-    stale.isOfLoss = true;
-    return stale;
+    return new StaleTokenException(
+        "Token %d of election %s can no longer write: the database has lost commits, and its fence is back at token %d. A new leadership must enter the fence."
+            .formatted(token.value(), election, found.value()),
+        election,
+        token,
+        found,
+        true);
   }
 
+  /**
+   * Whether the database has lost a write of the fence. For an election, this is the same as {@code
+   * highest < token}, which other modules test. For a lock, the tokens can be equal, because the
+   * lost write may be in another node's row.
+   */
   boolean isOfLoss() {
     return isOfLoss;
   }
