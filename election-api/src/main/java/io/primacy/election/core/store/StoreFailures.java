@@ -44,7 +44,7 @@ public final class StoreFailures {
   private volatile @Nullable Failure failedRenewal; // Cleared when a renewal is answered.
 
   private boolean isMuted;
-  private boolean isClosed;
+  private boolean hasStoppedLogging;
 
   StoreFailures(TimeSource time, Advice advice) {
     this.advice = advice;
@@ -57,8 +57,8 @@ public final class StoreFailures {
   }
 
   /** Logs nothing more, because closing the backend makes all open calls fail. */
-  public void close() {
-    isClosed = true;
+  public void stopLogging() {
+    hasStoppedLogging = true;
   }
 
   /**
@@ -194,7 +194,7 @@ public final class StoreFailures {
   }
 
   private void log(Level level, Failure failure) {
-    if (isMuted || isClosed) {
+    if (isMuted || hasStoppedLogging) {
       return;
     }
     long now = time.nanoTime();
