@@ -7,10 +7,10 @@ import io.primacy.election.tck.internal.rules.election.HealingRules;
 import io.primacy.election.tck.internal.rules.election.LeadershipRules;
 import io.primacy.election.tck.internal.rules.election.LockingRules;
 import io.primacy.election.tck.internal.rules.election.OperatorRules;
+import io.primacy.election.tck.internal.rules.election.PlannedHandoverRules;
 import io.primacy.election.tck.internal.rules.election.ProcessRules;
 import io.primacy.election.tck.internal.rules.election.ShardGroupRules;
 import io.primacy.election.tck.internal.rules.election.TokenRules;
-import io.primacy.election.tck.internal.rules.election.TransferRules;
 import io.primacy.election.tck.internal.rules.store.CallRules;
 import io.primacy.election.tck.internal.rules.store.CloseRules;
 import io.primacy.election.tck.internal.rules.store.FaultRules;
@@ -125,7 +125,7 @@ public abstract class ElectionTck {
 
   @Nested
   @Execution(ExecutionMode.CONCURRENT)
-  final class Handover extends TransferRules {}
+  final class Handover extends PlannedHandoverRules {}
 
   @Nested
   @Execution(ExecutionMode.CONCURRENT)

@@ -15,7 +15,7 @@ import io.primacy.election.tck.internal.rules.Rule;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /** HAND-*: a handover reaches the chosen node or changes nothing. */
-public class TransferRules {
+public class PlannedHandoverRules {
 
   @Rule("HAND-1")
   final void theChosenCandidateBecomesLeader(TckCluster cluster) {
