@@ -196,8 +196,7 @@ final class ConfigFormat {
         .removeIf(key -> OF_STARTER.matcher(ByteOrderMark.strip(key.toString())).matches());
     Map<String, ConfigOrigin> origins = origins(text);
     // A byte-order mark hides the first setting, which counts only if the file is invalid without
-    // it.
-    // Nodes and commands must agree on that, so both apply the commands' validation.
+    // it. Nodes and commands must agree on that, so both apply the commands' validation.
     ByteOrderMark marked = new ByteOrderMark(properties);
     return marked.read(
         values -> {

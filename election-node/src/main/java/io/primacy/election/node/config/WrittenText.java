@@ -11,7 +11,7 @@ import java.util.regex.Pattern;
  * drops or cannot locate.
  *
  * @param values all values, in the order of the file
- * @param includes the included files that are not addresses or on the classpath
+ * @param includes the included files, except URLs and class path resources
  * @param syntaxError the first syntax error
  */
 record WrittenText(List<Value> values, List<Include> includes, Optional<SyntaxError> syntaxError) {
@@ -33,7 +33,7 @@ record WrittenText(List<Value> values, List<Include> includes, Optional<SyntaxEr
       line++;
       Matcher key = PROPERTY.matcher(each);
       if (key.lookingAt()) {
-        keys.add(new Value(key.group(1), line, Shape.TEXT, "", false, false, false));
+        keys.add(Value.keyOnly(key.group(1), line));
       }
     }
     return new WrittenText(keys, List.of(), Optional.empty());
@@ -72,7 +72,12 @@ record WrittenText(List<Value> values, List<Include> includes, Optional<SyntaxEr
       String text,
       boolean isElement,
       boolean isAdded,
-      boolean isCut) {}
+      boolean isCut) {
+
+    static Value keyOnly(String key, int line) {
+      return new Value(key, line, Shape.TEXT, "", false, false, false);
+    }
+  }
 
   /**
    * A syntax error.

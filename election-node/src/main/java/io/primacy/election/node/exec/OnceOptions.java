@@ -19,7 +19,10 @@ public record OnceOptions(
     Optional<Integer> conflictCode,
     long startedAt) {
 
-  /** Whether the job includes the processes that outlive its script, as with flock. */
+  /**
+   * Whether the job includes the processes that outlive its script. These options mark a job that
+   * replaces flock, which holds its lock until all children have ended.
+   */
   boolean waitsForChildren() {
     return limitsWait() || !minHold.isZero();
   }

@@ -49,7 +49,7 @@ final class IdleLeader {
               + " applications, stop it: nobody works while it leads");
     }
     return leader(election)
-        .filter(leader -> mayHideItsCommand(election, leader))
+        .filter(leader -> isCommandUnknown(election, leader))
         .map(Candidate::node)
         .flatMap(
             leader ->
@@ -62,8 +62,11 @@ final class IdleLeader {
                                 + " stands by. If 'primacy run' started it, nobody works: stop it"));
   }
 
-  /* Every release that publishes the state of a leader's work also publishes its command. */
-  private static boolean mayHideItsCommand(SuccessionPreview election, Candidate leader) {
+  /*
+   * Old nodes publish neither their work's state nor their command, so such a leader may be a plain
+   * 'primacy run'.
+   */
+  private static boolean isCommandUnknown(SuccessionPreview election, Candidate leader) {
     return election.election().work().isEmpty()
         && NodeCommand.work(leader, election.sessions()).isEmpty();
   }

@@ -17,35 +17,35 @@ record MajorityCheck(boolean harmless, String sentence) {
           VoterTexts.summary(group)
               + ". Check yourself that a majority would remain, and then add --ignore-voters.");
     }
-    List<VoterStatus> own = votersOf(group, node);
+    List<VoterStatus> matching = votersOf(group, node);
     // A silent voter, or one of an earlier release, does not name its node, so it may be this one.
-    List<VoterStatus> possible =
-        own.isEmpty() && !VoterReport.isWell(group)
+    List<VoterStatus> possiblyThisNode =
+        matching.isEmpty() && !VoterReport.isWell(group)
             ? group.voters().stream().filter(voter -> voter.node().isEmpty()).toList()
-            : own;
-    if (possible.isEmpty()) {
+            : matching;
+    if (possiblyThisNode.isEmpty()) {
       return new MajorityCheck(true, node + " is not a voter" + VoterTexts.problems(group) + ".");
     }
-    int lost = possible.stream().anyMatch(MajorityCheck::counts) ? 1 : 0;
-    boolean mayBeVoter = own.isEmpty();
-    int left = group.count(State.UP_TO_DATE) - lost;
-    String found =
+    int lost = possiblyThisNode.stream().anyMatch(MajorityCheck::counts) ? 1 : 0;
+    boolean mayBeVoter = matching.isEmpty();
+    int remaining = group.count(State.UP_TO_DATE) - lost;
+    String explanation =
         "%s, %d of %d would be up to date, and %d %s needed%s."
             .formatted(
                 mayBeVoter && lost > 0 ? "if " + node + " is a voter" : "without " + node,
-                left,
+                remaining,
                 group.voters().size(),
                 group.majority(),
                 group.majority() == 1 ? "is" : "are",
                 VoterTexts.problems(group));
-    if (left >= group.majority()) {
-      return new MajorityCheck(true, found);
+    if (remaining >= group.majority()) {
+      return new MajorityCheck(true, explanation);
     }
     return new MajorityCheck(
         false,
         mayBeVoter || !group.isKnown()
-            ? found + " Cannot tell whether a majority would remain."
-            : found + " All leaders would stop.");
+            ? explanation + " Cannot tell whether a majority would remain."
+            : explanation + " All leaders would stop.");
   }
 
   /** Whether a node has this configured name, or took a free one such as {@code payments-2}. */
@@ -53,7 +53,10 @@ record MajorityCheck(boolean harmless, String sentence) {
     return node.matches(Pattern.quote(configured) + "(-\\d+)?");
   }
 
-  /** The voters of which one may run in this node. */
+  /**
+   * The voters whose node name matches this node. A voter that names no node is matched by its own
+   * name.
+   */
   private static List<VoterStatus> votersOf(VoterGroup group, String node) {
     return group.voters().stream()
         .filter(

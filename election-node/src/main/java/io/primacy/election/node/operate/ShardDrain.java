@@ -18,11 +18,14 @@ import java.util.stream.Stream;
  * Decides whether the shards of a drained node's groups work without it. Pure functions.
  *
  * @param groups those of which the node is a member
- * @param since when this drain began, or the one that it repeats, on the wall clock
+ * @param since failures before this wall-clock time are ignored while a node can take the shard
  */
 record ShardDrain(String node, List<String> groups, long since) {
 
-  /** A repetition looks back no further, because a minute of work clears a failure. */
+  /**
+   * When drain is run again, it ignores failures older than this, because a minute of work clears a
+   * failure.
+   */
   private static final Duration MAX_LOOK_BACK = Duration.ofMinutes(1);
 
   /**
@@ -58,9 +61,9 @@ record ShardDrain(String node, List<String> groups, long since) {
   }
 
   /*
-   * Failures on the drained node are a reason for the drain. An earlier failure on another node may
-   * have been repaired, so it counts only while nobody can try. With a wrong clock, a shard that
-   * does not work is still pending.
+   * Ignores failures on the drained node, which may be why it is drained. A failure elsewhere
+   * counts if it came after the drain began, or if no node can take the shard. If a wrong clock
+   * hides a failure, pending() still reports the shard.
    */
   private Optional<String> failure(ElectionSnapshot shard) {
     FailedWork work = new FailedWork(shard);
