@@ -307,7 +307,10 @@ final class LeaderWatch {
       notBefore = now + failureTimeout.toNanos();
     }
 
-    /** The election at the start holds nothing back, because its winner may be stopped at once. */
+    /**
+     * Allows another election right after the first one, because the first leader may be stopped at
+     * once.
+     */
     synchronized void leaderKnown(long now) {
       if (!hasKnownLeader) {
         hasKnownLeader = true;

@@ -22,8 +22,9 @@ final class SearchPath {
   private static final int MAX_NAMES = 5;
 
   /*
-   * Primacy's connection overrides the path, so this reads the one that it had at login. If that
-   * was the dangerous one, the remedy may have been applied since.
+   * Reads the role's search path at login, because Primacy's connection overrides it. If that path
+   * began with "$user", a later ALTER ROLE takes precedence. PostgresConnection replaces %s with
+   * the schema.
    */
   private static final String PATH_AT_LOGIN =
       """

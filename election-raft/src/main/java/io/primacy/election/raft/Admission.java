@@ -16,12 +16,12 @@ import java.util.concurrent.ConcurrentSkipListSet;
 final class Admission {
 
   private static final String FILE = "admitted";
-  private static final int MOST_VOTES = 1000;
+  private static final int MAX_REMEMBERED_TERMS = 1000;
 
   private final Path log;
   private volatile boolean admitted;
   private volatile boolean storing;
-  private final NavigableSet<Long> votes = new ConcurrentSkipListSet<>(); // Terms, in this run.
+  private final NavigableSet<Long> termsVotedIn = new ConcurrentSkipListSet<>();
 
   private Admission(Path log) {
     this.log = log;
@@ -37,17 +37,17 @@ final class Admission {
   }
 
   void votedIn(long term) {
-    if (!admitted && votes.add(term) && votes.size() > MOST_VOTES) {
-      votes.pollFirst();
+    if (!admitted && termsVotedIn.add(term) && termsVotedIn.size() > MAX_REMEMBERED_TERMS) {
+      termsVotedIn.pollFirst();
     }
   }
 
   /**
-   * Whether this voter is new, and took part in the election with which a cluster began. A vote in
-   * a lower term proves nothing, because an empty candidate's term is random.
+   * Whether this voter, not yet admitted, voted in the term that founded the cluster. Only that
+   * exact term counts, because new clusters begin at random terms.
    */
   boolean isFounderOf(ClusterId cluster) {
-    return !admitted && cluster.isOfFounding() && votes.contains(cluster.term());
+    return !admitted && cluster.isOfFounding() && termsVotedIn.contains(cluster.term());
   }
 
   /** Stores the admission permanently. Idempotent. */

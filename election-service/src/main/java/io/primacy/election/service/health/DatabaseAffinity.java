@@ -104,7 +104,10 @@ public final class DatabaseAffinity implements AutoCloseable {
     view = new HealthCheck.Status(NAME, open, affinity.why(statuses()), since);
   }
 
-  /* While the damping holds back a new role, the roles would contradict the decision. */
+  /*
+   * No new reason is published while a server's change of role is unconfirmed, because the text
+   * would not match the decision.
+   */
   private boolean keepsFailing() {
     return affinity.gate() != Decision.Gate.OPEN
         && affinity.gate() != Decision.Gate.UNKNOWN

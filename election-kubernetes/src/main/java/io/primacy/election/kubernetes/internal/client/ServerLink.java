@@ -228,11 +228,12 @@ final class ServerLink {
         prepared.connections.send(prepared.at("/version").build(), h -> new LimitedBody(null));
     sent.whenComplete(
         (answer, failure) -> {
-          Optional<String> problem =
-              failure != null
-                  ? Optional.of(describe(route, failure))
-                  : Optional.of("the proxy requires a password")
-                      .filter(any -> answer.statusCode() == 407);
+          Optional<String> problem = Optional.empty();
+          if (failure != null) {
+            problem = Optional.of(describe(route, failure));
+          } else if (answer.statusCode() == 407) {
+            problem = Optional.of("the proxy requires a password");
+          }
           results.add(new Probe(route, problem));
         });
     return sent;
@@ -267,6 +268,7 @@ final class ServerLink {
         what = "it does not accept connections";
       }
     }
+    // A 502 from our own tunnel hides the real cause, so report the tunnel's failure.
     Optional<Exception> inTunnel = Optional.ofNullable(tunnels.get(route)).flatMap(Tunnel::failure);
     return what.contains("502") && inTunnel.isPresent() && !inTunnel.get().equals(failure)
         ? describe(route, inTunnel.get())

@@ -147,7 +147,10 @@ public final class JmsContainers implements JmsListenerConfigurer, ListenerConta
       return target.isRunning();
     }
 
-    /* The callback of stop() runs at once if somebody else was first, and never without a consumer. */
+    /*
+     * Counts the consumers, because stop(callback) is unreliable: it calls back at once if the
+     * container is already stopping, and never if it has no consumer.
+     */
     @Override
     public boolean isStopping() {
       return !target.isRunning()
