@@ -67,7 +67,7 @@ final class ApplicationStart extends Measurement {
 
   @Override
   List<Comparison> comparisons(boolean quick) {
-    Row primacy = Row.primacy(TimedLibrary.USUAL);
+    Row primacy = Row.primacy(TimedLibrary.DEFAULT_TIMEOUT);
     return List.of(
         Comparison.of("Start", START, primacy, Row.rival(Variant.WITHOUT.title, Lease.NONE)),
         Comparison.of("Difference within a pair of starts", MORE, primacy));

@@ -70,7 +70,7 @@ final class Jobs extends Measurement {
 
   @Override
   List<Comparison> comparisons(boolean quick) {
-    Row primacy = Row.primacy(TimedLibrary.USUAL);
+    Row primacy = Row.primacy(TimedLibrary.DEFAULT_TIMEOUT);
     Lease held = Lease.of(Duration.ofMillis(933));
     Lease plain = Lease.of(Duration.ofMinutes(10));
     Row heldLock = Row.uncompared(Variant.HELD_LOCK.title, held);

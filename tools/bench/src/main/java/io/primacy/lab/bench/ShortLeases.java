@@ -26,7 +26,7 @@ final class ShortLeases extends Measurement {
   private static final String LEASE = "lease of the killed leader on ";
 
   /** A leader's initial, long lease must expire before its shorter lease takes effect. */
-  private static final Duration ADAPTED = TimedLibrary.USUAL.plusSeconds(1);
+  private static final Duration ADAPTED = TimedLibrary.DEFAULT_TIMEOUT.plusSeconds(1);
 
   ShortLeases() {
     super("leases", "Crash failover with different leases");
@@ -43,8 +43,8 @@ final class ShortLeases extends Measurement {
         polls for renewals 16 times per maximum lease (%d s), which adds up to %d ms."""
         .formatted(
             ADAPTED.toSeconds(),
-            TimedLibrary.USUAL.toSeconds(),
-            TimedLibrary.USUAL.dividedBy(16).toMillis());
+            TimedLibrary.DEFAULT_TIMEOUT.toSeconds(),
+            TimedLibrary.DEFAULT_TIMEOUT.dividedBy(16).toMillis());
   }
 
   @Override
@@ -53,7 +53,8 @@ final class ShortLeases extends Measurement {
   }
 
   private static Comparison comparison(Backend backend) {
-    Duration first = AdaptiveLibrary.afterQuietWeek(backend).firstLease(TimedLibrary.USUAL);
+    Duration first =
+        AdaptiveLibrary.afterQuietWeek(backend).firstLease(TimedLibrary.DEFAULT_TIMEOUT);
     return TimedLibrary.comparison(
         "Failover after a crash, " + backend.title(),
         KILLED + backend.title(),

@@ -68,7 +68,7 @@ final class Stability extends Measurement {
   }
 
   private static Comparison comparison(Backend backend) {
-    Duration first = AdaptiveLibrary.afterStalls(backend).firstLease(TimedLibrary.USUAL);
+    Duration first = AdaptiveLibrary.afterStalls(backend).firstLease(TimedLibrary.DEFAULT_TIMEOUT);
     return TimedLibrary.comparison(
             "Needless leader changes, " + backend.title(),
             CHANGES + backend.title(),

@@ -16,7 +16,7 @@ import java.util.List;
 /**
  * A library with a timeout of its own.
  *
- * @param name the peer in reports; unique on one backend
+ * @param name its label in reports; unique on one backend
  * @param timeout of the session or lease
  */
 record TimedLibrary(String name, ElectionLibrary library, Duration timeout) {
@@ -28,7 +28,7 @@ record TimedLibrary(String name, ElectionLibrary library, Duration timeout) {
   private static final String REGISTRY = "JdbcLockRegistry";
 
   /** The default of Primacy, and of Spring Integration's locks in databases. */
-  static final Duration USUAL = Duration.ofSeconds(10);
+  static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(10);
 
   /** Two ticks: no session on an unmodified ZooKeeper server is shorter. */
   static final Duration SHORTEST_SESSION = Duration.ofMillis(2 * ZooKeeperServer.DEFAULT_TICK);
@@ -45,10 +45,10 @@ record TimedLibrary(String name, ElectionLibrary library, Duration timeout) {
     TimedLibrary other =
         backend == Backend.ZOOKEEPER
             ? new TimedLibrary(SHORT_LATCH, named(backend, "LeaderLatch"), SHORTEST_SESSION)
-            : new TimedLibrary(REGISTRY, named(backend, REGISTRY), USUAL);
+            : new TimedLibrary(REGISTRY, named(backend, REGISTRY), DEFAULT_TIMEOUT);
     return List.of(
-        new TimedLibrary(ADAPTIVE, adaptive, USUAL),
-        new TimedLibrary(LONG, primacy, USUAL),
+        new TimedLibrary(ADAPTIVE, adaptive, DEFAULT_TIMEOUT),
+        new TimedLibrary(LONG, primacy, DEFAULT_TIMEOUT),
         new TimedLibrary(SHORT, primacy, SHORTEST_SESSION),
         other);
   }
@@ -60,16 +60,25 @@ record TimedLibrary(String name, ElectionLibrary library, Duration timeout) {
    * @param adaptive the lease of Primacy with an adaptive lease
    */
   static Comparison comparison(String title, String quantity, Backend backend, Lease adaptive) {
-    boolean onZooKeeper = backend == Backend.ZOOKEEPER;
-    Lease same = Lease.of(onZooKeeper ? SHORTEST_SESSION : USUAL);
-    Lease different = Lease.of(onZooKeeper ? USUAL : SHORTEST_SESSION);
+    Lease shortLease = Lease.of(SHORTEST_SESSION);
+    Lease longLease = Lease.of(DEFAULT_TIMEOUT);
+    Row adaptiveRow = Row.uncompared(ADAPTIVE, adaptive).named("Primacy");
+    if (backend == Backend.ZOOKEEPER) {
+      return Comparison.of(
+          title,
+          quantity,
+          Row.ours(SHORT, shortLease).named("Primacy"),
+          Row.rival(SHORT_LATCH, shortLease).named("LeaderLatch"),
+          Row.uncompared(LONG, longLease).named("Primacy"),
+          adaptiveRow);
+    }
     return Comparison.of(
         title,
         quantity,
-        Row.ours(onZooKeeper ? SHORT : LONG, same).named("Primacy"),
-        onZooKeeper ? Row.rival(SHORT_LATCH, same).named("LeaderLatch") : Row.rival(REGISTRY, same),
-        Row.uncompared(onZooKeeper ? LONG : SHORT, different).named("Primacy"),
-        Row.uncompared(ADAPTIVE, adaptive).named("Primacy"));
+        Row.ours(LONG, longLease).named("Primacy"),
+        Row.rival(REGISTRY, longLease),
+        Row.uncompared(SHORT, shortLease).named("Primacy"),
+        adaptiveRow);
   }
 
   private static ElectionLibrary named(Backend backend, String name) {

@@ -78,11 +78,12 @@ public final class AdaptiveLease {
 
     static final String NAME = "calm-week";
 
-    private static final String WORD = "session ";
-    private static final String NOTE = " interruptions=";
+    private static final String SESSION_LINE = "session ";
+    private static final String HISTORY_FIELD = " interruptions=";
 
     /*
      * The longest interruption and the observed time for this week, then the same for last week.
+     * The last field is the age of this week.
      */
     private static final String CALM = "0:604800000:0:0:0";
 
@@ -105,18 +106,18 @@ public final class AdaptiveLease {
     public Integer call() throws InterruptedException {
       NodeConfig node = NodeConfig.read(requireNonNull(config));
       // If the nodes are voters and all are stopped, this process must vote to form a majority.
-      ElectionsConfig user = all.isEmpty() ? node.asVisitor() : node.elections();
+      ElectionsConfig storeConfig = all.isEmpty() ? node.asVisitor() : node.elections();
       long end = System.nanoTime() + LIMIT.toNanos();
       try (ElectionBackend store =
-          user.provider().open(user.backendContext(Environment.system()))) {
-        for (String name : all.isEmpty() ? List.of(user.node()) : all) {
-          changeBy(end, store, new RecordKey("sessions", name), user);
+          storeConfig.provider().open(storeConfig.backendContext(Environment.system()))) {
+        for (String name : all.isEmpty() ? List.of(storeConfig.node()) : all) {
+          retryUntil(end, store, new RecordKey("sessions", name), storeConfig);
         }
         return ExitCode.OK;
       }
     }
 
-    private static void changeBy(
+    private static void retryUntil(
         long end, ElectionBackend store, RecordKey session, ElectionsConfig config)
         throws InterruptedException {
       Optional<String> problem = change(store, session, config);
@@ -153,7 +154,9 @@ public final class AdaptiveLease {
           .lines()
           .map(
               line ->
-                  line.startsWith(WORD) ? line.replaceAll(NOTE + "\\S*", "") + NOTE + CALM : line)
+                  line.startsWith(SESSION_LINE)
+                      ? line.replaceAll(HISTORY_FIELD + "\\S*", "") + HISTORY_FIELD + CALM
+                      : line)
           .collect(Collectors.joining("\n", "", "\n"))
           .getBytes(StandardCharsets.UTF_8);
     }

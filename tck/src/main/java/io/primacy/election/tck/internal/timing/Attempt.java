@@ -29,15 +29,18 @@ public record Attempt(
   }
 
   /**
-   * Whether a slow machine could make a correct store fail like this: a call was late, or a node
-   * lost its lease and the election did not go as the rule expects. A slow machine never excuses a
-   * wrong result from the store.
+   * Whether a slow machine could make a correct store fail like this. Under high load, any failure
+   * of an election rule except a safety violation is inconclusive. A store rule is inconclusive
+   * only if the store was late or a call failed, never after a wrong result.
    */
   public boolean provesNothing(boolean isElectionRule) {
     if (passed() || isUnsafe || !load.isTooHigh()) {
       return false;
     }
+    if (isElectionRule) {
+      return true;
+    }
     boolean isWrongResult = thrown instanceof AssertionError && !(thrown instanceof LateError);
-    return isElectionRule || !(isWrongResult || answersFast);
+    return !isWrongResult && !answersFast;
   }
 }
