@@ -40,13 +40,13 @@ final class BadInputTest extends RefusedVoters<TestVoters> {
   }
 
   @Test
-  void aLogOfAnUnknownMember() throws IOException {
+  void aNodeThatIsNoMemberIsRefused() throws IOException {
     requireRefusal(
         "n9", settings("segment-size", "131072"), "n9 is not in primacy.election.atomix.members");
   }
 
   @Test
-  void twoVotersThatAreWanted() throws Exception {
+  void twoVotersWorkIfExplicitlyAllowed() throws Exception {
     try (TestVoters voters = TestVoters.of("n1", "n2").with("allow-two-voters", "true")) {
       voters.startAll();
       voters.awaitLeader();
@@ -98,7 +98,7 @@ final class BadInputTest extends RefusedVoters<TestVoters> {
   }
 
   @Test
-  void aLogWithoutEntriesWhereThereWereSome() throws Exception {
+  void aMissingLogSegmentIsRefused() throws Exception {
     try (TestVoters voters = written()) {
       Files.delete(voters.directory("n1").resolve("log/election-1.log"));
 
@@ -119,7 +119,7 @@ final class BadInputTest extends RefusedVoters<TestVoters> {
   }
 
   @Test
-  void peersThatAreNotThere() throws IOException {
+  void aReadFailsWhileThePeersAreMissing() throws IOException {
     try (ElectionBackend alone = TestVoters.open("n1", withoutPeers(), Duration.ofMillis(700))) {
       BackendException refused =
           (BackendException)

@@ -32,7 +32,7 @@ final class LoginTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"sslkey", "sslcert", "sslrootcert"})
-  void aFileThatIsNoKeyIsNotRead(String option, @TempDir Path directory) throws IOException {
+  void anOversizedTlsFileIsRefused(String option, @TempDir Path directory) throws IOException {
     Path image = directory.resolve("disk.img");
     try (RandomAccessFile file = new RandomAccessFile(image.toFile(), "rw")) {
       file.setLength(100_000_000);

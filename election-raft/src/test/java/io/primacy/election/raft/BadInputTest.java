@@ -46,7 +46,7 @@ final class BadInputTest extends RefusedVoters<TestVoters> {
   }
 
   @Test
-  void twoVotersThatAreWanted() throws Exception {
+  void twoVotersWorkIfExplicitlyAllowed() throws Exception {
     try (TestVoters voters = TestVoters.of("n1", "n2").with("allow-two-voters", "true")) {
       voters.startAll();
       voters.awaitLeader();
@@ -115,7 +115,7 @@ final class BadInputTest extends RefusedVoters<TestVoters> {
   }
 
   @Test
-  void peersThatAreNotThere() throws IOException {
+  void aReadFailsWhileThePeersAreMissing() throws IOException {
     try (ElectionBackend alone = TestVoters.open("n1", withoutPeers(), Duration.ofMillis(700))) {
       BackendException refused =
           (BackendException)

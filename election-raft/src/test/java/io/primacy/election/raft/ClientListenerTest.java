@@ -10,9 +10,9 @@ import org.junit.jupiter.api.Test;
 
 final class ClientListenerTest {
 
-  /* Otherwise, the voter's next attempt would find it listening, and nothing would accept clients. */
+  /* If the port stayed bound, the next attempt would assume that clients are being accepted. */
   @Test
-  void withoutAThreadThePortIsNotKept() {
+  void thePortIsReleasedIfTheAcceptThreadCannotStart() {
     int port = FreePorts.one();
     try (ThreadShortage shortage = new ThreadShortage();
         ClientListener listener = new ClientListener(port, "test", null, null)) {

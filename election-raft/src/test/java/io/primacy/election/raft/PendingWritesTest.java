@@ -19,7 +19,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import org.junit.jupiter.api.Test;
 
-/** What becomes of writes on their way to the leader, which is played by a list. */
+/** Resending of writes. A list stands in for the leader. */
 final class PendingWritesTest {
 
   private static final RequestId FIRST = new RequestId(7, 1);
@@ -30,28 +30,28 @@ final class PendingWritesTest {
   private final PendingWrites writes = new PendingWrites(this::receive, new AtOnce(), barriers);
 
   @Test
-  void oneThatGotLostIsSentAgain() {
+  void aWriteThatGotLostIsSentAgain() {
     CompletableFuture<WriteResult> answer = write();
     barriers.send();
 
     writes.sendLost(1);
 
-    assertEquals(List.of(FIRST, new RequestId(1, -1), FIRST), received);
+    assertEquals(List.of(FIRST, barrier(1), FIRST), received);
     assertFalse(answer.isDone());
   }
 
   @Test
-  void oneThatMayStillArriveIsNotSentAgain() {
+  void aWriteThatMayStillArriveIsNotSentAgain() {
     barriers.send();
     write();
 
     writes.sendLost(1);
 
-    assertEquals(List.of(new RequestId(1, -1), FIRST), received);
+    assertEquals(List.of(barrier(1), FIRST), received);
   }
 
   @Test
-  void oneThatWasSentAgainIsNotLostBeforeTheNextBarrierSaysSo() {
+  void aWriteThatWasSentAgainIsNotLostBeforeTheNextBarrierSaysSo() {
     write();
     barriers.send();
     writes.sendLost(1);
@@ -62,7 +62,7 @@ final class PendingWritesTest {
 
     barriers.send();
     writes.sendLost(2);
-    assertEquals(List.of(new RequestId(1, -2), FIRST), received);
+    assertEquals(List.of(barrier(2), FIRST), received);
   }
 
   @Test
@@ -73,7 +73,7 @@ final class PendingWritesTest {
 
     writes.sendLost(1);
 
-    assertEquals(List.of(FIRST, new RequestId(1, -1)), received);
+    assertEquals(List.of(FIRST, barrier(1)), received);
   }
 
   @Test
@@ -86,11 +86,11 @@ final class PendingWritesTest {
     writes.sendLost(1);
 
     assertEquals(applied, answer.join());
-    assertEquals(List.of(FIRST, new RequestId(1, -1)), received);
+    assertEquals(List.of(FIRST, barrier(1)), received);
   }
 
   @Test
-  void oneThatFoundNoLeaderIsSentOnceThereIsOne() {
+  void aWriteThatFoundNoLeaderIsSentOnceThereIsOne() {
     reachable = false;
     write();
     writes.sendLost(1);
@@ -105,7 +105,7 @@ final class PendingWritesTest {
   }
 
   @Test
-  void oneThatASnapshotMayHideIsUnknownAndNotSentAgain() {
+  void aWriteThatASnapshotMayHideIsUnknownAndNotSentAgain() {
     CompletableFuture<WriteResult> answer = write();
     barriers.send();
 
@@ -114,11 +114,11 @@ final class PendingWritesTest {
 
     CompletionException unknown = assertThrows(CompletionException.class, answer::join);
     assertEquals(BackendException.class, unknown.getCause().getClass());
-    assertEquals(List.of(FIRST, new RequestId(1, -1)), received);
+    assertEquals(List.of(FIRST, barrier(1)), received);
   }
 
   @Test
-  void allThatASnapshotMayHideFailWithOneException() {
+  void allWritesThatASnapshotMayHideFailWithOneException() {
     CompletableFuture<WriteResult> first = write();
     CompletableFuture<WriteResult> second =
         writes.write(Command.write(new RequestId(8, 1), "y", 0, new byte[] {1}), true);
@@ -130,7 +130,7 @@ final class PendingWritesTest {
   }
 
   @Test
-  void oneThatWasNotSentIsNotHiddenByASnapshot() {
+  void aWriteThatWasNotSentIsNotHiddenByASnapshot() {
     reachable = false;
     CompletableFuture<WriteResult> answer = write();
 
@@ -140,7 +140,7 @@ final class PendingWritesTest {
   }
 
   @Test
-  void ofMuchThatClientsWriteOnlyAPartIsOnItsWayAtOnce() {
+  void clientWritesInFlightAreLimitedBySize() {
     List<CompletableFuture<WriteResult>> answers = new ArrayList<>();
     for (int i = 0; i < 10; i++) {
       RequestId id = new RequestId(8, i);
@@ -161,6 +161,11 @@ final class PendingWritesTest {
 
   private CompletableFuture<WriteResult> write() {
     return writes.write(Command.write(FIRST, "x", 0, new byte[] {1}), false);
+  }
+
+  /* Barriers have negative numbers, so that their ids differ from those of writes. */
+  private static RequestId barrier(int number) {
+    return new RequestId(1, -number);
   }
 
   private boolean receive(Command command) {
