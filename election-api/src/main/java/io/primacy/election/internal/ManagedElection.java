@@ -12,7 +12,7 @@ public interface ManagedElection {
    * Sets what applies on top of every candidacy that the application chooses, such as the veto of a
    * health check.
    *
-   * @param adjustment a pure function that never throws, because it runs on the event loop
+   * @param adjustment a quick function that never throws, because it runs on the event loop
    */
   void adjust(UnaryOperator<Candidacy> adjustment);
 

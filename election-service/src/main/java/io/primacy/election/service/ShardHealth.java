@@ -14,10 +14,12 @@ import java.util.TreeMap;
 final class ShardHealth {
 
   private final Optional<Administration> node;
+  private final AttributeLimitWarning warning;
   private final Map<String, String> failures = new TreeMap<>(); // Guarded by this.
 
   ShardHealth(Elections elections) {
     this.node = Internals.find(elections);
+    this.warning = new AttributeLimitWarning(elections, "a shard group");
   }
 
   synchronized void reject(String check, String reason) {
@@ -31,6 +33,6 @@ final class ShardHealth {
   }
 
   private void publish() {
-    node.ifPresent(own -> own.adjustShardGroups(CandidacyController.publishing(failures)));
+    node.ifPresent(own -> own.adjustShardGroups(CandidacyController.publishing(failures, warning)));
   }
 }

@@ -11,13 +11,17 @@ import io.primacy.election.Contender;
 import io.primacy.election.ElectionView;
 import io.primacy.election.ElectionView.Candidate;
 import io.primacy.election.Elections;
+import io.primacy.election.internal.Internals;
 import io.primacy.election.tck.sim.SimulatedStore;
 import io.primacy.election.tck.sim.VirtualTime;
+import io.primacy.testing.LogCapture;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
+import java.util.logging.Level;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -64,6 +68,33 @@ class CandidacyControllerTest {
     time.advance(SOON);
     assertThat(n1.election("ledger").leadership()).isPresent();
     assertEquals(Map.of(), candidate("n1").attributes());
+  }
+
+  @Test
+  void attributesThatDoNotFitCauseOneWarning() {
+    Map<String, String> own = new TreeMap<>();
+    for (int i = 0; i < 16; i++) {
+      own.put("key" + i, "value");
+    }
+    try (LogCapture log = LogCapture.of(Level.WARNING, ElectionService.class)) {
+      first.configure(Candidacy.plain().withAttributes(own));
+      first.campaign(Contender.withoutWork());
+      time.advance(SOON);
+      Internals.log(n1).flush();
+      assertThat(log.messages()).isEmpty();
+
+      first.reject("disk", "full");
+      first.boost("database", 5);
+      time.advance(SOON);
+      Internals.log(n1).flush();
+
+      assertThat(log.messages())
+          .singleElement()
+          .asString()
+          .contains("attribute 'health' in election 'ledger'", "at most 16");
+      assertEquals(own, candidate("n1").attributes());
+      assertFalse(candidate("n1").eligible());
+    }
   }
 
   @Test
