@@ -12,6 +12,7 @@ import org.jgroups.Message;
 import org.jgroups.View;
 import org.jgroups.protocols.raft.ELECTION2;
 import org.jgroups.protocols.raft.RaftHeader;
+import org.jgroups.protocols.raft.election.BaseElection;
 import org.jgroups.protocols.raft.election.LeaderElected;
 import org.jgroups.protocols.raft.election.VoteRequest;
 import org.jgroups.protocols.raft.election.VoteResponse;
@@ -189,6 +190,34 @@ final class SafeElection extends ELECTION2 {
       if (safe.members().contains(voter) && !voter.equals(safe.raftId())) {
         terms.answeredBy(voter);
       }
+    }
+  }
+
+  /*
+   * The library marks its voting thread as running before it starts the thread. If the process is
+   * out of threads, the mark would stay, and this coordinator would never hold an election again.
+   */
+  @Override
+  public synchronized BaseElection startVotingThread() {
+    try {
+      return super.startVotingThread();
+    } catch (OutOfMemoryError noThread) {
+      markVotingThreadStopped();
+      LOG.log(
+          Level.WARNING,
+          "The voter %s cannot begin an election, because no thread can be created; trying again"
+              .formatted(safe.raftId()));
+      return this;
+    }
+  }
+
+  /* Only a round of voting can clear the mark. If interrupted, it consumes the interrupt and ends. */
+  private void markVotingThreadStopped() {
+    boolean wasInterrupted = Thread.currentThread().isInterrupted();
+    Thread.currentThread().interrupt();
+    super.runVotingProcess();
+    if (wasInterrupted) {
+      Thread.currentThread().interrupt();
     }
   }
 
