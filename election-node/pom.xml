@@ -151,6 +151,26 @@
           </execution>
         </executions>
       </plugin>
+      <!-- The next plugin silently skips a store that has not been built. The profiles list the folders. -->
+      <plugin>
+        <artifactId>maven-enforcer-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>stores-are-built</id>
+            <phase>process-classes</phase>
+            <goals>
+              <goal>enforce</goal>
+            </goals>
+            <configuration>
+              <rules>
+                <requireFilesExist>
+                  <message>The node's stores have not been built. Add -am, as in: ./mvnw -pl election-node -am package</message>
+                </requireFilesExist>
+              </rules>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
       <!-- Runs before the tests, so that they load the backends just as the program does. The profiles select
            the backends. -->
       <plugin>
@@ -272,6 +292,28 @@
       <build>
         <plugins>
           <plugin>
+            <artifactId>maven-enforcer-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>stores-are-built</id>
+                <configuration>
+                  <rules>
+                    <requireFilesExist>
+                      <files>
+                        <file>${project.basedir}/../election-zookeeper/target/backend</file>
+                        <file>${project.basedir}/../election-mysql/target/backend</file>
+                        <file>${project.basedir}/../election-postgres/target/backend</file>
+                        <file>${project.basedir}/../election-kubernetes/target/backend</file>
+                        <file>${project.basedir}/../election-raft/target/backend</file>
+                        <file>${project.basedir}/../election-atomix/target/backend</file>
+                      </files>
+                    </requireFilesExist>
+                  </rules>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
             <artifactId>maven-resources-plugin</artifactId>
             <executions>
               <execution>
@@ -335,6 +377,23 @@
       </dependencies>
       <build>
         <plugins>
+          <plugin>
+            <artifactId>maven-enforcer-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>stores-are-built</id>
+                <configuration>
+                  <rules>
+                    <requireFilesExist>
+                      <files>
+                        <file>${project.basedir}/../election-${only.store}/target/backend</file>
+                      </files>
+                    </requireFilesExist>
+                  </rules>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
           <plugin>
             <artifactId>maven-resources-plugin</artifactId>
             <executions>
