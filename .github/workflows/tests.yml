@@ -71,3 +71,15 @@ jobs:
           java-version: 17
           cache: maven
       - run: ./mvnw test -am -pl ${{ matrix.module }} -Dtest='${{ matrix.test }}'
+
+  sql:
+    runs-on: ubuntu-latest
+    timeout-minutes: 60
+    steps:
+      - uses: actions/checkout@v5
+      - uses: actions/setup-java@v5
+        with:
+          distribution: temurin
+          java-version: 17
+          cache: maven
+      - run: ./mvnw verify -Dservice -am -pl integrations/fence-jdbc,election-postgres,election-mysql
