@@ -97,7 +97,8 @@ final class LockBucket implements RecordClient.Listener<LockRecord> {
 
   /** Calls back later, when the record has no claim of the request and cannot get one. */
   void remove(LockRequest request, Runnable done) {
-    withdrawals.add(new Withdrawal(entries.remove(request).claimRequest().id(), done));
+    withdrawals.add(
+        new Withdrawal(requireNonNull(entries.remove(request)).claimRequest().id(), done));
     decideSoon();
   }
 
