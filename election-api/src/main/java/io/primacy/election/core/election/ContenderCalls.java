@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Calls a contender: {@code granted}, then {@code revoked}, once for each leadership, in order and
- * never at the same time. The event loop and the guard of the lease submit the calls, and threads
+ * never at the same time. The event loop and the {@code LeaseGuard} submit the calls, and threads
  * for user code run them.
  */
 final class ContenderCalls {
@@ -22,7 +22,9 @@ final class ContenderCalls {
   private final Executor threads;
   private final Serial serial;
   private final LogWriter log;
-  private @Nullable HeldLeadership granted; // Until revoked. Confined to the serial executor.
+
+  /** The leadership that was granted and is not yet revoked. Confined to the serial executor. */
+  private @Nullable HeldLeadership granted;
 
   ContenderCalls(Executor threads, LogWriter log) {
     this.threads = threads;
@@ -38,7 +40,8 @@ final class ContenderCalls {
   void grant(HeldLeadership leadership, Consumer<Boolean> result) {
     serial.execute(
         () -> {
-          // Asks the lease too, because after a freeze this thread can run before the event loop.
+          // isHeld() also checks the lease, which matters after a freeze: this thread can then run
+          // before the event loop has ended the leadership.
           if (!leadership.isHeld() || !leadership.takeGrant()) {
             return;
           }
@@ -61,7 +64,7 @@ final class ContenderCalls {
   /**
    * Calls {@code revoked} if {@code granted} was called for this leadership.
    *
-   * @param finished runs after that in any case
+   * @param finished runs afterwards, whether or not {@code revoked} was called
    */
   void revoke(HeldLeadership leadership, EndReason reason, Runnable finished) {
     serial.execute(
@@ -106,11 +109,14 @@ final class ContenderCalls {
     }
   }
 
-  /* If an error escaped here, the node would keep leading without its work. */
+  /*
+   * Records why the start failed. Must not throw, or the node would keep leading without its work.
+   */
   private static void noteFailure(HeldLeadership leadership, Throwable thrown) {
     try {
       leadership.startFailed(FailureText.of(thrown));
-    } catch (OutOfMemoryError | LinkageError e) { // The former can leave a class uninitialized.
+      // A lack of memory can leave a class uninitialized, which later causes a LinkageError.
+    } catch (OutOfMemoryError | LinkageError e) {
       leadership.startFailed(NO_MEMORY);
     }
   }

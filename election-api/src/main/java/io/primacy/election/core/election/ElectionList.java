@@ -19,11 +19,12 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * The record that names all elections of the namespace, because not every store can list its
- * records. It is only for display: no decision depends on it. Confined to the event loop.
+ * Maintains the record that names all elections of the namespace, because not every store can list
+ * its records. The record is only for display: no decision depends on it. Confined to the event
+ * loop.
  *
- * <p>Each node adds the elections in which it is a candidate, and repeats this every hour. So an
- * operator can delete the record to remove old names.
+ * <p>Each node adds the elections in which it is a candidate, and repeats this every hour. An
+ * operator can therefore delete the record to remove old names.
  */
 public final class ElectionList {
 
@@ -84,6 +85,7 @@ public final class ElectionList {
         });
   }
 
+  /** Returns the stored names plus as many local names as fit, or empty if none is added. */
   private Optional<Set<String>> withOwn(Optional<Set<String>> present) {
     Set<String> before = present.orElse(Set.of());
     Set<String> names = new TreeSet<>(before);
@@ -107,7 +109,7 @@ public final class ElectionList {
     return text.toBytes();
   }
 
-  /** An unreadable record counts as empty, so that the next node replaces it. */
+  /** Decodes the names. An unreadable record counts as empty, so that the next node replaces it. */
   private static Set<String> decode(byte[] bytes) {
     Set<String> names = new TreeSet<>();
     try {

@@ -47,14 +47,16 @@ import java.util.function.Function;
  * <p>Each write is conditional on the version of the record that the decision is based on, so it
  * fails if anything has changed. A node that finds itself named as the leader of a new epoch begins
  * to lead. If it cannot lead that epoch, it transfers the election to another candidate, claims a
- * new epoch for itself, or releases the election.
+ * new epoch for itself, or releases the election. The node that the record names is the
+ * <em>holder</em>, whether or not it actually leads.
  *
  * @param safety the checks that the safety proof relies on
  * @param peers what this process has observed about each other node
  * @param self this node, while its session is open
  * @param closing whether the application is closing its elections
- * @param now on the monotonic clock
- * @param wallMillis for the history, the end of pauses, and the hourly limit of failbacks
+ * @param now the current time in nanoseconds on the monotonic clock
+ * @param wallMillis the current wall-clock time, for the history, the end of pauses, and the hourly
+ *     limit of failbacks
  */
 public record ElectionRules(
     Timing timing,
@@ -66,26 +68,25 @@ public record ElectionRules(
     long wallMillis) {
 
   /**
-   * How many other members of a shard group a member watches. If all watched all, the number of
-   * reads would grow with the square of the group's size. Only the leader watches all candidates.
+   * How many other members of a shard group a member watches. If every member watched all the
+   * others, the number of reads would grow with the square of the group's size. Only the leader
+   * watches all candidates.
    */
   private static final int WATCHED_BY_MEMBERS = 16;
 
   /**
-   * The most sessions to close at once: enough to keep up with many crashes on a slow store, but
-   * too few to delay a renewal.
+   * The maximum number of sessions to close at once: enough to keep up with many crashes on a slow
+   * store, but too few to delay a renewal.
    */
   private static final int CLOSED_AT_ONCE = 32;
 
   /**
-   * This many candidates each get a full head start. If none of them claims the election, many
-   * nodes must have crashed.
+   * How many candidates at the front of the line each get a full head start (the stagger). If none
+   * of them claims the election, many nodes must have crashed.
    */
   private static final int FULL_HEAD_STARTS = 16;
 
-  /**
-   * Beyond those, a candidate gets only this fraction of a head start over others of the same rank.
-   */
+  /** Divides the head start that any later candidate gets over the next one of the same rank. */
   private static final int PART_OF_HEAD_START = 64;
 
   /** What to do next. */
@@ -184,12 +185,13 @@ public record ElectionRules(
     }
     boolean named = record.namesAsLeader(me.node(), me.incarnation());
     if (state.isBehindLast(record) && (named || isCandidate(state))) {
-      // The leader of the lost epoch may not have noticed yet, just as after a deletion.
+      // The record has gone back to an older epoch. The leader of the lost epoch may not have
+      // noticed yet, so make all candidates wait, just as after a deletion.
       return write(state, record.caughtUpWith(state.lastRecord().orElseThrow(), me.leaseMillis()));
     }
     if (named) {
-      // This also applies after this node has led. Its epoch is then used up, so it passes the
-      // election on.
+      // The record also names this node just after its leadership has ended. The epoch is then used
+      // up, so the node passes the election on.
       return mayBeginToLead(state, record)
           ? new Decision.Lead(record.epoch())
           : transfer(state, record, me);
@@ -233,7 +235,7 @@ public record ElectionRules(
 
   // ---- Joining and leaving
 
-  /** If this node knew a record that was deleted, the new one continues with that content. */
+  /** Creates the missing record, from its last known content if it was deleted. */
   private Decision create(ElectionState state, Self me) {
     ElectionRecord initial =
         state
@@ -311,8 +313,8 @@ public record ElectionRules(
   }
 
   /**
-   * Whether this process was the last leader and has not given up the election. If it leads again,
-   * the leader does not change, so a pause does not prevent that.
+   * Returns whether this process was the last leader and has not given up the election. If it leads
+   * again, the leader does not change, so a pause does not prevent that.
    */
   private boolean wasLeading(ElectionState state, ElectionRecord record, Self me) {
     if (record.holder().isPresent()) {
@@ -320,7 +322,7 @@ public record ElectionRules(
       return holder.node().equals(me.node())
           && safety.isOfThisProcess(holder.incarnation(), me.unbrokenSince());
     }
-    // A release after failed work does not give up the election, because nobody has decided that.
+    // A release after failed work was not deliberate, so it does not count as giving up.
     boolean failed = state.leadership().phase() == ElectionState.LeadershipState.Phase.FAILED;
     // After a deletion, a restore or a recovery, only the history shows the last leader.
     return safety.isOfThisProcess(state.leadership().incarnation(), me.unbrokenSince())
@@ -363,8 +365,9 @@ public record ElectionRules(
   }
 
   /**
-   * Each candidate lets better ones go first. Far down the line, candidates of the same rank follow
-   * each other quickly, so that hundreds of dead ones delay the next leader only by seconds.
+   * Returns how many nanoseconds this node waits so that better candidates can claim first. Far
+   * down the line, candidates of the same rank follow each other quickly, so that hundreds of dead
+   * ones delay the next leader only by seconds.
    */
   private long headStartOfOthers(ElectionRecord record, Self me) {
     List<Candidate> line =
@@ -381,7 +384,10 @@ public record ElectionRules(
     return total;
   }
 
-  /** If the record was recreated, everyone waits until any earlier leader must have noticed. */
+  /**
+   * Returns how many extra nanoseconds every candidate waits if the record was recreated, so that
+   * any earlier leader has noticed the loss.
+   */
   private long recreationWait(ElectionRecord record) {
     return record.recreationWaitMillis() > 0
         ? timing.patience(Duration.ofMillis(record.recreationWaitMillis())).toNanos()
@@ -430,17 +436,17 @@ public record ElectionRules(
   }
 
   /**
-   * A leader does not remove a dead candidate at once. The node may have led other elections, and
-   * the writes of their new leaders are more urgent.
+   * Returns when the leader may remove a dead candidate from the record. The removal is delayed
+   * because the dead node may have led other elections, whose new leaders have more urgent writes.
    */
   private long removableAt(Candidate gone) {
     return peer(gone.node()).versionSince() + timing.renewEvery().toNanos() / 4;
   }
 
   /**
-   * A leader confirms a requested handover at once. If its predecessor just left, nobody waits for
-   * the confirmation. This node may be taking over many elections, and those writes are more
-   * urgent.
+   * Returns when the leader should confirm in the record that it has taken over. It confirms a
+   * requested handover at once. If its predecessor simply left, nobody waits for the confirmation,
+   * which is delayed because this node may have many other elections to take over first.
    */
   private long confirmAt(ElectionState state, ElectionRecord record) {
     boolean requested =
@@ -456,9 +462,9 @@ public record ElectionRules(
   }
 
   /**
-   * The record as the leader wants it to be: with its own candidacy, its confirmation, an answer to
-   * the pending request, and without candidates that are proven gone. Then no node waits for a dead
-   * candidate.
+   * Returns the record as the leader wants it to be: with its own candidacy, its confirmation, an
+   * answer to the pending request, and without candidates that are proven gone, so that no node
+   * waits for a dead candidate.
    */
   private ElectionRecord current(ElectionState state, ElectionRecord record, Self me) {
     ElectionRecord current =
@@ -475,7 +481,8 @@ public record ElectionRules(
             .filter(other -> status(other, me) instanceof Peer.Status.Gone)
             .toList();
     if (gone.stream().anyMatch(other -> now - removableAt(other) >= 0)) {
-      // All in one write, because every candidate reads the record after each change.
+      // Remove all dead candidates in one write, because every candidate reads the record after
+      // each change.
       current = current.withoutCandidates(Set.copyOf(gone)::contains);
     }
     boolean confirms = now - confirmAt(state, record) >= 0 || !current.equals(record);
@@ -519,9 +526,9 @@ public record ElectionRules(
   }
 
   /**
-   * The requested successor if it is known to be alive; else this node if it wants to lead; else
-   * the best other candidate if it is known to be alive. Otherwise there is none, and the
-   * candidates claim the election.
+   * Chooses the next leader: the requested successor if it is known to be alive; else this node if
+   * it wants to lead; else the best other candidate if it is known to be alive. Otherwise there is
+   * none, and the candidates claim the election.
    */
   private Optional<Candidate> successor(ElectionState state, ElectionRecord base, Self me) {
     Optional<Candidate> requested =
@@ -556,14 +563,15 @@ public record ElectionRules(
   // ---- Queries that other classes also use
 
   /**
-   * Whether this process neither leads nor is a candidate, and no pending write can change that.
+   * Returns whether this process neither leads nor is a candidate, and no pending write can change
+   * that.
    */
   public boolean isOut(ElectionState state) {
     if (state.isLeader()) {
       return false;
     }
     if (self.isEmpty()) {
-      return true; // A pending write names an incarnation that has ended.
+      return true; // Any pending write names a session that has ended, so it is harmless.
     }
     if (state.pendingWrite().isPresent()) {
       return false;
@@ -578,7 +586,7 @@ public record ElectionRules(
         .isEmpty();
   }
 
-  /** Whether the record contains this node's candidacy as it is wanted now. */
+  /** Returns whether the record contains this node's candidacy as it is wanted now. */
   public boolean isRecorded(ElectionState state) {
     if (state.candidacy().isEmpty() || self.isEmpty() || state.record().isEmpty()) {
       return false;
@@ -589,7 +597,10 @@ public record ElectionRules(
         .isPresent();
   }
 
-  /** Whether the record no longer names this process as the leader of an epoch it has given up. */
+  /**
+   * Returns whether the record no longer names this process as the leader of an epoch it has given
+   * up.
+   */
   public boolean hasMovedOn(ElectionState state) {
     return self.isEmpty()
         || state
@@ -600,7 +611,8 @@ public record ElectionRules(
   }
 
   /**
-   * The nodes whose sessions matter now: the leader, or for a leader the other candidates.
+   * Returns the nodes whose sessions this node must watch. A standby watches the leader, and the
+   * leader watches the other candidates.
    *
    * @param members whether a candidate that does not lead also watches the other candidates
    */
@@ -630,10 +642,10 @@ public record ElectionRules(
   }
 
   /**
-   * Until when an operator's pause prevents changes of leader that concern one of these nodes;
-   * empty if there is no pause. A pause ends at its time on the wall clock, or when this process
-   * has seen it for its whole length. So a wrong wall clock can end it early, or extend it on a
-   * node that has started during the pause.
+   * Returns the monotonic time until which an operator's pause prevents changes of leader that
+   * concern one of these nodes; empty if there is no pause. A pause ends at its time on the wall
+   * clock, or when this process has seen it for its whole length. So a wrong wall clock can end it
+   * early, or extend it on a node that has started during the pause.
    */
   OptionalLong pauseEnds(ElectionState state, ElectionRecord record, Set<String> nodes) {
     return nodes.stream()
@@ -676,7 +688,7 @@ public record ElectionRules(
         candidacy.attributes());
   }
 
-  /** The recorded candidacy of this node, of this incarnation or an earlier one. */
+  /** Returns the recorded candidacy of this node, from this incarnation or an earlier one. */
   private static Optional<Candidate> recorded(ElectionRecord record, Self me) {
     return record
         .candidate(me.node())
@@ -696,7 +708,7 @@ public record ElectionRules(
         new Holder(candidate.node(), candidate.incarnation(), candidate.leaseMillis()), me);
   }
 
-  /** Whether a node may still act as the holder of an election or a lock. */
+  /** Determines whether a node may still act as the holder of an election or a lock. */
   public Peer.Status status(Holder holder, Self me) {
     if (!holder.node().equals(me.node())) {
       return peer(holder.node()).status(holder, safety, timing, now);
@@ -705,8 +717,9 @@ public record ElectionRules(
       // Another process has taken over this node's session; the next renewal detects it.
       return new Peer.Status.PossiblyLeading(Timer.NEVER, false);
     }
-    // An earlier session of this node. The present one proves that it has ended, unless the session
-    // record was deleted in between: then the earlier process may lead until its lease has expired.
+    // The holder is an earlier session of this node. The current session proves that the earlier
+    // one has ended, unless the session record was deleted in between: then the earlier process may
+    // lead until its lease has expired.
     long until =
         me.firstIncarnation() <= holder.incarnation()
             ? now

@@ -25,7 +25,7 @@ import java.util.function.Consumer;
  *
  * @param candidacy the terms on which this node is a candidate; empty if it is not one
  * @param seen whether the record was read since this node began to follow it
- * @param version of the record, 0 while it is absent
+ * @param version the version of the record, 0 while it is absent
  * @param record the content, if there is any
  * @param lastRecord the last content with the highest epoch, in case somebody deletes the record or
  *     writes back an old copy
@@ -83,9 +83,9 @@ record ElectionState(
   /**
    * What this process leads, or has led last.
    *
-   * @param epoch of that leadership, 0 before the first
-   * @param incarnation of this node in that leadership, 0 before the first
-   * @param since when it began to lead it, on the monotonic clock
+   * @param epoch the epoch of that leadership, 0 before the first
+   * @param incarnation the incarnation of this node in that leadership, 0 before the first
+   * @param since when that leadership began, on the monotonic clock
    */
   record LeadershipState(Phase phase, long epoch, long incarnation, long since) {
 
@@ -105,7 +105,10 @@ record ElectionState(
     }
   }
 
-  /** An election without a leader: after this epoch, and after this holder if it is gone. */
+  /**
+   * A period without a leader, identified by the last epoch and by the dead leader if the record
+   * still names one.
+   */
   record Vacancy(long epoch, Optional<Holder> gone, long since) {
 
     boolean concerns(ElectionRecord election) {
@@ -124,9 +127,9 @@ record ElectionState(
   /**
    * How to pass leadership on after the work of this process has stopped.
    *
-   * @param cause for the history, see {@link ElectionRecord.Cause}
-   * @param target the requested next leader; if it is empty or cannot take over, this node follows
-   *     if it wants to lead, otherwise the best other candidate
+   * @param cause the cause to record in the history, see {@link ElectionRecord.Cause}
+   * @param target the requested next leader; if it is empty or cannot take over, this node leads
+   *     again if it wants to lead, otherwise the best other candidate
    * @param by the operator who requested it, if there is one
    * @param request the id of the request in the record that this answers, if there is one
    * @param late whether the work did not stop within the drain limit
@@ -142,7 +145,9 @@ record ElectionState(
       this(cause, target, by, Optional.empty(), false);
     }
 
-    /** The answer to the pending request in a record when leadership passes to a node. */
+    /**
+     * Returns the outcome of the record's pending request if the leadership passes to that node.
+     */
     HandoverOutcome answer(Optional<HandoverRequest> open, String next) {
       boolean requested = request.isPresent() && request.equals(open.map(HandoverRequest::id));
       boolean other = cause.equals(Cause.HANDOVER) && !target.equals(Optional.of(next));
@@ -161,7 +166,9 @@ record ElectionState(
     return leadership.phase() == LeadershipState.Phase.STOPPING;
   }
 
-  /** The state after a read, a successful write, or a conflict that returned this content. */
+  /**
+   * Returns the state after a read, a successful write, or a conflict that returned this content.
+   */
   ElectionState withRecord(long newVersion, Optional<ElectionRecord> content, long now) {
     boolean settled = pendingWrite.isPresent() && newVersion > pendingWrite.getAsLong();
     Map<Directive, Long> seenPauses = new HashMap<>();
@@ -185,7 +192,8 @@ record ElectionState(
   }
 
   /**
-   * A deletion may hide a leader that this process has missed, so earlier waiting does not count.
+   * Returns whether the wait before a claim must start over, as it must after a deletion of the
+   * record. A deletion may hide a leader that this process has missed.
    */
   private boolean restartsWait(Optional<ElectionRecord> content) {
     return !content
@@ -193,12 +201,12 @@ record ElectionState(
         .equals(record.map(ElectionRecord::recreationWaitMillis));
   }
 
-  /** Whether this content has an earlier epoch than this process has seen. */
+  /** Returns whether this content has an earlier epoch than this process has seen. */
   boolean isBehindLast(ElectionRecord content) {
     return lastRecord.filter(content::isBehind).isPresent();
   }
 
-  /** A time from an earlier epoch belongs to an earlier leader, so it is reset. */
+  /** Returns since when there has been no leader, ignoring a time noted in another epoch. */
   private OptionalLong leaderlessSince(Optional<ElectionRecord> content, long now) {
     boolean sameEpoch =
         content.map(ElectionRecord::epoch).equals(record.map(ElectionRecord::epoch));
@@ -213,7 +221,7 @@ record ElectionState(
     return wanted.equals(candidacy) ? this : with(draft -> draft.candidacy = wanted);
   }
 
-  /** This process begins to lead. */
+  /** Returns the state in which this process leads the epoch. */
   ElectionState leading(long epoch, long incarnation, long now) {
     return with(
         draft -> {
@@ -226,7 +234,7 @@ record ElectionState(
         });
   }
 
-  /** The leadership begins to end, see {@link LeadershipState.Phase#STOPPING}. */
+  /** Returns the state in which the leadership is {@link LeadershipState.Phase#STOPPING}. */
   ElectionState stopping(EndReason reason) {
     return with(
         draft -> {
@@ -236,7 +244,8 @@ record ElectionState(
   }
 
   /**
-   * This process no longer leads. {@link #transfer} stays until the record shows the next leader.
+   * Returns the state after the leadership has ended. {@link #transfer} stays until the record
+   * shows the next leader.
    */
   ElectionState ended(long now) {
     return with(
@@ -258,7 +267,7 @@ record ElectionState(
         });
   }
 
-  /** User code did not stop within the drain limit. */
+  /** Marks the planned transfer as late, because user code did not stop within the drain limit. */
   ElectionState late() {
     return with(
         draft ->
@@ -266,7 +275,7 @@ record ElectionState(
                 transfer.map(t -> new Transfer(t.cause(), t.target(), t.by(), t.request(), true)));
   }
 
-  /** This process never leads that epoch, or a lower one, from now on. */
+  /** Marks the epoch as used, so that this process never leads it or a lower one from now on. */
   ElectionState withUsedEpoch(long epoch) {
     return epoch <= usedEpoch ? this : with(draft -> draft.usedEpoch = epoch);
   }
@@ -275,14 +284,14 @@ record ElectionState(
     return with(draft -> draft.floor = Math.max(floor, token));
   }
 
-  /** A changed copy of this state. */
+  /** Returns a changed copy of this state. */
   ElectionState with(Consumer<Draft> change) {
     Draft draft = new Draft(this);
     change.accept(draft);
     return draft.toState();
   }
 
-  /** A state while it is being changed. */
+  /** A mutable copy of the state, for {@link ElectionState#with}. */
   static final class Draft {
 
     Optional<Candidacy> candidacy;

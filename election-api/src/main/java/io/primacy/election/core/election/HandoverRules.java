@@ -23,7 +23,7 @@ import java.util.Set;
  * <p>A request waits until the next leader is seen to renew its session. Then the work of this
  * leader stops. The handover is complete when the record shows that the next leader has confirmed.
  *
- * @param rules of the election, which include what this node knows about the others
+ * @param rules the rules of the election, which include what this node knows about the others
  */
 record HandoverRules(ElectionRules rules) {
 
@@ -32,12 +32,12 @@ record HandoverRules(ElectionRules rules) {
 
     HandoverRequest request();
 
-    /** The record was read after the request. */
+    /** Returns this stage, noting that the record has been read since the request. */
     default Handover withFreshRecord() {
       return this;
     }
 
-    /** The work of this leader did not stop within the drain limit. */
+    /** Returns this stage, noting that the leader's work did not stop within the drain limit. */
     default Handover withLateWork() {
       return this;
     }
@@ -67,7 +67,7 @@ record HandoverRules(ElectionRules rules) {
      * This leader is stopping its work. Afterwards it names the next leader in the record.
      *
      * @param target the next leader, if it can still take over then
-     * @param epoch of the leader that hands over
+     * @param epoch the epoch of the leader that hands over
      * @param late whether its work did not stop within the drain limit
      */
     record Stopping(
@@ -84,7 +84,7 @@ record HandoverRules(ElectionRules rules) {
         return new Stopping(request, target, epoch, oldLeader, until, true);
       }
 
-      /** What the leader writes after its work has stopped. */
+      /** Returns the transfer that the leader writes after its work has stopped. */
       Transfer transfer() {
         String cause =
             switch (request.kind()) {
@@ -132,6 +132,7 @@ record HandoverRules(ElectionRules rules) {
     HandoverRequest request = waiting.request();
     boolean leads = state.isLeader() && !state.isStopping() && rules.self().isPresent();
     if (!leads || state.record().isEmpty()) {
+      // Only a leader records an obstacle, so this node has led since the request if one is set.
       boolean hasLed = waiting.obstacle().isPresent();
       return ended(request, hasLed ? HandoverOutcome.OVERTAKEN : HandoverOutcome.NOT_LEADER);
     }
@@ -167,7 +168,7 @@ record HandoverRules(ElectionRules rules) {
         false);
   }
 
-  /** Whether the operator has cancelled this request. */
+  /** Returns whether the operator has cancelled this request. */
   private static boolean wasCancelled(HandoverRequest request, ElectionRecord record) {
     return request.by().isPresent()
         && record.request().filter(open -> open.id().equals(request.id())).isEmpty();
@@ -180,7 +181,9 @@ record HandoverRules(ElectionRules rules) {
     return rules.pauseEnds(state, record, nodes).isPresent();
   }
 
-  /** Extends the deadline if the target has a longer lease than this node. */
+  /**
+   * Returns the deadline of the request, extended if the target has a longer lease than this node.
+   */
   private static long until(Handover.Waiting waiting, ElectionRecord record) {
     return waiting
         .request()
@@ -191,7 +194,10 @@ record HandoverRules(ElectionRules rules) {
         .orElse(waiting.until());
   }
 
-  /** The best candidate. If it does not renew its session in time, the next one that did. */
+  /**
+   * Returns the best other candidate once it has renewed its session. After the deadline, returns
+   * the best of those that have renewed.
+   */
   private Optional<String> bestOther(
       Handover.Waiting waiting,
       ElectionState state,
@@ -210,7 +216,7 @@ record HandoverRules(ElectionRules rules) {
         .findFirst();
   }
 
-  /** What prevents the handover to a node at present. */
+  /** Returns what currently prevents the handover to the target, if anything. */
   private Optional<HandoverOutcome> obstacle(
       Handover.Waiting waiting, ElectionRecord record, String target, String self) {
     if (target.equals(self)) {
@@ -231,7 +237,7 @@ record HandoverRules(ElectionRules rules) {
         : Optional.of(HandoverOutcome.TARGET_NOT_ALIVE);
   }
 
-  /** Whether a newer record, or the next renewal of a session, can change this. */
+  /** Returns whether a newer record, or the next renewal of a session, can remove the obstacle. */
   private static boolean mayDisappear(HandoverOutcome obstacle, boolean recordIsFresh) {
     return switch (obstacle) {
       case TARGET_UNKNOWN, TARGET_NOT_ELIGIBLE -> !recordIsFresh;
@@ -240,7 +246,7 @@ record HandoverRules(ElectionRules rules) {
     };
   }
 
-  /** Leadership passes only to a node that has renewed its session since the request. */
+  /** Returns whether the candidate is alive and has renewed its session since the request. */
   private boolean isAlive(Candidate candidate, long requestedAt) {
     Peer peer = rules.peers().apply(candidate.node());
     return peer.isAlive(candidate.incarnation(), rules.now()) && peer.lastSign() - requestedAt >= 0;
@@ -279,9 +285,9 @@ record HandoverRules(ElectionRules rules) {
   }
 
   /**
-   * Whether the present leader was named by another node. One that claimed the election, or took a
-   * new epoch because it could not lead the last one, counts as confirmed at once, even if it has
-   * not started.
+   * Returns whether the current leader was named by another node. A confirmation alone does not
+   * show this: a leader that claimed the election, or took a new epoch because it could not lead
+   * the last one, counts as confirmed at once, even if it has not started.
    */
   private static boolean wasTransferred(ElectionRecord record) {
     return record

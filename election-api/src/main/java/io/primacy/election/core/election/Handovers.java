@@ -14,7 +14,7 @@ import java.util.function.Consumer;
 /**
  * Executes requests to change the leader, one at a time: those of the application in this process
  * and those that operators write into the record with a {@code HandoverCall}. {@link HandoverRules}
- * decides. Confined to the event loop.
+ * makes the decisions. Confined to the event loop.
  */
 final class Handovers {
 
@@ -29,8 +29,8 @@ final class Handovers {
   private long nextCheck;
 
   /*
-   * The answer to a request that did not change the leader. Otherwise the write that changes the
-   * leader contains the answer.
+   * The answer to an operator's request, which the leader still has to write if the request did not
+   * change the leader. If it did, the transfer already contains the answer.
    */
   private Optional<Answer> answer = Optional.empty();
 
@@ -65,7 +65,7 @@ final class Handovers {
     return ++currentNumber;
   }
 
-  /** Call this if the leader's work did not stop within the drain limit. */
+  /** Records that the leader's work did not stop within the drain limit. */
   void workWasLate() {
     current = current.map(Handover::withLateWork);
   }
@@ -82,14 +82,14 @@ final class Handovers {
   }
 
   /**
-   * The requested next leader, whose session must be watched. Empty if the name is not a valid node
-   * name: then there is no session record, and the request is refused.
+   * Returns the requested next leader, whose session must be watched. Empty if the name is not a
+   * valid node name: then there is no session record, and the request is refused.
    */
   Optional<String> target() {
     return current.flatMap(handover -> handover.request().target()).filter(Names::isValid);
   }
 
-  /** When to call {@link #advance} again if nothing changes. */
+  /** Returns when to call {@link #advance} again if nothing changes. */
   Optional<Long> nextCheck() {
     return current.map(handover -> nextCheck);
   }

@@ -67,14 +67,17 @@ public final class HeldLeadership implements Leadership {
     return contender;
   }
 
-  /** From now on, {@link #isHeld} returns false. */
+  /** Ends the leadership, so that {@link #isHeld} returns false. */
   public void end() {
     over = true;
   }
 
-  /** The first reason that the event loop or the guard has given. The work gets no other. */
+  /**
+   * Sets the end reason unless one is set already, and returns the reason in effect. The event loop
+   * and the {@code LeaseGuard} can both report the end, and the work must see only one reason.
+   */
   EndReason settleReason(EndReason reason) {
-    synchronized (ending) { // Not on this object, which user code could lock.
+    synchronized (ending) { // Avoids "this", which user code could lock.
       if (endReason == null) {
         endReason = reason;
       }
@@ -82,12 +85,18 @@ public final class HeldLeadership implements Leadership {
     }
   }
 
-  /** Returns true only once: either to call {@code granted}, or to prevent that call. */
+  /**
+   * Takes the pending call of {@code granted}, either to make it or to cancel it. Returns true only
+   * to the first caller.
+   */
   boolean takeGrant() {
     return isGrantPending.getAndSet(false);
   }
 
-  /** Whether the contender has yet to return from a call for this leadership or an earlier one. */
+  /**
+   * Returns whether the contender has yet to return from a call for this leadership or an earlier
+   * one.
+   */
   boolean hasCallsLeft() {
     return hasCallsLeft;
   }
@@ -96,7 +105,7 @@ public final class HeldLeadership implements Leadership {
     hasCallsLeft = false;
   }
 
-  /** What {@code granted} has thrown. */
+  /** Returns a description of what {@code granted} has thrown, or an empty string. */
   String startError() {
     return startError;
   }

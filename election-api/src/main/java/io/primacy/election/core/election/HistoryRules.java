@@ -16,10 +16,10 @@ import java.util.OptionalLong;
 import java.util.function.Function;
 
 /**
- * What the history says about a new leader, and how long the election had none before it. That gap
- * is only shown to operators, so safety does not depend on it. A pure function.
+ * Builds the history entry for a new leader: the cause of the change, and how long the election had
+ * no leader. That gap is only shown to operators, so safety does not depend on it. A pure function.
  *
- * @param now on the monotonic clock
+ * @param now the current time in nanoseconds on the monotonic clock
  */
 record HistoryRules(Function<String, Peer> peers, long now, long wallMillis) {
 
@@ -40,7 +40,7 @@ record HistoryRules(Function<String, Peer> peers, long now, long wallMillis) {
   }
 
   /**
-   * When the election lost its leader: at the last renewal that was seen of a lost leader, or else
+   * Estimates when the election lost its leader: at that leader's last observed renewal, or else
    * when this node first saw no leader. A lost leader may have led for a while after that renewal.
    */
   private long lastSignOfLeader(ElectionState state, ElectionRecord record, Vacancy vacancy) {
@@ -54,9 +54,9 @@ record HistoryRules(Function<String, Peer> peers, long now, long wallMillis) {
   }
 
   /**
-   * How long there was no leader, in nanoseconds. If the leader was lost before this node opened
-   * its session, for example because all nodes were stopped, this node's monotonic clock cannot
-   * measure the gap, so the wall clock is used.
+   * Returns how long there was no leader, in nanoseconds. If the leader was lost before this node
+   * opened its session, for example because all nodes were stopped, this node's monotonic clock
+   * cannot measure the gap, so the wall clock is used.
    */
   private long sinceLastLeader(ElectionRecord record, Self me, long lastSign) {
     OptionalLong lost =

@@ -23,11 +23,11 @@ public final class LeadershipRunner {
 
   interface Listener extends Decider {
 
-    /** The contender has returned from {@code granted}, or has thrown. */
+    /** Called when the contender has returned from {@code granted}, or has thrown. */
     void started(HeldLeadership leadership, boolean returned);
 
     /**
-     * The work has stopped, or the drain limit is over.
+     * Called when the work has stopped, or the drain limit is over.
      *
      * @param late whether the work did not stop within the limit
      */
@@ -50,9 +50,16 @@ public final class LeadershipRunner {
   private boolean startHangs;
   private @Nullable Timer drainLimit; // Set while the contender is stopping.
   private boolean isStopping; // The contender was asked to stop.
-  private @Nullable HeldLeadership unfinished; // It has ended before the contender returned.
-  private @Nullable HeldLeadership overdue; // The same, but a lease or more ago.
-  private @Nullable HeldLeadership outlasted; // The last one that ended before its work.
+
+  /** A leadership that ended while a call to its contender was still pending. */
+  private @Nullable HeldLeadership unfinished;
+
+  /** An unfinished leadership whose call was still pending a whole lease after its end. */
+  private @Nullable HeldLeadership overdue;
+
+  /** The last leadership that ended before its work had stopped. */
+  private @Nullable HeldLeadership outlasted;
+
   private @Nullable Timer returnLimit;
 
   LeadershipRunner(
@@ -77,7 +84,10 @@ public final class LeadershipRunner {
     return leadership.equals(held);
   }
 
-  /** Whether the contender hangs in a call for a past leadership, so that no work could start. */
+  /**
+   * Returns whether the contender hangs in a call for a past leadership, so that no work could
+   * start.
+   */
   boolean isStuck() {
     return overdue != null && overdue.hasCallsLeft();
   }
@@ -91,7 +101,7 @@ public final class LeadershipRunner {
         || (leadership.contender() instanceof ReportingContender own && own.hasStuckWork());
   }
 
-  /** Whether the present start has taken so long that a warning was logged. */
+  /** Returns whether the current start has taken so long that a warning was logged. */
   boolean startHangs() {
     return startHangs;
   }
@@ -108,7 +118,10 @@ public final class LeadershipRunner {
     LOG.log(Level.INFO, session.node() + " leads " + election + " with token " + epoch);
   }
 
-  /* Runs on the guard's loop. The event loop still ends the leadership when it continues. */
+  /*
+   * Tells the contender that the lease has ended, in case the event loop is blocked. Runs on the
+   * LeaseGuard's loop. The event loop still ends the leadership when it continues.
+   */
   private void tellOfLoss(HeldLeadership leadership, EndReason reason) {
     EndReason reported = leadership.settleReason(reason);
     calls.revoke(leadership, reported, () -> {});
@@ -154,7 +167,8 @@ public final class LeadershipRunner {
   }
 
   /**
-   * Asks the contender to stop. The leadership lasts until it has returned or the limit is over.
+   * Asks the contender to stop. The leadership lasts until the contender has returned or the drain
+   * limit is over.
    */
   void stop(EndReason reason) {
     HeldLeadership leadership = requireNonNull(held, "stopped while leading");
@@ -234,7 +248,10 @@ public final class LeadershipRunner {
             + sentence(reported));
   }
 
-  /* Waits for a lease, so that a node which is elected again at once usually stays the leader. */
+  /*
+   * Gives the contender one lease to return from its pending calls before it counts as stuck. With
+   * this grace period, a node that is elected again at once usually stays the leader.
+   */
   private void awaitReturn(HeldLeadership ended) {
     if (!ended.hasCallsLeft() || (unfinished != null && unfinished.hasCallsLeft())) {
       return;

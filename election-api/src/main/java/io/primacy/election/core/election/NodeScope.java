@@ -11,13 +11,13 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 
-/** What an election needs from its node. */
+/** The state and services that a node provides to its elections. */
 public interface NodeScope {
 
   /** Messages about the node as a whole use this logger, whichever class writes them. */
   String LOGGER_NAME = "io.primacy.election.core.node.Node";
 
-  /** An election, which the node must leave before it closes its session. */
+  /** The node's participation in an election, which must be idle before the session closes. */
   interface Part {
     boolean isIdle();
 
@@ -26,6 +26,7 @@ public interface NodeScope {
 
   String node();
 
+  /** Returns a snapshot of the state of this node's session. */
   SessionView session();
 
   Session ownSession();
@@ -40,20 +41,24 @@ public interface NodeScope {
 
   RefusedWrites refusedWrites();
 
-  /** The rules with a snapshot of the session, the other nodes and the time. */
+  /** Returns the rules with a snapshot of the session, the other nodes and the time. */
   ElectionRules rules();
 
+  /** Returns the executor that runs user code. */
   Executor callbacks();
 
+  /** Returns the exception that rejects new calls once the node has ended, and empty until then. */
   Optional<ElectionException> whyEnded();
 
+  /** Runs a task on the event loop, unless the node has ended. The task completes the result. */
   <T> CompletionStage<T> call(Consumer<CompletableFuture<T>> task);
 
+  /** Runs a task like {@link #call}, but also while the node is shutting down. */
   <T> CompletionStage<T> callUntilClosed(Consumer<CompletableFuture<T>> task);
 
-  /** The node becomes a candidate in an election. */
+  /** Called when the node becomes a candidate in an election. */
   void campaigns(String election);
 
-  /** An election has made its decisions. */
+  /** Called after an election has handled an event, so that the node can check its new state. */
   void settled(Part part);
 }

@@ -13,13 +13,17 @@ import io.primacy.election.spi.TimeSource;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
-/** Tracks what this node has to tell operators about one election. Confined to the event loop. */
+/**
+ * Tracks the input for this node's notes in one election. Notes are lines in the election record
+ * that inform operators, for example of the state of the work or of a cool-down, during which the
+ * node declines to lead. Confined to the event loop.
+ */
 final class NoteKeeper {
 
-  /** A quicker stop is not published, because the transfer would have to wait for that write. */
+  /** A stop is published only after this long, because the transfer has to wait for that write. */
   private static final long QUICK_STOP = TimeUnit.SECONDS.toNanos(1);
 
-  /** A slower start is published even where the work usually is not. */
+  /** A start that takes this long is published even if the work's state usually is not. */
   private static final long QUICK_START = TimeUnit.SECONDS.toNanos(10);
 
   private final BackOff backOff;
@@ -54,7 +58,7 @@ final class NoteKeeper {
     slowStartFrom = Timer.NEVER;
   }
 
-  /** When the notes change without any event. */
+  /** Returns when the notes next change just because time passes, or {@link Timer#NEVER}. */
   long nextChange(long now) {
     return Timer.earlier(failures.nextChange(), startsSlowly(now) ? Timer.NEVER : slowStartFrom);
   }
@@ -63,7 +67,10 @@ final class NoteKeeper {
     return slowStartFrom != Timer.NEVER && now - slowStartFrom >= 0;
   }
 
-  /** The node may leave before its candidacy is written, and the result has to outlast it. */
+  /**
+   * Remembers whether a single run has succeeded. The candidacy carries that result, but the node
+   * may leave before the candidacy is written, so a note has to preserve it.
+   */
   void candidacyChanged(Candidacy candidacy) {
     succeeded = candidacy.attributes().containsKey(ElectionDetails.SUCCEEDED);
   }
@@ -80,7 +87,10 @@ final class NoteKeeper {
     stoppingFrom = Timer.NEVER;
   }
 
-  /** Until when no note may be written by itself; {@link Timer#NEVER} if it may be now. */
+  /**
+   * Returns until when a write that changes only notes must wait, or {@link Timer#NEVER} if it need
+   * not wait.
+   */
   long quietUntil(long now) {
     return isStopping(now) ? Timer.NEVER : stoppingFrom;
   }
@@ -89,7 +99,7 @@ final class NoteKeeper {
     return stoppingFrom != Timer.NEVER && now - stoppingFrom >= 0;
   }
 
-  /** Call this after a back-off or cool-down has begun. */
+  /** Records the end time of the back-off or cool-down that has just begun. */
   void coolsDown(boolean afterFailure, TimeSource time) {
     long millis = TimeUnit.NANOSECONDS.toMillis(backOff.remaining(time.nanoTime()));
     coolDown = Optional.of(new CoolDown(afterFailure, time.wallMillis() + millis));
@@ -107,7 +117,9 @@ final class NoteKeeper {
             .flatMap(own -> record.notes().coolDownEndedBy(node, own.incarnation()));
     if (by.isPresent()) {
       backOff.end();
-      failures.clear(); // The commands of earlier releases sign only the cool-down.
+      // The commands of earlier releases mark only the cool-down as ended, so clear the failure
+      // too.
+      failures.clear();
       coolDown = Optional.empty();
     }
     return by;

@@ -19,7 +19,7 @@ import java.util.stream.Stream;
 /**
  * Decides which {@link Notes} a node puts into an election record. A pure function.
  *
- * @param epoch of the node's present or last leadership
+ * @param epoch the epoch of the node's current or last leadership
  * @param work the state of that leadership's work
  * @param succeeded whether that work was a single run, and has succeeded
  * @param alwaysPublishes false if the node publishes its work only after an operator's request
@@ -51,7 +51,8 @@ record NoteRules(
             .withPolicy(after.epoch(), policyIn(after))
             .withCoolDownsOnlyOf(ineligible)
             .withCoolDown(node, incarnation, coolDownIn(after));
-    // Only if a command is waiting, so that the next run in a queue does not replace the note.
+    // Note the success only after a requested handover, for which an operator's command is waiting.
+    // Otherwise the next queued run would replace the note.
     if (succeeded
         && before.filter(record -> record.epoch() == epoch && wasRequested(record)).isPresent()) {
       notes = notes.withFinished(epoch);
@@ -75,7 +76,8 @@ record NoteRules(
     if (fits(all, before, after)) {
       return after.withNotes(all);
     }
-    // A failure displaces no other note, because two nodes would then take turns for ever.
+    // The record is full, so drop the failure notes first. If they displaced other notes, two nodes
+    // would overwrite each other's notes for ever.
     return after.withNotes(
         Stream.of(
                 FailureNotes.with(notes, after, node, incarnation, Optional.empty()),
@@ -89,16 +91,23 @@ record NoteRules(
     return notes.lines().isEmpty() || after.withNotes(notes).mayReplace(before);
   }
 
-  /* A single run in such an election, a migration for example, must not hide that it is down. */
+  /*
+   * Returns whether a permanent service uses the election. A single run in it, such as a migration,
+   * must not mark the election as on demand, which would hide that the service is down.
+   */
   private static boolean belongsToAService(ElectionRecord record) {
     return record.isUsed()
         && record.retiredBy().isEmpty()
         && !record.notes().isOnDemand(record.epoch());
   }
 
-  /** The write that corrects the node's own notes, if it has nothing else to write. */
+  /**
+   * Returns the record with this node's notes corrected, or empty if nothing needs to be written.
+   * Used when there is no other write to carry the notes.
+   */
   Optional<ElectionRecord> update(ElectionRecord record) {
-    // A confirmation is postponed in favour of more urgent writes, and will carry the note.
+    // The leader's notes wait for its confirmation, which yields to more urgent writes and will
+    // carry them.
     boolean confirmed = record.holder().filter(ElectionRecord.Holder::confirmed).isPresent();
     boolean outdated =
         (confirmed && !workIn(record).equals(record.work()))
@@ -126,7 +135,10 @@ record NoteRules(
         : Optional.empty();
   }
 
-  /* It only explains why a better candidate is a standby, so most records do without it. */
+  /*
+   * Returns the failback policy to publish. The policy only explains why a better candidate is a
+   * standby, so the leader omits it unless there is such a candidate.
+   */
   private Optional<Failback> policyIn(ElectionRecord record) {
     if (!record.namesAsLeader(node, incarnation)) {
       return record.holder().flatMap(any -> record.notes().policy(record.epoch()));

@@ -47,7 +47,10 @@ public final class OtherApplications {
     this.timer = context.timer(this::log);
   }
 
-  /** Which other application takes part in an election of this node, and what to do about it. */
+  /**
+   * Returns a message that says which other application takes part in an election of this node, and
+   * what to do about it.
+   */
   public Optional<String> report() {
     return report;
   }
@@ -55,7 +58,7 @@ public final class OtherApplications {
   /**
    * Compares this application with those of other nodes in an election.
    *
-   * @param nodes those that this node watches
+   * @param nodes the nodes that this node watches
    */
   void check(String election, Set<String> nodes) {
     Optional<Found> now = own.get().flatMap(mine -> find(mine, election, nodes));
@@ -86,8 +89,8 @@ public final class OtherApplications {
   }
 
   /**
-   * Logs once an hour per application. Per election would flood the log, since there can be
-   * thousands.
+   * Logs once an hour per application. A message per election would flood the log, since there can
+   * be thousands.
    */
   private void log() {
     long now = context.now();

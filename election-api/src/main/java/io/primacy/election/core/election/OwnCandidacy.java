@@ -7,8 +7,9 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * This node's candidacy in one election. It keeps the application's choice apart from what health
- * checks and boosts make of it, so that neither overwrites the other. Confined to the event loop.
+ * This node's candidacy in one election. It keeps the application's choice apart from the
+ * adjustment by health checks and priority boosts, so that neither overwrites the other. Confined
+ * to the event loop.
  */
 final class OwnCandidacy {
 
@@ -17,7 +18,7 @@ final class OwnCandidacy {
   private @Nullable UnaryOperator<Candidacy> adjustment;
   private Optional<Candidacy> result = Optional.empty();
 
-  /** Empty if this node is not a candidate. */
+  /** Returns the adjusted candidacy, or empty if this node is not a candidate. */
   Optional<Candidacy> get() {
     return result;
   }
@@ -49,8 +50,8 @@ final class OwnCandidacy {
   }
 
   /**
-   * Returns to the recorded priority and attributes. Otherwise a change that does not fit would
-   * prevent all later ones, such as the removal of a dead candidate.
+   * Reverts to the recorded priority and attributes. Otherwise a change that does not fit into the
+   * record would block all later writes, such as the removal of a dead candidate.
    *
    * @return whether that has changed anything
    */
@@ -59,7 +60,8 @@ final class OwnCandidacy {
     result =
         result.map(
             own -> own.withPriority(recorded.priority()).withAttributes(recorded.attributes()));
-    // With an adjustment, the record does not show what had been chosen.
+    // With an adjustment, the record does not show what the application had chosen, so revert to
+    // the last confirmed choice.
     (adjustment == null ? result : confirmed)
         .ifPresent(
             old ->

@@ -13,13 +13,14 @@ import java.util.Set;
 
 /**
  * Logs the directives that keep this node from leading. They outlive its process, so a new process
- * that takes the same name inherits them without anybody noticing. Confined to the event loop.
+ * that takes the same name would otherwise inherit them without anybody noticing. Confined to the
+ * event loop.
  */
 public final class OwnDirectives {
 
   private static final Logger LOG = System.getLogger(OwnDirectives.class.getName());
 
-  /** Only this many are remembered. An older directive that is still set is logged again. */
+  /** How many logged directives are remembered. An older one that is still set is logged again. */
   private static final int MAX_REMEMBERED = 100;
 
   /* One command can set the same directive in thousands of elections, and one message is enough. */

@@ -17,7 +17,10 @@ public final class PausedElections {
 
   private final CoreContext context;
 
-  /* One command can pause thousands of elections with the same directive. */
+  /*
+   * The pauses already logged. One command can pause thousands of elections with the same
+   * directive.
+   */
   private final Set<Directive> reported = new HashSet<>();
 
   public PausedElections(CoreContext context) {

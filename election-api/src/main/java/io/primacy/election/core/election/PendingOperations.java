@@ -66,6 +66,7 @@ public final class PendingOperations {
     }
   }
 
+  /** Fails the operation. Always returns true, so that {@link #removeIf} removes it. */
   private boolean fail(Operation operation, ElectionException why) {
     callbacks.execute(() -> operation.stage().completeExceptionally(why));
     return true;

@@ -57,7 +57,9 @@ public final class Publisher {
   }
 
   /**
-   * @param session of this node, for the message if there is no leadership within the limit
+   * Blocks until this node leads.
+   *
+   * @param session supplies the state of this node's session, for the message after a timeout
    */
   Leadership awaitLeadership(Duration limit, Supplier<SessionView> session)
       throws InterruptedException, TimeoutException {
@@ -150,7 +152,7 @@ public final class Publisher {
     }
   }
 
-  /** There is no view until the record is read again. */
+  /** Discards the view until the record is read again. */
   void forget() {
     shownVersion = -1;
     synchronized (this) {
@@ -174,7 +176,7 @@ public final class Publisher {
     leadership = null;
   }
 
-  /** The public form of a record. */
+  /** Converts a record to its public form. */
   public static ElectionView view(
       String name, long version, Optional<ElectionRecord> found, long now) {
     ElectionRecord record = found.orElse(ElectionRecord.EMPTY);

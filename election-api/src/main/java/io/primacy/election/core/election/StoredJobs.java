@@ -28,8 +28,8 @@ import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Follows and changes the record of the jobs of one election. Confined to the event loop, except
- * the methods of the interface.
+ * Reads and updates the record that holds the latest run of each scheduled job of one election.
+ * Confined to the event loop, except the methods of {@link JobHistory}.
  *
  * <p>One write is pending at a time. Changes that arrive meanwhile are written together.
  */
@@ -37,7 +37,7 @@ final class StoredJobs implements JobHistory, RecordClient.Listener<JobsRecord> 
 
   /**
    * The record is also polled, because hints can be lost, and a change before the first read causes
-   * none.
+   * no hint.
    */
   private static final Duration POLL_EVERY = Duration.ofMinutes(1);
 
@@ -60,8 +60,8 @@ final class StoredJobs implements JobHistory, RecordClient.Listener<JobsRecord> 
       CompletableFuture<JobRun> result) {
 
     /**
-     * Whether the change still has to be made. If the store contains its result, it has already
-     * been made.
+     * Returns whether the change still has to be made. If the store contains its result, it has
+     * already been made.
      */
     boolean fits(JobsRecord present) {
       return leadership.isHeld()
@@ -180,6 +180,8 @@ final class StoredJobs implements JobHistory, RecordClient.Listener<JobsRecord> 
   }
 
   /**
+   * Returns the record with the batch applied, or empty if no change applies.
+   *
    * @throws ElectionException if the record is damaged: without it, a job could run twice
    */
   private Optional<JobsRecord> changed(List<Change> batch, JobsRecord present) {
@@ -218,6 +220,7 @@ final class StoredJobs implements JobHistory, RecordClient.Listener<JobsRecord> 
     context.callbacks().execute(() -> result.completeExceptionally(why));
   }
 
+  /** Publishes what was read if it is newer, or if the record is absent (version 0). */
   private void publish(Found<JobsRecord> found) {
     Found<JobsRecord> before = seen;
     if (before == null || found.version() == 0 || found.version() > before.version()) {

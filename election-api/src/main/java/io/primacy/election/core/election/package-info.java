@@ -1,5 +1,6 @@
 /**
- * Who leads: candidates, claims, handovers and the calls to the application's contender.
+ * Decides which node leads, and handles candidates, claims, handovers and the calls to the
+ * application's contender.
  *
  * <p>Start at {@code ElectionRules}, the algorithm. {@code Participation} executes its decisions,
  * and {@code LeadershipRunner} starts and stops the work. Leases and their renewals are in {@code
