@@ -12,13 +12,17 @@ import java.util.Optional;
 import org.apache.zookeeper.client.ZKClientConfig;
 import org.apache.zookeeper.util.PemReader;
 
-/** The certificate that this process shows to the servers. Its file can be replaced at any time. */
+/**
+ * Tracks the expiry of the TLS certificate that this process presents to the ZooKeeper servers. The
+ * key store file can be replaced at any time.
+ */
 final class ClientCertificate {
 
   private final Optional<File> file;
   private final String password;
 
-  private List<Long> stamp = List.of(); // The file's time and size when read. Guarded by this.
+  // The file's modification time and size when it was last read. Guarded by this.
+  private List<Long> stamp = List.of();
   private Optional<Instant> expiry = Optional.empty(); // Guarded by this.
 
   ClientCertificate(ZKClientConfig config) {
@@ -29,7 +33,10 @@ final class ClientCertificate {
     this.password = config.getProperty("zookeeper.ssl.keyStore.password", "");
   }
 
-  /** Empty without a certificate. Reads the file only if it has changed or was unreadable. */
+  /**
+   * Returns when the certificate expires, or empty if there is no readable certificate. Reads the
+   * file again only if it has changed or was unreadable.
+   */
   synchronized Optional<Instant> expiry() {
     if (file.isPresent()) {
       List<Long> now = List.of(file.get().lastModified(), file.get().length());
@@ -41,12 +48,13 @@ final class ClientCertificate {
     return expiry;
   }
 
-  /** A warning if the certificate expires soon. */
+  /** Returns a warning if the certificate expires soon. */
   Optional<String> warning() {
     return expiry()
         .flatMap(end -> TlsFiles.expiryWarning(file.orElseThrow().toPath(), end, Instant.now()));
   }
 
+  /** Reads the expiry from a Java key store or, if the file is not one, from a PEM file. */
   private Optional<Instant> read(File keys) {
     if (!keys.isFile() || keys.length() > TlsFiles.LARGEST) {
       return Optional.empty();

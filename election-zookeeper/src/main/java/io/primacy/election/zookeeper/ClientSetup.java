@@ -7,9 +7,10 @@ import java.util.List;
 import org.apache.zookeeper.client.ZKClientConfig;
 
 /**
- * What a backend derives from its settings, once.
+ * The configuration of ZooKeeper's client, which a backend derives from its settings when it opens.
  *
- * @param servers the configured ones, unresolved; the ensemble tracker can give a session others
+ * @param servers the unresolved addresses in the connect string; Curator's ensemble tracker can
+ *     give a session different servers
  */
 record ClientSetup(
     BackendContext context,
@@ -32,7 +33,10 @@ record ClientSetup(
     return context.settings().get(ZookeeperSettings.CONNECT);
   }
 
-  /** How long a call waits for {@code srvr}, so that it has time left if an address is silent. */
+  /**
+   * Returns how long to wait for a {@link ServerSurvey}. This is less than the call timeout, so
+   * that a call still has time to finish if a server does not respond.
+   */
   Duration surveyTimeout() {
     return context.callTimeout().multipliedBy(3).dividedBy(4);
   }

@@ -14,7 +14,10 @@ import org.apache.zookeeper.client.ZKClientConfig;
 import org.apache.zookeeper.common.NettyUtils;
 import org.apache.zookeeper.common.X509Util;
 
-/** What differs between ZooKeeper's clients from 3.5 on. An application can bring its own. */
+/**
+ * Adapts to the version of ZooKeeper's client library, from 3.5 on. An application can put a
+ * different version on the class path than the one that Primacy was built with.
+ */
 final class ClientVersion {
 
   static final boolean HAS_PERSISTENT_WATCHES = has(ZooKeeper.class, "addWatch");
@@ -27,18 +30,22 @@ final class ClientVersion {
     return Stream.of(type.getMethods()).anyMatch(method -> method.getName().equals(name));
   }
 
+  /** Throws if Curator or ZooKeeper's client is missing or too old. */
   static void requireSupported() {
     Library curator =
         new Library(
             "Curator", "org.apache.curator:curator-framework", "5.2 or later", ClientVersion.class);
-    // First, because an old Curator is what usually brings an old client.
+    // Curator is checked first, because an old ZooKeeper client usually comes from an old Curator.
     curator.require(() -> CuratorFrameworkFactory.builder().ensembleTracker(false));
     new Library("ZooKeeper", "org.apache.zookeeper:zookeeper", "3.6 or later", ClientVersion.class)
         .require(() -> ZKClientConfig.class);
     curator.require(() -> CuratorFrameworkFactory.builder().zkClientConfig(new ZKClientConfig()));
   }
 
-  /** The client swallows these errors, so they would look like servers that do not answer. */
+  /**
+   * Throws if the client is configured to use Netty, but Netty's classes are missing. The client
+   * swallows such linkage errors, so it would seem as if the servers did not respond.
+   */
   static void requireTransport(ZKClientConfig config) {
     if (config.getProperty(ZKClientConfig.ZOOKEEPER_CLIENT_CNXN_SOCKET, "").endsWith("Netty")) {
       new Library(
@@ -55,7 +62,10 @@ final class ClientVersion {
     }
   }
 
-  /** The zxid of the change. Negative unless both the client and the server are 3.9 or later. */
+  /**
+   * Returns the zxid (transaction id) of the change that caused the event. The result is negative
+   * unless both the client and the server are 3.9 or later.
+   */
   static long zxid(WatchedEvent event) {
     return EVENTS_HAVE_ZXID ? event.getZxid() : -1;
   }
@@ -73,7 +83,7 @@ final class ClientVersion {
     try {
       return X509Util.getFipsMode(config);
     } catch (IncompatibleClassChangeError olderClient) {
-      return false; // It lacks this method, and allows DIGEST-MD5.
+      return false; // An older client lacks this method, and allows DIGEST-MD5.
     }
   }
 }

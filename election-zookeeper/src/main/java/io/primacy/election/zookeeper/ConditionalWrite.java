@@ -17,15 +17,14 @@ import org.apache.zookeeper.OpResult;
 import org.apache.zookeeper.OpResult.SetDataResult;
 import org.apache.zookeeper.data.Stat;
 
-/** One conditional write: usually one transaction, in one round trip. */
+/** Performs one conditional write, which usually takes one transaction and one round trip. */
 /*
  * ZooKeeper compares a znode's dataVersion, which restarts at 0 when the znode is recreated. Each
  * record therefore has a child with a random name, its mark, which is deleted with the record and
  * whose name is never reused. An update checks the mark and the dataVersion in one transaction, so
  * it succeeds only on exactly the content that was read.
  *
- * A rejected transaction has changed nothing, so it may be retried. A transaction without an
- * answer is never retried.
+ * A rejected transaction has changed nothing, so it may be retried. A transaction that got no response may have committed, so it is never retried.
  */
 final class ConditionalWrite {
 
@@ -67,12 +66,13 @@ final class ConditionalWrite {
     this.call = call;
   }
 
+  /** Starts the write. An expected version of 0 means that the record must not exist yet. */
   void begin() {
     if (expected == 0) {
       create();
       return;
     }
-    // Only when connected, because a new connection can invalidate the cached version.
+    // The cache is consulted only once connected, because a new connection can invalidate it.
     connection.whenConnected(
         call,
         session ->
@@ -95,8 +95,8 @@ final class ConditionalWrite {
 
   /*
    * Handles a permission probe: the record never had the expected version, and the caller only
-   * wants to know whether it may write. This works because servers check permissions before
-   * versions.
+   * wants to know whether it may write. This method sends an update that cannot match, which is
+   * enough because servers check permissions before versions.
    */
   private void testPermission(Optional<Found> found) {
     connection.whenConnected(
@@ -164,7 +164,8 @@ final class ConditionalWrite {
   }
 
   /*
-   * If the update was rejected although the record is unchanged, only the mark was deleted.
+   * Handles a rejected update. If the record is unchanged, the update failed because the mark is
+   * missing, so a new mark is created.
    */
   private void conflictOrReplaceMark(Optional<Found> found) {
     if (isExpected(found)) {
@@ -175,8 +176,9 @@ final class ConditionalWrite {
   }
 
   /*
-   * A new mark that is created before the record is read is as good as the original: if it still
-   * exists when the update is checked, the record has not been recreated since the read.
+   * Creates a new mark, reads the record, and retries the update. A mark that is created before the
+   * read is as good as the original: if it still exists when the update is checked, the record has
+   * not been recreated since the read.
    */
   private void replaceMark(ZookeeperSession session) {
     long id = nonces.getAsLong();
@@ -209,6 +211,7 @@ final class ConditionalWrite {
         });
   }
 
+  /** Writes the value if the mark exists and the znode has the given {@code dataVersion}. */
   private void replace(ZookeeperSession session, long id, int dataVersion, Runnable refused) {
     commit(
         session,
@@ -237,8 +240,8 @@ final class ConditionalWrite {
   }
 
   /*
-   * Needs no sync: a session's next read is at least as recent as the state that rejected its
-   * write.
+   * Reads the record after a rejected write. No sync is needed, because a session's next read is at
+   * least as recent as the state that rejected its write.
    */
   private void readBack(Consumer<Optional<Found>> then) {
     reader.read(call, path, then, this::end);
@@ -272,7 +275,7 @@ final class ConditionalWrite {
   }
 
   /**
-   * What all writes of a backend share.
+   * The collaborators that all writes of a backend share.
    *
    * @param nonces supplies random numbers for the ids of marks
    */

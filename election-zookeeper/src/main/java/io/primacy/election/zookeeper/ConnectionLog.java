@@ -13,7 +13,7 @@ import org.apache.zookeeper.Watcher.Event.KeeperState;
 /** Logs what happens to the connection, and remembers what is wrong with it for error messages. */
 final class ConnectionLog {
 
-  // Operators' logging settings use this name.
+  // The logger is named after ZookeeperConnection, which operators' logging settings refer to.
   private static final Logger LOG =
       System.getLogger("io.primacy.election.zookeeper.ZookeeperConnection");
 
@@ -35,7 +35,8 @@ final class ConnectionLog {
   private volatile boolean serverIsTooOld;
 
   // All guarded by this.
-  private final Set<String> problems = new LinkedHashSet<>(); // Of this outage.
+  // The problems of the current outage, with the most recent one last.
+  private final Set<String> problems = new LinkedHashSet<>();
   private Optional<String> tlsProblem = Optional.empty();
   private boolean usable;
   private boolean closed;
@@ -74,7 +75,7 @@ final class ConnectionLog {
         .formatted(servers, state, sinceChange().toMillis(), advice);
   }
 
-  /** Logs a problem once in each outage. Calls that time out name the latest one. */
+  /** Logs a problem once per outage. A call that times out reports the most recent problem. */
   synchronized void noteProblem(String problem) {
     if (!problems.remove(problem) && !closed) {
       LOG.log(Level.WARNING, problem);
@@ -83,7 +84,8 @@ final class ConnectionLog {
   }
 
   /**
-   * Logs nothing while authentication fails, because each attempt opens and closes a connection.
+   * Logs that the connection was established or lost. Logs nothing while authentication is failing,
+   * because each attempt to authenticate opens and closes a connection.
    */
   synchronized void stateChanged(KeeperState state, boolean nowUsable) {
     if (state == KeeperState.SyncConnected && !usable) {
@@ -123,7 +125,7 @@ final class ConnectionLog {
     lacksLogin = loginFailed;
   }
 
-  /** Whether the latest connection lacks the SASL login that the client has tried. */
+  /** Returns whether the client tried a SASL login for the latest connection, and failed. */
   boolean lacksLogin() {
     return lacksLogin;
   }
@@ -132,7 +134,7 @@ final class ConnectionLog {
     serverIsTooOld = tooOld;
   }
 
-  /** Why calls get no answer, if an earlier refusal has shown that. */
+  /** Returns why calls get no response, if an earlier error has revealed the cause. */
   Optional<String> knownCause() {
     return serverIsTooOld ? Optional.of(TOO_OLD) : Optional.empty();
   }
@@ -174,6 +176,7 @@ final class ConnectionLog {
     }
   }
 
+  /** Warns, at most once, if the server granted a different session timeout than requested. */
   void warnOfTimeout(Duration granted) {
     Duration requested = ZookeeperSettings.sessionTimeout(context);
     synchronized (this) {
@@ -203,7 +206,10 @@ final class ConnectionLog {
             lease.toMillis());
   }
 
-  /** Looks for a TLS problem if a connection is overdue. The probe blocks, so it gets a thread. */
+  /**
+   * Starts a {@link TlsProbe} if the client has been disconnected for longer than the connection
+   * timeout. The probe blocks, so it runs on its own thread.
+   */
   void probeTls() {
     if (!context.settings().get(ZookeeperSettings.TLS)) {
       return;

@@ -22,7 +22,10 @@ import java.util.function.Function;
 import org.apache.zookeeper.KeeperException.Code;
 import org.jspecify.annotations.Nullable;
 
-/** Asks the servers what {@link EnsembleRules} needs to know, and carries out its decisions. */
+/**
+ * Checks that the server of each connection belongs to the expected ZooKeeper ensemble. {@link
+ * EnsembleRules} makes the decisions; this class queries the servers and carries the decisions out.
+ */
 final class EnsembleCheck {
 
   private static final Logger LOG = System.getLogger(EnsembleCheck.class.getName());
@@ -67,10 +70,12 @@ final class EnsembleCheck {
   }
 
   /**
-   * A connection that has just been made.
+   * A newly established connection, which has yet to be checked.
    *
-   * @param use runs on ZooKeeper's event thread, and so in order with the connection's events
-   * @param leave receives the reason to end the session, possibly after {@code use} has run
+   * @param use puts the connection into use; runs on ZooKeeper's event thread, and so in order with
+   *     the connection's events
+   * @param leave ends the session for the given reason; may be called after {@code onAccepted} has
+   *     run
    */
   record Connection(
       ZookeeperSession session,
@@ -88,13 +93,14 @@ final class EnsembleCheck {
     return state;
   }
 
-  /** Must be called on ZooKeeper's event thread. */
+  /** Starts checking a new connection. Must be called on ZooKeeper's event thread. */
   void connected(Connection connection, boolean isNewSession) {
     ConnectionCheck check;
     List<Action> actions;
     synchronized (this) {
       if (!connection.isAlive()) {
-        return; // A late event, which must not displace the check of the next session.
+        // This session has ended, so its late event must not displace the next session's check.
+        return;
       }
       check = new ConnectionCheck(connection, watchOf(connection.session()));
       latest = check;
@@ -107,7 +113,10 @@ final class EnsembleCheck {
     note(session, Missing.DISCONNECTED);
   }
 
-  /* The client keeps its watchers when it reconnects, so a session needs only one. */
+  /*
+   * Returns the session's watch, creating it if necessary. One watch per session is enough, because
+   * the client keeps its watchers when it reconnects.
+   */
   private synchronized NamespaceWatch watchOf(ZookeeperSession session) {
     return latest != null && latest.connection.session() == session
         ? latest.watch
@@ -115,7 +124,10 @@ final class EnsembleCheck {
             session, namespacePath, loop, found -> note(session, new NamespaceWatched(found)));
   }
 
-  /* For a session's events, which arrive in order with its connections, and cause no action. */
+  /*
+   * Passes an event of the current session to the rules. Such events arrive in order with the
+   * session's connections, and never result in an action.
+   */
   private synchronized void note(ZookeeperSession session, ServerAnswer event) {
     if (latest != null && latest.connection.session() == session) {
       advance(event);
@@ -128,7 +140,9 @@ final class EnsembleCheck {
     return step.actions();
   }
 
-  /** The check of one connection. Answers count only while that connection lasts. */
+  /**
+   * The check of one connection. Responses that arrive after the connection has ended are ignored.
+   */
   private final class ConnectionCheck {
 
     private final Connection connection;
@@ -192,7 +206,7 @@ final class EnsembleCheck {
       }
     }
 
-    /* The connection itself reports a failed authentication, and retries. */
+    /* AUTHFAILED is ignored here, because ZookeeperConnection reports it and retries. */
     private void readFailed(Code code) {
       if (code == Code.NOAUTH) {
         answered(Missing.NO_READ_PERMISSION);

@@ -5,12 +5,13 @@ import io.primacy.election.zookeeper.ServerAnswer.Role;
 import java.util.Optional;
 
 /**
- * All that {@link EnsembleRules} remembers.
+ * The immutable state from which {@link EnsembleRules} decides whether a server may be used.
  *
- * @param phase how far the check of the latest connection has come
- * @param role the latest answer about that connection's server
- * @param namespace the namespace's znode, as the last server in use showed it
- * @param confirmed that znode, as the last member of an ensemble showed it
+ * @param phase the progress of the latest connection's check
+ * @param role the role of that connection's server; empty until the server has been queried
+ * @param namespace identifies the namespace's znode on the most recently used server
+ * @param confirmed identifies the namespace's znode on the most recently used server that was known
+ *     to be a member of an ensemble
  */
 record EnsembleState(
     Phase phase,
@@ -35,9 +36,10 @@ record EnsembleState(
   }
 
   /**
-   * Which servers this process has used.
+   * The kinds of server that this process has used.
    *
-   * @param lastServerWasMember also true before the first server, when nothing is cached
+   * @param lastServerWasMember whether the most recently used server was a member of an ensemble,
+   *     so that cached versions remain valid; initially true, because nothing is cached yet
    */
   record History(boolean usedMember, boolean usedStandalone, boolean lastServerWasMember) {
 
@@ -47,7 +49,10 @@ record EnsembleState(
     }
   }
 
-  /** Whether this process may have seen records on a standalone server that its ensemble lacks. */
+  /**
+   * Returns whether this process may have seen records on a standalone server that its ensemble
+   * lacks.
+   */
   boolean mayBeAheadOfEnsemble() {
     return history.usedMember() && history.usedStandalone();
   }
@@ -72,7 +77,10 @@ record EnsembleState(
     return new EnsembleState(phase, role, history, found, confirmed).recordUse();
   }
 
-  /* A server's role can become known before or after its first use. */
+  /*
+   * Updates the history and the confirmed namespace if the server is in use. This follows every
+   * change, because a server's role can become known before or after its first use.
+   */
   private EnsembleState recordUse() {
     if (phase != Phase.IN_USE) {
       return this;

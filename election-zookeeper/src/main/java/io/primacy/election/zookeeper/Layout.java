@@ -8,15 +8,17 @@ import java.util.HexFormat;
 
 /**
  * The paths and the content of records in ZooKeeper. A record is the znode {@code
- * <root>/<namespace>/<kind>/<name>}. Its only child is its mark, see {@link ConditionalWrite}.
+ * <root>/<namespace>/<kind>/<name>}. Its only child is its <i>mark</i>, a randomly named znode by
+ * which a {@link ConditionalWrite} detects that the record was deleted and recreated.
  */
 record Layout(String root, String namespace) {
 
   String record(RecordKey key) {
-    return child(child(space(), key.kind()), key.name()).intern(); // Several maps hold this path.
+    // The path is interned to save memory, because several maps use it as a key.
+    return child(child(space(), key.kind()), key.name()).intern();
   }
 
-  /** The parent of all records of this namespace. */
+  /** Returns the path of the znode that contains all records of this namespace. */
   String space() {
     return child(root, namespace);
   }
@@ -25,7 +27,7 @@ record Layout(String root, String namespace) {
     return child(record, HexFormat.of().toHexDigits(markId));
   }
 
-  /** The parent of a path below the root. */
+  /** Returns the parent of a path below the root. */
   static String parent(String path) {
     int slash = path.lastIndexOf('/');
     return slash == 0 ? "/" : path.substring(0, slash);
@@ -48,7 +50,7 @@ record Layout(String root, String namespace) {
     private static final int DIGITS = 16;
     private static final int LENGTH = START.length + DIGITS + 1;
 
-    /** The size of the znode of the largest record. */
+    /** The maximum size of a record's znode, including the header line. */
     static final int LARGEST = LENGTH + StoredRecord.MAX_BYTES;
 
     private final long markId;
@@ -75,8 +77,8 @@ record Layout(String root, String namespace) {
     }
 
     /**
-     * A placeholder for a znode that is too large to read. The placeholder exceeds the record size
-     * limit too, so whoever parses the record rejects it.
+     * Returns a placeholder for a znode that is too large to read. The placeholder exceeds the
+     * record size limit too, so whoever parses the record rejects it.
      */
     static Content unread(int length) {
       byte[] value = new byte[StoredRecord.MAX_BYTES + 1];

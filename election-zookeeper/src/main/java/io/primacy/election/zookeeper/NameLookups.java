@@ -17,10 +17,11 @@ import java.util.regex.Pattern;
 import org.apache.zookeeper.client.ZKClientConfig;
 
 /**
- * Makes the DNS lookups that come before a connection, and reports those that are slow or fail.
- * They would otherwise look like servers that do not answer.
+ * Performs the DNS lookups that precede a connection, and reports slow or failed lookups, which
+ * would otherwise be mistaken for unresponsive servers.
  *
- * <p>It never remembers the address for a name, because another ensemble may get that address.
+ * <p>The address of a host name is never cached here, because the address may be reassigned to a
+ * server of another ensemble.
  */
 final class NameLookups {
 
@@ -36,7 +37,10 @@ final class NameLookups {
   private final EventLoop loop;
   private final Consumer<String> problems;
 
-  /** The listed IP addresses, each with the name that its certificate is checked against. */
+  /**
+   * The results of reverse lookups, by IP address in the connect string. Each value carries the
+   * host name that the server's certificate is checked against.
+   */
   private final Map<String, InetAddress> named = new ConcurrentHashMap<>();
 
   private final Set<String> refreshing = ConcurrentHashMap.newKeySet();
@@ -48,7 +52,10 @@ final class NameLookups {
     this.problems = problems;
   }
 
-  /** Finds in advance what {@link #withName} would otherwise wait for when a server fails. */
+  /**
+   * Starts the reverse lookups for TLS in the background, so that {@link #withName} need not wait
+   * for DNS when the client has to switch servers.
+   */
   void prepare(List<InetSocketAddress> servers) {
     servers.stream()
         .map(InetSocketAddress::getHostString)
@@ -75,7 +82,10 @@ final class NameLookups {
     }
   }
 
-  /** Makes the reverse lookup that a login or TLS needs. The returned address holds its result. */
+  /**
+   * Performs a reverse lookup of the server if a SASL login or TLS needs its host name. The
+   * returned address caches that name.
+   */
   InetSocketAddress withName(InetSocketAddress server) {
     InetAddress address = server.getAddress();
     boolean forLogin = sasl.needsCanonicalName();
@@ -95,14 +105,19 @@ final class NameLookups {
   }
 
   /*
-   * As a side effect of the reverse lookup that SaslSetup avoids, ZooKeeper's client checks a
-   * certificate against the name of a listed address. Installations depend on that.
+   * Returns whether TLS needs a reverse lookup of this host. ZooKeeper's client normally looks up a
+   * listed IP address for SASL, and as a side effect checks the server's certificate against the
+   * resulting name. Installations depend on that, so this class performs the lookup when SaslSetup
+   * has suppressed it.
    */
   private boolean needsNameForTls(String host) {
     return usesTls && ADDRESS.matcher(host).matches() && sasl.avoidsLookup();
   }
 
-  /* A failed lookup returns the address, which must not replace a name. */
+  /*
+   * Looks up and caches the host name of an address. A failed lookup returns the IP address as
+   * text, which must not replace a name that was found earlier.
+   */
   private String findName(InetAddress address) {
     String name = address.getHostName();
     String literal = address.getHostAddress();
@@ -119,7 +134,8 @@ final class NameLookups {
           try {
             findName(InetAddress.getByName(literal));
           } catch (UnknownHostException e) {
-            LOG.log(Level.DEBUG, "Not an IP address: " + literal, e); // Connecting fails too.
+            // No warning is needed, because connecting to this address fails too.
+            LOG.log(Level.DEBUG, "Not an IP address: " + literal, e);
           } finally {
             refreshing.remove(literal);
           }
@@ -131,6 +147,7 @@ final class NameLookups {
     }
   }
 
+  /** Schedules the report of a slow lookup. The caller cancels it when the lookup returns. */
   private Registration reportIfSlow(String what) {
     String problem =
         "DNS takes more than %s s to find %s, which delays the connection to ZooKeeper."

@@ -27,8 +27,8 @@ import org.apache.zookeeper.data.Stat;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the znodes of a namespace that any client can modify. A node with {@code acl = creator}
- * restricts access to them.
+ * Finds the znodes of a namespace that are <i>open</i>, which means that any client can modify
+ * them. A node with {@code acl = creator} restricts access to them.
  */
 /*
  * Restricting access must never lock a node out, whatever its credentials are and whenever it is
@@ -110,7 +110,9 @@ final class NamespaceAccess {
           cause instanceof KeeperException answer
               && !ZookeeperErrors.isConnectionLoss(answer.code());
       boolean tooManyZnodes = cause instanceof BackendException;
-      // The node retries a failed check until it succeeds. That must not hide the other warning.
+      // A failure normally fails the call, and the node retries the check. It becomes a warning if
+      // there are too many znodes, or if a persistent refusal would hide that the certificate is
+      // about to expire.
       if (!tooManyZnodes && !(refused && expiry.isPresent())) {
         return call.completeExceptionally(explain(cause));
       }
@@ -120,7 +122,10 @@ final class NamespaceAccess {
     return call.complete(warnings);
   }
 
-  /* Repeats after each change, because other nodes create and change znodes meanwhile. */
+  /*
+   * Reads all ACLs, restricts them if possible, and returns warnings. Starts over after each
+   * change, because other nodes create and change znodes meanwhile.
+   */
   private CompletableFuture<List<String>> check(
       ZooKeeper zooKeeper, String ownSession, CompletableFuture<?> call, boolean identityAdded) {
     if (call.isDone()) {
@@ -154,8 +159,9 @@ final class NamespaceAccess {
   }
 
   /*
-   * Other namespaces may share the root, so a node does not restrict it. A client that may not
-   * read the ACL may not change it either.
+   * Warns if the root is open. A node does not restrict the root, because other namespaces may
+   * share it. An unreadable ACL causes no warning, because a client that may not read the ACL may
+   * not change it either.
    */
   private CompletableFuture<List<String>> checkRoot(ZooKeeper zooKeeper) {
     if (root.equals("/") || settings.get(ZookeeperSettings.ACL) == Access.OPEN) {
@@ -177,7 +183,9 @@ final class NamespaceAccess {
                             + " auth::cdrwa'."));
   }
 
-  /** The nodes that would lose access if only these writers and the configured ones had it. */
+  /**
+   * Returns the nodes that would lose access if only these writers and the configured ones had it.
+   */
   private List<String> excluded(List<ZnodeAcl> found, String sessions, Set<Id> writers) {
     Set<Id> kept = new HashSet<>(writers);
     named.stream().filter(ZnodeAcl::letsChange).map(ACL::getId).forEach(kept::add);
@@ -243,7 +251,10 @@ final class NamespaceAccess {
         message + (lacksAdmin ? " Otherwise, " + manualFix() : ""), refused);
   }
 
-  /** Adds these znodes and all znodes below them to the list. Answers arrive on one thread. */
+  /**
+   * Adds these znodes and all their descendants to {@code found}. The list needs no lock, because
+   * all responses arrive on one thread.
+   */
   private CompletableFuture<Void> collect(
       ZooKeeper zooKeeper, List<String> paths, List<ZnodeAcl> found) {
     List<String> below = new ArrayList<>();
@@ -279,6 +290,7 @@ final class NamespaceAccess {
     }
   }
 
+  /** Sends a request for each item, at most {@link #MAX_IN_FLIGHT} at a time. */
   private static <T> CompletableFuture<Void> forEach(
       List<T> all, Function<T, CompletableFuture<?>> request) {
     CompletableFuture<Void> answered = completedFuture(null);
@@ -328,6 +340,10 @@ final class NamespaceAccess {
     return answer;
   }
 
+  /**
+   * Completes a future from ZooKeeper's result code. Uses {@code resultIfChanged} if another client
+   * has deleted the znode or changed its ACL meanwhile.
+   */
   private static <T> void complete(
       CompletableFuture<T> answer, int rc, String path, T result, T resultIfChanged) {
     Code code = ZookeeperErrors.code(rc);
@@ -347,7 +363,7 @@ final class NamespaceAccess {
       return acl.stream().anyMatch(ZnodeAcl::letsAnyoneChange);
     }
 
-    /** The identities that can change the znode, without world:anyone. */
+    /** Returns the identities that can change the znode, without world:anyone. */
     Set<Id> writers() {
       return acl.stream()
           .filter(entry -> letsChange(entry) && !letsAnyoneChange(entry))

@@ -10,10 +10,13 @@ import org.apache.zookeeper.WatchedEvent;
 import org.apache.zookeeper.Watcher;
 import org.apache.zookeeper.Watcher.Event.EventType;
 
-/** Watches the namespace's znode in one session, because an operator may delete it. */
+/**
+ * Watches the namespace's znode during one ZooKeeper session. {@link EnsembleRules} recognizes the
+ * ensemble by that znode, and so has to learn when it is created, or deleted by an operator.
+ */
 final class NamespaceWatch implements Watcher {
 
-  /** The pause before a read of that znode is repeated. */
+  /** The delay before a failed read of the namespace's znode is retried. */
   static final Duration RETRY_DELAY = Duration.ofMillis(250);
 
   private final ZookeeperSession session;
@@ -36,10 +39,14 @@ final class NamespaceWatch implements Watcher {
     session.watchStat(path, this, stat -> listener.accept(stat.map(Creation::new)), this::refused);
   }
 
-  /* After a lost connection or a failed login, the next connection reads it again. */
+  /*
+   * A lost connection or a failed login needs no retry, because the next connection reads the znode
+   * again.
+   */
   private void refused(Code code) {
     if (code == Code.NOAUTH) {
-      listener.accept(Optional.empty()); // Its deletion would go unnoticed.
+      // The znode is reported as absent, because without a watch its deletion would go unnoticed.
+      listener.accept(Optional.empty());
     } else if (ZookeeperErrors.isTemporary(code) && !ZookeeperErrors.isConnectionLoss(code)) {
       loop.schedule(RETRY_DELAY, this::read);
     }

@@ -23,7 +23,7 @@ final class ReadBatcher {
   static final int MANY = 32;
 
   /**
-   * One read.
+   * A request to read one znode.
    *
    * @param answered receives the data or the error of this read
    */

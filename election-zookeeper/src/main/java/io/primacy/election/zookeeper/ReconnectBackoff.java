@@ -13,13 +13,13 @@ import java.time.Duration;
  */
 final class ReconnectBackoff {
 
-  /** The ZooKeeper client's own pause. */
+  /** The first delay, which equals the fixed delay of ZooKeeper's client. */
   private static final Duration FIRST_PAUSE = Duration.ofSeconds(1);
 
   private final Duration lease;
   private final ReconnectPause pause = new ReconnectPause(FIRST_PAUSE); // Guarded by this.
-  private int tried; // Servers tried since the last connection. Guarded by this.
-  private int refused; // Sessions refused since the last pause. Guarded by this.
+  private int tried; // Since the last connection. Guarded by this.
+  private int refused; // Since the last delay or write. Guarded by this.
   private long leaseEnd; // When this node's lease ends at the latest. Guarded by this.
 
   /**
@@ -31,7 +31,10 @@ final class ReconnectBackoff {
     this.leaseEnd = now;
   }
 
-  /** Begins an attempt, and returns the pause before it. */
+  /**
+   * Counts a connection attempt, and returns how long to wait before making it. The delay is zero
+   * until every server has failed or been refused.
+   */
   synchronized Duration begin(int servers, long now) {
     boolean allFailed = (tried > 0 && tried % servers == 0) || refused >= servers;
     tried++;
@@ -39,21 +42,28 @@ final class ReconnectBackoff {
     return allFailed ? pause.begin(now, leaseEnd - now > 0) : Duration.ZERO;
   }
 
-  /** The last attempt has succeeded. If the connection ends, its server is tried last. */
+  /**
+   * Records a successful attempt. The connected server counts as tried, so after a disconnection
+   * only the other servers are tried without a delay.
+   */
   synchronized void connected() {
     tried = 1;
   }
 
-  /** The session has expired, so the servers are reachable and a new session needs no backoff. */
+  /**
+   * Records that the ZooKeeper session has expired. An expiry shows that the servers are reachable,
+   * so the new session needs no backoff.
+   */
   synchronized void expired() {
     tried = 0;
   }
 
-  /** This node has given up a session, because its server is outside the ensemble. */
+  /** Records that this node has abandoned a session, because its server is outside the ensemble. */
   synchronized void refused() {
     refused++;
   }
 
+  /** Records a committed write, which may have renewed this node's lease. */
   synchronized void committed(long now) {
     refused = 0;
     leaseEnd = now + lease.toNanos();

@@ -8,20 +8,24 @@ import org.apache.zookeeper.data.Stat;
  */
 sealed interface ServerAnswer {
 
-  /** A server has accepted a connection. All later answers are about that server. */
+  /**
+   * A server has accepted a connection. All later answers are about that server.
+   *
+   * @param listsSeveral whether the connect string lists more than one server
+   */
   record Connected(boolean isNewSession, boolean listsSeveral) implements ServerAnswer {}
 
   /** How the server relates to the others in the connect string. */
   enum Role implements ServerAnswer {
-    /** It is part of an ensemble, or no other server is listed. */
+    /** The server is part of an ensemble, or no other server is listed. */
     MEMBER,
-    /** It has not stated its role. */
+    /** The server has not reported its role. */
     UNKNOWN,
-    /** It runs standalone, and the other servers have yet to answer. */
+    /** The server runs standalone, and the other servers have yet to answer. */
     STANDALONE_UNCHECKED,
-    /** It runs standalone, and no other server answers as part of an ensemble. */
+    /** The server runs standalone, and no other server answers as part of an ensemble. */
     STANDALONE_WITHOUT_ENSEMBLE,
-    /** It runs standalone, although another server is part of an ensemble. */
+    /** The server runs standalone, although another server is part of an ensemble. */
     STANDALONE_BESIDE_ENSEMBLE;
 
     boolean isStandalone() {
@@ -29,7 +33,7 @@ sealed interface ServerAnswer {
     }
   }
 
-  /** The namespace's znode, or none, on a server that is not in use yet. */
+  /** The namespace's znode on a server that is not in use yet; empty if the znode is missing. */
   record NamespaceRead(Optional<Creation> found) implements ServerAnswer {}
 
   /** The namespace's znode on the server in use; empty if it is missing or cannot be watched. */
@@ -44,7 +48,7 @@ sealed interface ServerAnswer {
 
   /**
    * The transaction that created the namespace's znode. All servers of an ensemble agree on it, and
-   * those of another do not, so it identifies the ensemble without storing anything.
+   * it differs in any other ensemble, so it identifies the ensemble without storing anything.
    */
   record Creation(long zxid, long time) {
 

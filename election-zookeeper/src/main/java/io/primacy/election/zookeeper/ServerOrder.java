@@ -5,21 +5,23 @@ import org.apache.zookeeper.client.HostProvider;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lets a new session begin at the server that the previous one tried last, which has usually just
- * reported the expiry. A new ZooKeeper client shuffles the servers, and could spend the rest of the
- * lease on those that its predecessor has found unreachable.
+ * Chooses the server for each connection attempt, across ZooKeeper sessions.
+ *
+ * <p>A new session starts with the server that the previous session tried last. That server has
+ * usually just reported the session's expiry, and so is reachable. Left to itself, a new client
+ * shuffles the servers, and could spend the rest of the lease on unreachable ones.
  */
 final class ServerOrder {
 
   private volatile @Nullable InetSocketAddress lastTried;
   private volatile @Nullable InetSocketAddress avoided;
 
-  /** Lets the next session try all other servers before this one. */
+  /** Makes the next session try all other servers before this one. */
   void avoid(InetSocketAddress server) {
     avoided = server;
   }
 
-  /** The server for the first attempt of a session. */
+  /** Returns the server for the first attempt of a session. */
   InetSocketAddress first(HostProvider servers) {
     InetSocketAddress last = avoided;
     if (last != null) {
@@ -31,11 +33,16 @@ final class ServerOrder {
     if (preferred == null) {
       return next(servers);
     }
-    lastTried = null; // Only once: a session can also expire while it waits for a silent server.
+    // The server is preferred only once, because it may be unreachable: a session can also expire
+    // while it waits for a server that does not respond.
+    lastTried = null;
     return advanceTo(preferred, servers);
   }
 
-  /* Advances the client's own list, so that all other servers come before this one again. */
+  /*
+   * Advances the client's circular list to the wanted server, so that all other servers are tried
+   * before that server's next turn.
+   */
   private static InetSocketAddress advanceTo(InetSocketAddress wanted, HostProvider servers) {
     InetSocketAddress server = servers.next(0);
     for (int i = 1; i < servers.size() && !server.equals(wanted); i++) {
@@ -44,7 +51,7 @@ final class ServerOrder {
     return server;
   }
 
-  /** The server for each later attempt. */
+  /** Returns the server for any attempt after a session's first. */
   InetSocketAddress next(HostProvider servers) {
     InetSocketAddress server = servers.next(0);
     lastTried = server;

@@ -20,7 +20,8 @@ import org.apache.zookeeper.common.X509Exception;
  * Finds out whether a TLS problem is preventing connections. The ZooKeeper client only reports that
  * it is not connected, even if the cause is an expired certificate.
  *
- * @param onSlow is told about a handshake that succeeds, but too late for the ZooKeeper client
+ * @param onSlow receives a warning about a handshake that succeeds, but too late for the ZooKeeper
+ *     client
  */
 record TlsProbe(ClientSetup setup, Consumer<String> onSlow) {
 
@@ -29,8 +30,8 @@ record TlsProbe(ClientSetup setup, Consumer<String> onSlow) {
   /**
    * Connects once to each server.
    *
-   * @return what is wrong with the first server that refuses TLS or shows a wrong certificate;
-   *     empty if there is none
+   * @return what is wrong with the first server that refuses TLS or presents an unacceptable
+   *     certificate; empty if there is none
    */
   Optional<String> run() {
     try (ClientX509Util util = new ClientX509Util()) {
@@ -74,6 +75,7 @@ record TlsProbe(ClientSetup setup, Consumer<String> onSlow) {
   }
 
   private void reportIfSlow(InetSocketAddress server, Duration handshake) {
+    // ZooKeeper's client gives each server an equal share of the session timeout to connect.
     Duration attempt =
         ZookeeperSettings.sessionTimeout(setup.context()).dividedBy(setup.servers().size());
     if (handshake.compareTo(attempt) > 0) {

@@ -4,10 +4,13 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
 
-/** Remembers the last version of each record that this process has seen. */
+/**
+ * Remembers the latest version of each record that this process has seen, so that a {@link
+ * ConditionalWrite} need not read the record first, and a read can detect lost data.
+ */
 final class VersionCache {
 
-  /** Limits the memory for versions. A write of a forgotten record costs one more round trip. */
+  /** The capacity of the cache. Writing an evicted record costs one more round trip. */
   private static final int MAX_VERSIONS = 32_768;
 
   private final Map<String, CachedVersion> versions = // Guarded by itself.
@@ -46,7 +49,7 @@ final class VersionCache {
     MAY_BE_TOO_LARGE
   }
 
-  /** What a write needs to replace this version, if it is the last one seen. */
+  /** Returns the record's entry if it has exactly this version and has not been invalidated. */
   Optional<CachedVersion> cached(String path, long version) {
     synchronized (versions) {
       return Optional.ofNullable(versions.get(path))
@@ -56,7 +59,8 @@ final class VersionCache {
 
   /**
    * Makes the next write of each record read it first. A server that has left its ensemble has the
-   * same marks, but counts its own writes, so there the same dataVersion means other content.
+   * same marks, but counts its own writes, so the same {@code dataVersion} can stand for different
+   * content on that server.
    */
   void invalidate() {
     synchronized (versions) {
@@ -67,7 +71,7 @@ final class VersionCache {
     }
   }
 
-  /** Remembers a version unless a later one is known. Returns the later one. */
+  /** Remembers a version unless a later one is known. Returns the entry that is kept. */
   CachedVersion remember(String path, CachedVersion version) {
     synchronized (versions) {
       return versions.merge(path, version, (a, b) -> a.version() > b.version() ? a : b);
@@ -79,14 +83,15 @@ final class VersionCache {
    *
    * @param version the zxid of the transaction that wrote it
    * @param dataVersion the znode's own counter, which restarts at 0 when the znode is created again
-   * @param markId the id of the mark, which is deleted with the znode
-   * @param readable whether the last read or write of its data was answered
-   * @param trusted false if it may come from a server with other data
+   * @param markId the id of the record's mark, a child znode that is deleted with the record
+   * @param readable whether the data is known to fit into a response, because its last read or
+   *     write was answered
+   * @param trusted false if the entry may come from a server with other data
    */
   record CachedVersion(
       long version, int dataVersion, long markId, boolean readable, boolean trusted) {
 
-    /** A version that the connected server has just shown. */
+    /** Creates a trusted entry for a version that the connected server has just returned. */
     CachedVersion(long version, int dataVersion, long markId, boolean readable) {
       this(version, dataVersion, markId, readable, true);
     }

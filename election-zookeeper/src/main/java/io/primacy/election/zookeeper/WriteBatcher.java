@@ -13,8 +13,9 @@ import org.apache.zookeeper.OpResult;
 
 /**
  * Sends the writes of one session. A write is a transaction of its own while fewer than {@link
- * #MAX_IN_FLIGHT} transactions are in flight. Writes that arrive meanwhile share the next one. A
- * renewal never waits, because on a slow ensemble that would cost the lease.
+ * #MAX_IN_FLIGHT} transactions are in flight. Further writes wait, and are batched into the next
+ * transaction. A session renewal never waits, because on a slow ensemble the lease could expire
+ * meanwhile.
  */
 /*
  * A transaction costs the ensemble one round of votes and one flushed log entry in each server,
@@ -26,12 +27,12 @@ import org.apache.zookeeper.OpResult;
  */
 final class WriteBatcher {
 
-  /** With only one in flight, each write would wait for the previous one's round trip. */
+  /** Two transactions may overlap, so that a write need not wait for the previous round trip. */
   static final int MAX_IN_FLIGHT = 2;
 
   static final int MAX_WRITES = 64;
 
-  /** A server refuses a packet of more than about a megabyte. */
+  /** The maximum size of a batch. A server refuses a packet of more than about a megabyte. */
   static final int MAX_BYTES = 128 * 1024;
 
   /**
@@ -134,9 +135,10 @@ final class WriteBatcher {
   }
 
   private void answered(List<Write> batch, int rc, Optional<List<OpResult>> results) {
-    finished(); // First, so that an error below does not block later writes.
+    finished(); // This comes first, so that an error below does not block later writes.
     Code code = ZookeeperErrors.code(rc);
-    // With an answer for each operation, the server has refused the transaction as a whole.
+    // An error with results means that the server rejected the whole transaction, so each write can
+    // safely be retried separately.
     boolean split = code != Code.OK && results.isPresent() && batch.size() > 1;
     if (split) {
       batch.forEach(this::sendAlone);

@@ -28,7 +28,10 @@ public final class ZookeeperProvider implements ElectionProvider {
     return ZookeeperSettings.servers(settings);
   }
 
-  /** All capabilities. Durability requires {@code forceSync=yes} (the default) on the servers. */
+  /**
+   * Returns all capabilities. Durability requires {@code forceSync=yes} (the default) on the
+   * servers.
+   */
   @Override
   public Set<Capability> capabilities() {
     return EnumSet.allOf(Capability.class);

@@ -22,19 +22,21 @@ import org.apache.zookeeper.data.Stat;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One session with the ensemble, from its first connection to its expiry.
+ * One ZooKeeper session, from its first connection to its expiry. It is distinct from a node's
+ * session, which Primacy keeps in a record.
  *
  * <p>Requests are queued and never block or retry. Answers arrive in the order of the requests, on
  * ZooKeeper's event thread. A request without an answer fails with {@link Code#CONNECTIONLOSS} or a
- * similar code. The event thread only logs exceptions from callbacks, so this class reports errors.
+ * similar code. The event thread only logs exceptions from callbacks, so this class also passes
+ * each {@link Error} to an error handler.
  */
 /*
  * Within a session, a client cannot connect to a server that lags behind its last answer. A new
  * session has no such protection: its server may lag behind the last session's, because a server
  * can create local sessions without consulting the others. Therefore, each session begins with a
- * no-op transaction, and reads count only after its answer. A server answers a transaction when it
- * has applied all earlier ones, which include everything that an earlier session has seen. A sync
- * is not sufficient, because it does not require a majority.
+ * no-op transaction, and the results of reads are discarded until that transaction is answered. A
+ * server answers a transaction when it has applied all earlier ones, which include everything that
+ * an earlier session has seen. A sync is not sufficient, because it does not require a majority.
  */
 final class ZookeeperSession {
 
@@ -71,8 +73,8 @@ final class ZookeeperSession {
   }
 
   /**
-   * The maximum response size. A larger response makes the client close the connection, which fails
-   * all other calls too.
+   * Returns the maximum response size. A larger response makes the client close the connection,
+   * which fails all other calls too.
    */
   int largestAnswer() {
     return largestAnswer;
@@ -96,12 +98,12 @@ final class ZookeeperSession {
     return zooKeeper;
   }
 
-  /** Whether a read or a write has no answer yet. */
+  /** Returns whether a read or a write is still waiting for its response. */
   boolean isBusy() {
     return reads.isBusy() || writes.isBusy();
   }
 
-  /** Waits until the server has applied all transactions before this call. */
+  /** Runs {@code onSuccess} once the server has applied all transactions that precede this call. */
   void catchUp(Runnable then, Consumer<Code> refused) {
     transact(
         List.of(Op.check(root, -1)),
@@ -192,6 +194,8 @@ final class ZookeeperSession {
     } else if (code == Code.NONODE && caughtUp) {
       then.accept(Optional.empty());
     } else {
+      // A result from before the catch-up may be stale. Reporting a connection loss makes the
+      // caller retry.
       refused.accept(code == Code.OK || code == Code.NONODE ? Code.CONNECTIONLOSS : code);
     }
   }
@@ -241,7 +245,7 @@ final class ZookeeperSession {
   }
 
   /**
-   * Like {@link #watchOnce}, but returns all metadata that the znode had when the watch was set.
+   * Like {@link #watchOnce}, but passes on all metadata that the znode had when the watch was set.
    */
   void watchStat(
       String path, Watcher watcher, Consumer<Optional<Stat>> then, Consumer<Code> refused) {

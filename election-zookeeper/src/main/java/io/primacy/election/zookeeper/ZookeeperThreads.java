@@ -14,9 +14,9 @@ final class ZookeeperThreads {
   }
 
   /**
-   * Throws an {@link OutOfMemoryError} unless two threads can be created. A client starts two
-   * threads. If the second one cannot be created, the first one keeps a session alive that cannot
-   * be closed.
+   * Throws an {@link OutOfMemoryError} unless two threads can be created. Call this before creating
+   * a ZooKeeper client, which starts two threads. If the second one cannot be created, the first
+   * one keeps a session alive that cannot be closed.
    */
   static void requireTwoThreads() {
     CountDownLatch tried = new CountDownLatch(1);
