@@ -13,7 +13,7 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * Closes the session of a process that is dead.
+ * Closes the session of a process that is known to be dead, on behalf of {@code Operations.reap}.
  *
  * <p>Writes that the dead process had already sent may still take effect. That is harmless, because
  * each is conditional on a version that the process had seen:
@@ -23,8 +23,8 @@ import java.util.function.Consumer;
  *       closed at its new version. All other writes of the process expect earlier versions. So the
  *       record changes once at most, and a second change proves that a process is alive.
  *   <li>A renewal that lands after the close fails.
- *   <li>A claim may take effect after the close. Its holder has an incarnation that is closed, so
- *       it is gone from the beginning, and the next claim has a higher token.
+ *   <li>A claim may take effect after the close. The claim names a closed incarnation, so other
+ *       nodes treat that leader as gone at once, and the next claim has a higher token.
  *   <li>If no open session was found, the process may still open one. The node's next process then
  *       has to wait for one lease.
  * </ul>

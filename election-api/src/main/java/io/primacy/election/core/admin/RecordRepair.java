@@ -38,15 +38,16 @@ import java.util.regex.Pattern;
  *       clock drift and margin, before one write replaces it on the condition of that version. A
  *       leader that cannot read the record has stopped by then.
  *   <li>A leader that can read the record, for example one that runs a newer release, may still
- *       lead. So the new record is marked as created again, as after a deletion: candidates wait
- *       for another lease, and the leader finds itself replaced.
+ *       lead. So the new record is marked as recreated, as after a deletion: candidates wait for
+ *       another lease, and the leader finds itself replaced.
  *   <li>No epoch and no incarnation exceeds the version of the write that set it, so both continue
- *       above the version of the old record. Exceptions are a token from a resource, and a closed
- *       incarnation that never existed. They are still in the text of the record, if it has any, so
- *       the largest numbers there count too, and so does the longest lease.
+ *       above the version of the old record. There are two exceptions: a token that was raised
+ *       above one that a resource had seen, and an incarnation that was closed although it never
+ *       existed. So the repair also searches whatever text the record still has for the largest
+ *       such numbers, and for the longest lease.
  * </ul>
  *
- * <p>The exception is a number so large that it would leave too little room for later ones. A
+ * <p>If a number in that text is so large that it would leave too little room for later numbers, a
  * repair treats it as damage, and continues below it.
  */
 final class RecordRepair {
@@ -64,7 +65,7 @@ final class RecordRepair {
   /**
    * Creates a repair, but does not start it.
    *
-   * @param version of the damaged record
+   * @param version the version of the damaged record
    */
   RecordRepair(
       RecordKey key,
@@ -95,6 +96,7 @@ final class RecordRepair {
             key,
             false,
             found -> {
+              // Null means that the read failed. A missing record is an empty Optional.
               if (found == null) {
                 context
                     .store()
@@ -123,6 +125,7 @@ final class RecordRepair {
       return;
     }
     String text = new String(damaged, StandardCharsets.ISO_8859_1);
+    // "reborn" is the lease that candidates must wait for after a record was recreated.
     long recorded = largest(text, "lease|reborn", Timing.LONGEST_LEASE.toMillis());
     long lease = Math.max(longestLease.toMillis(), recorded);
     byte[] replacement = replacement(text, lease);
@@ -137,7 +140,8 @@ final class RecordRepair {
 
   private byte[] replacement(String text, long leaseMillis) {
     if (key.kind().equals(RecordKinds.LOCKS)) {
-      // Each holder has found the damage or lost its lease by then. Tokens follow the version.
+      // An empty record is safe: by the time of the write, each lock holder has noticed the damage
+      // or lost its lease. Lock tokens derive from the record's version, so they keep rising.
       return LockRecord.EMPTY.encode();
     }
     long most = Line.LARGEST_COUNT / 2;
@@ -163,7 +167,10 @@ final class RecordRepair {
         .encode();
   }
 
-  /** The largest number that the text contains for one of these names, up to a limit; 0 if none. */
+  /**
+   * Returns the largest value, ignoring any above {@code max}, among the {@code name=value} pairs
+   * whose name matches the pattern; 0 if there is none.
+   */
   private static long largest(String text, String names, long most) {
     Matcher numbers = Pattern.compile("\\b(?:" + names + ")=(\\d{1,18})(?!\\d)").matcher(text);
     long largest = 0;
@@ -204,7 +211,7 @@ final class RecordRepair {
                   return;
                 }
                 mayBeReplaced |= !refused;
-                // It expects the same version, so it takes effect at most once.
+                // The retry expects the same version, so the replacement takes effect at most once.
                 tryAgain(() -> write(replacement));
               }
             });
