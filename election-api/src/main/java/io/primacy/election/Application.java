@@ -9,12 +9,12 @@ import java.util.TreeSet;
 
 /**
  * Identifies an application among others that use the same store. If two applications take part in
- * one election, only one of them works.
+ * one election, only one of them does its work, because the election has only one leader.
  *
  * @param name the display name, for example {@code Customer Portal}
- * @param schemas the database schema of its tables: applications with the same name can belong to
- *     different customers, with a schema each. There are several if the choice depends on which one
- *     exists, and none if it is unknown
+ * @param schemas the database schema of the application's tables. Applications with the same name
+ *     can belong to different customers, with a schema each. The set has several entries if the
+ *     choice depends on which schema exists, and is empty if the schema is unknown
  */
 public record Application(String name, Set<String> schemas) {
 
@@ -23,7 +23,10 @@ public record Application(String name, Set<String> schemas) {
     schemas = Collections.unmodifiableSet(new TreeSet<>(schemas));
   }
 
-  /** Whether these are certainly different applications. An unknown schema proves nothing. */
+  /**
+   * Returns whether the two are certainly different applications. An unknown schema does not count
+   * as a difference.
+   */
   public boolean differsFrom(Application other) {
     boolean otherSchema =
         !schemas.isEmpty()
@@ -32,7 +35,7 @@ public record Application(String name, Set<String> schemas) {
     return !name.equals(other.name) || otherSchema;
   }
 
-  /** A description for messages, for example {@code "portal" (schema "north")}. */
+  /** Returns a description for messages, for example {@code "portal" (schema "north")}. */
   @Override
   public String toString() {
     List<String> known = schemas.stream().map(Application::quoted).toList();

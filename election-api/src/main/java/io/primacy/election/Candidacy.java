@@ -25,15 +25,18 @@ import java.util.TreeMap;
  *     a higher priority replaces the present leader only if {@code failback} is configured on that
  *     leader
  * @param eligible whether the node may lead at present; it stays a candidate in both cases
- * @param attributes published to all observers, for example an address; keys are names, values have
- *     up to 200 characters
+ * @param attributes published to all observers, for example an address; keys must be valid
+ *     {@linkplain Names names}, and values have up to 200 characters
  * @param failback whether this node, while it leads, hands over to a better candidate without a
  *     request
  */
 public record Candidacy(
     int priority, boolean eligible, Map<String, String> attributes, Failback failback) {
 
+  /** The lowest allowed priority. */
   public static final int LOWEST = -1_000;
+
+  /** The highest allowed priority. */
   public static final int HIGHEST = 1_000;
 
   private static final int MAX_ATTRIBUTES = 16;
@@ -65,12 +68,12 @@ public record Candidacy(
     }
   }
 
-  /** Without failback. */
+  /** Creates a candidacy without failback. */
   public Candidacy(int priority, boolean eligible, Map<String, String> attributes) {
     this(priority, eligible, attributes, Failback.NEVER);
   }
 
-  /** Priority 0, eligible, no attributes, no failback. */
+  /** Returns the default candidacy: eligible, with priority 0, no attributes and no failback. */
   public static Candidacy plain() {
     return PLAIN;
   }
@@ -121,8 +124,8 @@ public record Candidacy(
   }
 
   /**
-   * Whether a leader hands over to a candidate with a higher rank without a request. It finishes
-   * its work first.
+   * The policy by which a leader hands over, without a request, to a candidate with a higher
+   * {@linkplain Directives#rank rank}. The leader finishes its work first.
    *
    * @param holdOff how long the candidate must have been eligible and alive without interruption;
    *     zero disables failback
@@ -149,12 +152,12 @@ public record Candidacy(
       }
     }
 
-    /** Failback after a hold-off, at most twice an hour. */
+    /** Returns a policy that fails back after the given hold-off, at most twice an hour. */
     public static Failback after(Duration holdOff) {
       return new Failback(holdOff, 2);
     }
 
-    /** Whether failback is enabled. */
+    /** Returns whether failback is enabled. */
     public boolean isWanted() {
       return !holdOff.isZero();
     }

@@ -40,7 +40,10 @@ import java.util.TreeSet;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Turns keys and values into a configuration, or into the list of what is wrong with them. */
+/**
+ * Parses keys and values into an {@link ElectionsConfig}. Collects all problems before it fails, so
+ * that one {@link ConfigurationException} reports them together.
+ */
 final class ConfigReader {
 
   private static final Logger LOG = System.getLogger(ConfigReader.class.getName());
@@ -48,8 +51,11 @@ final class ConfigReader {
   private static final String PREFIX = "primacy.election.";
   private static final String TIMING = PREFIX + "timing.";
 
+  /** The entries that have not been consumed yet, by their full key. */
   private final Map<String, String> raw;
+
   private final Supplier<Providers> search;
+  // The "given" fields hold what the program set on ElectionsConfig.Builder, or null.
   private final @Nullable ElectionProvider givenProvider;
   private final @Nullable Timing givenTiming;
   private final @Nullable Duration givenShortestLease;
@@ -96,6 +102,7 @@ final class ConfigReader {
         .forEach((name, value) -> ofProvider.put(UnlistedSettings.PREFIX + name, value));
     Map<String, String> ofOldStore = take(OldStoreReader.PREFIX);
     Map<String, String> ofElection = take(PREFIX);
+    // Any key that is left lies outside primacy.election, and is therefore unknown.
     raw.keySet().forEach(key -> problem(key, unknownKeyMessage(key)));
 
     removeOtherProviders(ofElection, provider);
@@ -148,6 +155,7 @@ final class ConfigReader {
     }
   }
 
+  /** Warns about each value that seems to end in a comment. */
   static void reportComments(Map<String, String> given) {
     given.forEach(
         (key, value) ->
@@ -161,7 +169,7 @@ final class ConfigReader {
         : Optional.ofNullable(givenIdentity).or(() -> general.find(APPLICATION));
   }
 
-  /** The node name is optional if an application name is given. */
+  /** Returns the general settings, with the node name optional if an application name is given. */
   private static List<Setting<?>> declarations(Map<String, String> given) {
     List<Setting<?>> declarations = new ArrayList<>(GeneralSettings.ALL);
     if (given.containsKey(APPLICATION.name())) {
@@ -172,8 +180,8 @@ final class ConfigReader {
 
   /*
    * Removes the settings of other providers, which may appear next to those of the chosen one, and
-   * reports misspelt provider names. If no provider was chosen, only that is reported, because any
-   * of these settings could be correct.
+   * reports misspelt provider names. If no provider was chosen, it reports no misspelt provider
+   * names, because any of these settings could be correct.
    */
   private void removeOtherProviders(Map<String, String> keys, @Nullable ElectionProvider chosen) {
     Set<String> general = new TreeSet<>();
@@ -206,7 +214,10 @@ final class ConfigReader {
     }
   }
 
-  /* Searches lazily: it slows down startup, and is not needed if the caller supplies a provider. */
+  /*
+   * Returns the installed providers. The search is lazy, because it slows down startup and is not
+   * needed if the caller supplies a provider.
+   */
   private Providers providers() {
     if (found == null) {
       found = search.get();
@@ -229,6 +240,7 @@ final class ConfigReader {
     return key + " is not a setting." + hint;
   }
 
+  /** Removes the entries below a prefix, and returns them without the prefix. */
   private Map<String, String> take(String prefix) {
     Map<String, String> taken = new LinkedHashMap<>();
     raw.entrySet()
@@ -267,7 +279,10 @@ final class ConfigReader {
         problem.key().replace(lease, longest), problem.sentence().replace(lease, longest));
   }
 
-  /* If the program sets the timing, the configuration file contains no timing settings at all. */
+  /*
+   * Returns the lower bound of an adaptive lease, or empty for a fixed lease. If the program sets
+   * the timing, the bound comes from the program too, because timing keys are then rejected.
+   */
   private Optional<Duration> shortestLease(Settings general) {
     return givenTiming != null
         ? Optional.ofNullable(givenShortestLease)
@@ -282,6 +297,7 @@ final class ConfigReader {
     if (adapts) {
       Duration longest = general.get(LONGEST_LEASE);
       Duration shortest = general.get(SHORTEST_LEASE);
+      // The caller reports an invalid longest lease.
       if (!Timing.isLease(longest)) {
         return;
       }
@@ -312,8 +328,9 @@ final class ConfigReader {
   }
 
   /*
-   * Durations that could not be parsed have their defaults here, so they are not checked against
-   * each other.
+   * Returns the timing that the program set, or else the configured timing, which is null if any
+   * problem was found. A duration that could not be parsed has its default here, so the durations
+   * are checked against each other only if all were parsed.
    */
   private @Nullable Timing timing(Settings general, Set<String> keys, boolean timesRead) {
     if (givenTiming != null) {

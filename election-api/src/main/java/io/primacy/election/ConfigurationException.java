@@ -4,7 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import java.util.List;
 
-/** A configuration that cannot be used, with everything that is wrong with it. */
+/** Thrown if a configuration cannot be used. Lists all of its problems. */
 public final class ConfigurationException extends RuntimeException {
 
   private static final long serialVersionUID = 1L;
@@ -12,10 +12,10 @@ public final class ConfigurationException extends RuntimeException {
   private final transient List<Problem> details;
 
   /**
-   * One thing that is wrong.
+   * One problem of a configuration.
    *
    * @param key the configuration key that it concerns; empty if it concerns no single key. {@link
-   *     ElectionsConfig} leaves out {@code primacy.}
+   *     ElectionsConfig} reports keys without the prefix {@code primacy.}
    * @param sentence what is wrong and how to correct it; it includes the key
    */
   public record Problem(String key, String sentence) {
@@ -25,7 +25,7 @@ public final class ConfigurationException extends RuntimeException {
     }
   }
 
-  /** For problems that concern no single key. */
+  /** Creates an exception for problems that concern no single key. */
   public ConfigurationException(List<String> problems) {
     this(problems.stream().map(problem -> new Problem("", problem)).toList(), problems);
   }
@@ -38,17 +38,17 @@ public final class ConfigurationException extends RuntimeException {
     this.details = List.copyOf(details);
   }
 
-  /** For problems with their keys. */
+  /** Creates an exception for problems that each name their configuration key. */
   public static ConfigurationException of(List<Problem> details) {
     return new ConfigurationException(details, details.stream().map(Problem::sentence).toList());
   }
 
-  /** One sentence for each problem. */
+  /** Returns one sentence for each problem. */
   public List<String> problems() {
     return details.stream().map(Problem::sentence).toList();
   }
 
-  /** The problems with their keys. */
+  /** Returns the problems with their keys. */
   public List<Problem> details() {
     return details;
   }

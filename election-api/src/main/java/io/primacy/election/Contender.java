@@ -19,9 +19,9 @@ package io.primacy.election;
  *
  * <p>The methods are called on a thread for user code, one call at a time for each election, and
  * never while a lock is held. A call that blocks delays the next call of the same election, but the
- * leadership still ends on time, and other elections continue. If it still blocks one lease after
- * that end, the node is not eligible until it returns. The methods may call all methods of this
- * library, including {@code close()}.
+ * leadership still ends on time, and other elections continue. If the call still blocks one lease
+ * after the leadership has ended, the node is not eligible until the call returns. The methods may
+ * call all methods of this library, including {@code close()}.
  *
  * <p>For each {@link FencingToken}, {@code granted} is called at most once, followed by exactly one
  * {@code revoked}, in the order of the tokens. If a leadership ends before {@code granted} could be
@@ -30,7 +30,8 @@ package io.primacy.election;
 public interface Contender {
 
   /**
-   * A contender that does nothing, for an application that only checks whether it is the leader.
+   * Returns a contender that does nothing, for an application that only checks whether it is the
+   * leader.
    */
   static Contender withoutWork() {
     return new Contender() {
@@ -43,21 +44,23 @@ public interface Contender {
   }
 
   /**
-   * This node is the leader. Start the leader's work, then return.
+   * Called when this node has become the leader. Start the leader's work, then return.
    *
    * @param leadership check {@link Leadership#isHeld} before each action
-   * @throws Exception ends the leadership: {@link #revoked} follows, another node can lead, and
+   * @throws Exception to end the leadership: {@link #revoked} follows, another node can lead, and
    *     this one can lead again after a delay
    */
   void granted(Leadership leadership) throws Exception;
 
   /**
-   * Stop the work that {@link #granted} started, then return. If the reason {@linkplain
-   * EndReason#isOrderly() is orderly}, finish the work while {@link Leadership#isHeld} is true.
-   * Another node can lead once this call has returned, the drain limit is over, or the lease has
-   * expired. If the reason is not orderly, the leadership has already ended.
+   * Called when the leadership ends. Stop the work that {@link #granted} started, then return. If
+   * the reason {@linkplain EndReason#isOrderly() is orderly}, finish the work while {@link
+   * Leadership#isHeld} is true. Another node can lead once this call has returned, the drain limit
+   * is over, or the lease has expired. If the reason is not orderly, the leadership has already
+   * ended.
    *
-   * @throws Exception is logged; the leadership ends in any case
+   * @throws Exception if stopping fails; the exception is logged, and the leadership ends in any
+   *     case
    */
   void revoked(Leadership leadership, EndReason reason) throws Exception;
 }

@@ -7,8 +7,8 @@ import io.primacy.election.spi.ElectionBackend.RecordKey;
 import io.primacy.election.spi.ElectionBackend.StoredRecord;
 
 /**
- * A record in the store cannot be used: something else wrote it, a newer release wrote it, or it is
- * damaged. No node writes to it until {@link Operations#repair} replaces it.
+ * Thrown if a record in the store cannot be used: something else wrote it, a newer release wrote
+ * it, or it is damaged. No node writes to it until {@link Operations#repair} replaces it.
  */
 public final class DamagedRecordException extends ElectionException {
 
@@ -18,7 +18,7 @@ public final class DamagedRecordException extends ElectionException {
   private final transient StoredRecord stored;
 
   /**
-   * For a record that was read.
+   * Creates an exception for a record that was read from the store.
    *
    * @param why what is wrong with it, for example "it is not UTF-8 text"
    */
@@ -36,17 +36,17 @@ public final class DamagedRecordException extends ElectionException {
     this.stored = requireNonNull(stored, "stored");
   }
 
-  /** Which record. */
+  /** Returns the key of the damaged record. */
   public RecordKey key() {
     return key;
   }
 
-  /** What the store holds in its place. */
+  /** Returns the damaged record as the store holds it. */
   public StoredRecord stored() {
     return stored;
   }
 
-  /** What to do about such a record, as a sentence. */
+  /** Returns a sentence that tells an operator how to fix a damaged record with the given key. */
   public static String remedy(RecordKey key) {
     if (key.kind().equals(RecordKinds.JOBS) || key.kind().equals(RecordKinds.PLANS)) {
       return "Delete it in the store; the leader then writes a new one.";

@@ -13,7 +13,7 @@ import java.util.function.Predicate;
  * The directives of one election. Immutable. An expired pause stays in the list, because the nodes'
  * clocks can disagree on whether it has expired.
  *
- * @param all in no particular order
+ * @param all the directives, in no particular order
  */
 public record Directives(List<Directive> all) {
 
@@ -26,27 +26,30 @@ public record Directives(List<Directive> all) {
     all = List.copyOf(all);
   }
 
-  /** The candidate with the highest rank leads next. */
+  /**
+   * Returns the rank of a node: its effective priority, or a value above all priorities if the node
+   * is preferred. The candidate with the highest rank leads next.
+   */
   public int rank(String node, int configuredPriority) {
     return isPreferred(node) ? ABOVE_ALL : priority(node, configuredPriority);
   }
 
-  /** The priority of a node, with its directives applied. */
+  /** Returns the priority of a node, with its directives applied. */
   public int priority(String node, int configured) {
     return of(Directive.Kind.PRIORITY, node).map(Directive::priority).orElse(configured);
   }
 
-  /** Whether a node has the highest rank. */
+  /** Returns whether an operator prefers the node, which gives it the highest rank. */
   public boolean isPreferred(String node) {
     return of(Directive.Kind.PREFER, node).isPresent();
   }
 
-  /** Whether a node must not lead. */
+  /** Returns whether an operator has drained the node, so that it must not lead. */
   public boolean isDrained(String node) {
     return of(Directive.Kind.DRAIN, node).isPresent();
   }
 
-  /** The pauses of the whole election and of a node in it. */
+  /** Returns the pauses that apply to a node: its own and those of the whole election. */
   public List<Directive> pausesOf(String node) {
     return all.stream()
         .filter(directive -> directive.kind() == Directive.Kind.PAUSE)
@@ -54,9 +57,10 @@ public record Directives(List<Directive> all) {
         .toList();
   }
 
-  /** The directive of a kind for a node, if there is one. */
+  /** Returns the directive of a kind for a node, if there is one. */
   public Optional<Directive> of(Directive.Kind kind, String node) {
-    // A plain loop, because almost every decision calls this and the list is usually empty.
+    // This avoids a stream, because almost every decision calls this method and the list is usually
+    // empty.
     for (Directive directive : all) {
       if (directive.kind() == kind && directive.node().equals(Optional.of(node))) {
         return Optional.of(directive);
@@ -65,12 +69,12 @@ public record Directives(List<Directive> all) {
     return Optional.empty();
   }
 
-  /** Adds a directive, which replaces any that contradict it. */
+  /** Returns a copy with the given directive, which replaces any that contradict it. */
   public Directives with(Directive directive) {
     return changed(directive::replaces, Optional.of(directive));
   }
 
-  /** Removes the directives of a kind for a node, or for the whole election. */
+  /** Returns a copy without the directives of a kind for a node, or for the whole election. */
   public Directives without(Directive.Kind kind, Optional<String> node) {
     return changed(
         directive -> directive.kind() == kind && directive.node().equals(node), Optional.empty());
@@ -88,8 +92,8 @@ public record Directives(List<Directive> all) {
    * survives their restarts, and is in force until an operator clears it or a pause ends.
    *
    * <p>No directive can make two nodes lead. A pause is written to the same record as each change
-   * of leader, so after it the leadership passes to another node only if that change was already in
-   * progress.
+   * of leader, so once it is set, the leadership passes to another node only if that change was
+   * already in progress.
    *
    * @param node the node that it applies to; empty for a pause of the whole election
    * @param priority replaces the configured priority; 0 for other kinds
@@ -107,8 +111,9 @@ public record Directives(List<Directive> all) {
     public enum Kind {
       /**
        * No node takes over from the leader. If the leader loses only its lease, for example while
-       * the store is down, the same process leads again; a restarted or fenced one waits for the
-       * end. For a node: no node takes over from it, and it does not take over from others.
+       * the store is down, the same process leads again; a restarted or fenced process waits for
+       * the end of the pause. If only one node is paused, no node takes over from that node, and it
+       * does not take over from others.
        */
       PAUSE,
       /** The node has the highest rank, regardless of its priority. Applies to one node at most. */
@@ -158,7 +163,7 @@ public record Directives(List<Directive> all) {
       }
     }
 
-    /** Pauses an election, or a node in it. */
+    /** Creates a directive that pauses an election, or a node in it. */
     public static Directive pause(
         Optional<String> node, Duration length, Actor by, long nowMillis) {
       return new Directive(
@@ -178,7 +183,7 @@ public record Directives(List<Directive> all) {
       return new Directive(Kind.DRAIN, Optional.of(node), 0, by, nowMillis, OptionalLong.empty());
     }
 
-    /** Whether it replaces another directive. */
+    /** Returns whether setting this directive removes the other one. */
     boolean replaces(Directive other) {
       return kind == other.kind && (kind == Kind.PREFER || node.equals(other.node));
     }

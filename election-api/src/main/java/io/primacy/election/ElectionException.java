@@ -1,6 +1,6 @@
 package io.primacy.election;
 
-/** A requested operation failed. The message states the reason. */
+/** Thrown if a requested operation fails. The message states the reason. */
 public class ElectionException extends RuntimeException {
 
   private static final long serialVersionUID = 1L;

@@ -10,6 +10,6 @@ package io.primacy.election;
 @FunctionalInterface
 public interface ElectionObserver {
 
-  /** If this method throws, the exception is logged. */
+  /** Called with the new state of the election. If this method throws, the exception is logged. */
   void changed(ElectionView view);
 }

@@ -14,18 +14,19 @@ import java.util.OptionalLong;
  *
  * @param election the name of the election
  * @param exists whether the store has a record of it
- * @param version of the record, 0 if there is none; rises with each change until an operator
- *     deletes the record
+ * @param version the version of the record, 0 if there is none; rises with each change until an
+ *     operator deletes the record
  * @param leader the recorded leader; its process may have exited since
- * @param confirmed whether the leader has confirmed that it leads; false after a transfer to it
- * @param token of the present or last leadership; empty if there was none
- * @param candidates in the order in which they lead
+ * @param confirmed whether the leader has confirmed that it leads; false just after a transfer to
+ *     it
+ * @param token the token of the present or last leadership; empty if there was none
+ * @param candidates the candidates, in the order in which they would lead
  * @param directives the decisions of operators
  * @param request an operator's pending request to the leader
  * @param transitions the last changes of leader, oldest first
  * @param cleared the directives that operators cleared last, oldest first; fewer if the record is
  *     full
- * @param seenAt when this process read it, on its monotonic clock in nanoseconds
+ * @param seenAt when this process read the record, on its monotonic clock in nanoseconds
  */
 public record ElectionView(
     String election,
@@ -52,12 +53,12 @@ public record ElectionView(
     cleared = List.copyOf(cleared);
   }
 
-  /** Whether the candidate is eligible and not drained by an operator. */
+  /** Returns whether the candidate is eligible and not drained by an operator. */
   public boolean mayLead(Candidate candidate) {
     return candidate.eligible() && !directives.isDrained(candidate.node());
   }
 
-  /** The candidacy of a node, if it has one. */
+  /** Returns the candidacy of a node, if it has one. */
   public Optional<Candidate> candidate(String node) {
     return candidates.stream().filter(candidate -> candidate.node().equals(node)).findFirst();
   }
@@ -65,7 +66,7 @@ public record ElectionView(
   /**
    * An operator's request to the leader.
    *
-   * @param want {@code handover}, {@code step-down} or {@code withdraw}
+   * @param want the requested action: {@code handover}, {@code step-down} or {@code withdraw}
    * @param target the node that should lead next; empty for the best candidate
    * @param by the operator and the reason
    * @param setAt when it was made, on the operator's wall clock in milliseconds
@@ -82,7 +83,8 @@ public record ElectionView(
   /**
    * The leader of an election.
    *
-   * @param incarnation rises with each session of the node
+   * @param incarnation the number of the leader's session, which rises with each session of the
+   *     node
    */
   public record Holder(String node, long incarnation) {
     public Holder {
@@ -91,10 +93,10 @@ public record ElectionView(
   }
 
   /**
-   * A candidate.
+   * A node that takes part in the election.
    *
-   * @param incarnation rises with each session of the node
-   * @param arrival rises with each candidate that joins
+   * @param incarnation the number of the node's session, which rises with each of its sessions
+   * @param arrival a sequence number that rises with each candidate that joins
    * @param attributes what the node publishes about itself
    */
   public record Candidate(
@@ -115,7 +117,8 @@ public record ElectionView(
    *
    * @param node the node that it applied to; empty for the whole election
    * @param by the operator who cleared it, and the reason
-   * @param wallMillis when, on the operator's wall clock; for display only
+   * @param wallMillis when the directive was cleared, on the operator's wall clock; for display
+   *     only
    */
   public record Cleared(Directive.Kind kind, Optional<String> node, Actor by, long wallMillis) {
     public Cleared {
@@ -128,7 +131,8 @@ public record ElectionView(
   /**
    * A change of leader.
    *
-   * @param token of the leadership that began; without a new leader, of the one that ended
+   * @param token the token of the leadership that began; without a new leader, of the one that
+   *     ended
    * @param node the new leader; empty if there is none
    * @param from the previous leader; empty if there was none
    * @param cause {@code claim}, {@code release}, {@code recovery} (of the store), {@code transfer}
@@ -137,7 +141,8 @@ public record ElectionView(
    * @param by the operator who requested it, if there is one
    * @param gapMillis how long there was no leader: from the previous leader's last sign of life to
    *     this write, on the monotonic clock of its writer; empty without a new leader
-   * @param wallMillis when, on the wall clock of the node that wrote it; for display only
+   * @param wallMillis when the change happened, on the wall clock of the node that wrote it; for
+   *     display only
    */
   public record Transition(
       FencingToken token,

@@ -63,40 +63,45 @@ public interface Elections extends AutoCloseable {
     return elections;
   }
 
-  /** The providers on the class path, sorted by name. Providers that fail to load are omitted. */
+  /**
+   * Returns the providers on the class path, sorted by name. Providers that fail to load are
+   * omitted.
+   */
   static List<ElectionProvider> providers() {
     return Providers.onClassPath().available();
   }
 
   /**
-   * The name of this node. If only the name of the application is configured, it is that name until
-   * the node has taken a free one with its first session. It takes another one if it could not
-   * renew its session and a new process uses its name now, so do not store the result.
+   * Returns the name of this node. If only the name of the application is configured, the result is
+   * the application's name until the node has taken a free name with its first session. The node
+   * takes another name if it could not renew its session and a new process uses its name now, so do
+   * not store the result.
    */
   String node();
 
   /**
-   * Identifies this process: a random value that is also stored in its session record. {@link
-   * Operations#reap} uses it to close the session of exactly this process.
+   * Returns the id of this process: a random value that is also stored in its session record.
+   * {@link Operations#reap} uses it to close the session of exactly this process.
    */
   String runId();
 
   ElectionsConfig config();
 
   /**
-   * The namespace that these elections had before they first {@linkplain Operations#move moved},
-   * which is the configured one if they never did. Name fences after it: a leader must also shut
-   * out a predecessor that still has the configuration from before a move.
+   * Returns the namespace that these elections had before they first {@linkplain Operations#move
+   * moved}, which is the configured one if they never did. Name fences after it: a leader must also
+   * shut out a predecessor that still has the configuration from before a move.
    *
-   * <p>It comes from the store, so ask for it only once this node leads or holds a lock.
+   * <p>The value comes from the store, so call this method only once this node leads or holds a
+   * lock.
    */
   default String originalNamespace() {
     return config().namespace();
   }
 
   /**
-   * The election with the given name. Returns the same object for the same name. A name is never
-   * freed, so use {@link #locks} instead of an election for each order or customer.
+   * Returns the election with the given name. Returns the same object for the same name. A name is
+   * never freed, so use {@link #locks} instead of an election for each order or customer.
    *
    * @throws IllegalArgumentException if the name is not valid, see {@link Names}
    */
@@ -136,8 +141,9 @@ public interface Elections extends AutoCloseable {
   Shards shards(ShardGroup group, Function<String, ShardWorker> worker);
 
   /**
-   * The set of locks with a name. Returns the same object for the same name. Each set keeps up to
-   * 65 records in the store, so use a few fixed names, and put what varies into the keys.
+   * Returns the set of locks with the given name. Returns the same object for the same name. Each
+   * set keeps up to 65 records in the store, so use a few fixed names, and put what varies into the
+   * keys.
    *
    * @throws IllegalArgumentException if the name is not valid, see {@link Names}, or has more than
    *     115 characters
@@ -156,32 +162,33 @@ public interface Elections extends AutoCloseable {
     return () -> {};
   }
 
-  /** Administrative operations, such as pause, drain and handover. */
+  /** Returns the administrative operations, such as pause, drain and handover. */
   Operations operations();
 
-  /** The state of this node's session. */
+  /** Returns the state of this node's session. */
   SessionView session();
 
   /**
-   * The session of a node as this process last saw it, without a call to the store: its own, or one
-   * that it watches. A leader watches all other candidates, and they watch the leader. The time of
-   * the last renewal is on the wall clock of this machine.
+   * Returns the session of a node as this process last saw it, without a call to the store. This
+   * process knows its own session and those that it watches. A leader watches all other candidates,
+   * and they watch the leader. The time of the last renewal is on the wall clock of this machine.
    */
   default Optional<NodeView> watched(String node) {
     return Optional.empty();
   }
 
-  /** The wall clock of this node in milliseconds. In tests, it can be a simulated one. */
+  /** Returns the wall clock of this node in milliseconds. In tests, it can be a simulated one. */
   default long wallMillis() {
     return System.currentTimeMillis();
   }
 
-  /** What this process knows about its part of the store. Does not contact the store. */
+  /** Returns what this process knows about its part of the store. Does not contact the store. */
   StoreStatus storeStatus();
 
   /**
-   * The {@linkplain Operations#voters voters} in use as this node last saw them, about a lease ago
-   * at most. Empty before its first session, and if the store could not be asked. Does not wait.
+   * Returns the {@linkplain Operations#voters voters} in use as this node last saw them, about a
+   * lease ago at most. Empty before its first session, and if the store could not be asked. Does
+   * not wait.
    */
   default List<VoterGroup> voters() {
     return List.of();
@@ -203,7 +210,7 @@ public interface Elections extends AutoCloseable {
    * elections are closed.
    *
    * <p>Nor does it complete when an embedded voter gives up, for example after a full disk, because
-   * the rest of the application can serve on. That node needs a restart before it leads again;
+   * the rest of the application can keep serving. That node needs a restart before it leads again;
    * {@link #session} and {@code NodeStatus.warning()} give the reason.
    */
   CompletionStage<ElectionException> failed();
@@ -227,8 +234,8 @@ public interface Elections extends AutoCloseable {
    *
    * @return completes when everything is closed; never fails. Each step has a limit: two drain
    *     limits for shards, if there are any; the drain limit and one call timeout for the
-   *     elections, two more for the session, one more for the client. A Raft or Atomix voter does
-   *     not wait for the store if most voters have stopped
+   *     elections, two more call timeouts for the session, and one more for the client. A Raft or
+   *     Atomix voter does not wait for the store if most voters have stopped
    */
   CompletionStage<Void> closeAsync();
 

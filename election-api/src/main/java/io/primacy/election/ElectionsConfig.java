@@ -103,63 +103,64 @@ public final class ElectionsConfig {
   }
 
   /**
-   * The name of this node: stable across restarts, and different from all others. The name of the
-   * application if this node {@linkplain #takesFreeName takes a free name}.
+   * Returns the name of this node, which is stable across restarts and different from all others.
+   * Returns the name of the application if this node {@linkplain #takesFreeName takes a free name}.
    */
   public String node() {
     return node;
   }
 
   /**
-   * Whether only the name of the application is configured. Then {@link Elections#node} is the
-   * lowest free one of {@code payments-1}, {@code payments-2} and so on.
+   * Returns whether only the name of the application is configured. Then {@link Elections#node} is
+   * the lowest free one of {@code payments-1}, {@code payments-2} and so on.
    */
   public boolean takesFreeName() {
     return takesFreeName;
   }
 
   /**
-   * The name that identifies the application to the nodes of other applications. Empty if it has no
-   * name, or shares its elections with other applications on purpose ({@code
+   * Returns the name that identifies the application to the nodes of other applications. Empty if
+   * it has no name, or shares its elections with other applications on purpose ({@code
    * primacy.election.shared}).
    */
   public Optional<String> identity() {
     return identity;
   }
 
-  /** Separates several installations in one store. */
+  /** Returns the namespace, which separates several installations in one store. */
   public String namespace() {
     return namespace;
   }
 
   /**
-   * The timing. If the lease is {@linkplain #shortestLease adaptive}, it contains the longest
-   * lease.
+   * Returns the timing. If the lease is {@linkplain #shortestLease adaptive}, it contains the
+   * longest lease.
    */
   public Timing timing() {
     return timing;
   }
 
   /**
-   * The shortest lease of a leader if the lease adapts to the interruptions of its renewals; empty
-   * if it is fixed. Nodes that do not lead have the longest lease.
+   * Returns the shortest lease of a leader if the lease adapts to the interruptions of its
+   * renewals; empty if it is fixed. Nodes that do not lead have the longest lease.
    */
   public Optional<Duration> shortestLease() {
     return shortestLease;
   }
 
-  /** Opens the store. */
+  /** Returns the provider that opens the store. */
   public ElectionProvider provider() {
     return provider;
   }
 
-  /** The settings of the store. */
+  /** Returns the settings of the store. */
   public Settings settings() {
     return settings;
   }
 
   /**
-   * The store from which the elections move to the configured one, see {@link Operations#move}.
+   * Returns the configuration of the store from which the elections move to the configured one, see
+   * {@link Operations#move}.
    *
    * @return this configuration with the provider, the settings and the namespace of the old store;
    *     empty without {@code primacy.election.move-from}
@@ -182,22 +183,25 @@ public final class ElectionsConfig {
   }
 
   /**
-   * A copy of this configuration for a process other than the node itself, for example an operator
-   * command. Such a process never becomes a voter of the store and never changes access rights.
+   * Returns a copy of this configuration for a process other than the node itself, for example an
+   * operator command. Such a process never becomes a voter of the store and never changes access
+   * rights.
    */
   public ElectionsConfig asClientOnly() {
     return with(timing, true, false);
   }
 
   /**
-   * A copy of this configuration for an application or framework that closes the elections itself
-   * when the JVM shuts down. By default, {@link Elections} registers its own shutdown hook.
+   * Returns a copy of this configuration for an application or framework that closes the elections
+   * itself when the JVM shuts down. By default, {@link Elections} registers its own shutdown hook.
    */
   public ElectionsConfig closedByApplication() {
     return with(timing, clientOnly, false);
   }
 
-  /** A copy of this configuration with another {@linkplain Timing#drainLimit() drain limit}. */
+  /**
+   * Returns a copy of this configuration with another {@linkplain Timing#drainLimit() drain limit}.
+   */
   public ElectionsConfig withDrainLimit(Duration drainLimit) {
     Timing changed =
         new Timing(
@@ -226,18 +230,18 @@ public final class ElectionsConfig {
         closesItself);
   }
 
-  /** Whether the elections close themselves when the JVM shuts down. */
+  /** Returns whether the elections close themselves when the JVM shuts down. */
   public boolean closesAtShutdown() {
     return closesAtShutdown;
   }
 
-  /** The context in which the provider opens a backend for this configuration. */
+  /** Returns the context in which the provider opens a backend for this configuration. */
   public BackendContext backendContext(Environment environment) {
     return new BackendContext(
         namespace, node, settings, timing.longestCall(), timing.lease(), environment, clientOnly);
   }
 
-  /** The configuration as readable text, without secrets. */
+  /** Returns the configuration as readable text, without secrets. */
   @Override
   public String toString() {
     return (takesFreeName ? "application " : "node ")
@@ -272,35 +276,35 @@ public final class ElectionsConfig {
     private Builder() {}
 
     /**
-     * The name of this node: the same after a restart, and different from all others. Required
-     * unless the {@linkplain #application name of the application} is set.
+     * Sets the name of this node, which must be the same after a restart, and different from all
+     * others. Required unless the {@linkplain #application name of the application} is set.
      */
     public Builder node(String node) {
       return set("election.node", node);
     }
 
     /**
-     * The name of the application, for nodes without a name of their own, for example replaceable
-     * containers. With its first candidacy, a node takes the lowest name of {@code payments-1},
-     * {@code payments-2} and so on that no running process uses. Has no effect if the name of the
-     * node is set.
+     * Sets the name of the application, for nodes without a name of their own, for example
+     * replaceable containers. With its first candidacy, a node takes the lowest name of {@code
+     * payments-1}, {@code payments-2} and so on that no running process uses. Has no effect if the
+     * name of the node is set.
      */
     public Builder application(String application) {
       return set("election.application", application);
     }
 
     /**
-     * Optional: the application's display name, which can contain any characters. It defaults to
-     * the name given to {@link #application}. A node logs an error if an application with another
-     * name, or with another {@linkplain Application#schemas schema}, takes part in one of its
-     * elections.
+     * Sets the application's optional display name, which can contain any characters. It defaults
+     * to the name given to {@link #application}. A node logs an error if an application with
+     * another name, or with another {@linkplain Application#schemas schema}, takes part in one of
+     * its elections.
      */
     public Builder identity(String name) {
       identity = requireNonNull(name, "name");
       return this;
     }
 
-    /** Optional: the namespace, {@code default} if not set. */
+    /** Sets the namespace, which is {@code default} if not set. */
     public Builder namespace(String namespace) {
       return set("election.namespace", namespace);
     }
@@ -311,7 +315,7 @@ public final class ElectionsConfig {
       return set("election.provider", name);
     }
 
-    /** A provider that need not be on the class path. */
+    /** Selects a provider instance, which need not be on the class path. */
     public Builder provider(ElectionProvider given) {
       provider(given.name());
       provider = given;
@@ -319,8 +323,8 @@ public final class ElectionsConfig {
     }
 
     /**
-     * The store from which the elections will {@linkplain Operations#move move}, as a provider that
-     * need not be on the class path. Its settings have the keys {@code
+     * Sets the store from which the elections will {@linkplain Operations#move move}, as a provider
+     * that need not be on the class path. Its settings have the keys {@code
      * primacy.election.move-from.<provider>.*}. For any other provider, set {@code
      * primacy.election.move-from.provider} instead.
      */
@@ -330,7 +334,7 @@ public final class ElectionsConfig {
     }
 
     /**
-     * The lease. The other durations are derived from it.
+     * Sets the lease. The other durations are derived from it.
      *
      * @throws ConfigurationException if it is out of bounds
      */
@@ -339,16 +343,17 @@ public final class ElectionsConfig {
     }
 
     /**
-     * A lease that adapts to the system: a leader has the shortest one that survives the
+     * Sets a lease that adapts to the system: a leader has the shortest lease that survives the
      * interruptions of its renewals in the last two weeks, with a safety margin, and all other
      * nodes have the longest one. The other durations are derived from the longest lease.
      *
      * <p>Use it only if all work of the leader is fenced: a process that pauses for longer than a
      * short lease can still run its last action while the next leader works.
      *
-     * @param shortest for example 1 s
-     * @param longest for example 10 s
-     * @throws ConfigurationException if one is out of bounds, or the shortest is longer
+     * @param shortest the lower bound of the lease, for example 1 s
+     * @param longest the upper bound of the lease, for example 10 s
+     * @throws ConfigurationException if a duration is out of bounds, or {@code shortest} exceeds
+     *     {@code longest}
      */
     public Builder adaptiveLease(Duration shortest, Duration longest) {
       requireNonNull(shortest, "shortest");
@@ -371,14 +376,14 @@ public final class ElectionsConfig {
       return this;
     }
 
-    /** Any key, for example {@code set("primacy.election.zookeeper.connect", "db1:2181")}. */
+    /** Sets any key, for example {@code set("primacy.election.zookeeper.connect", "db1:2181")}. */
     public Builder set(String key, String value) {
       raw.put(GeneralSettings.fullKey(requireNonNull(key, "key")), requireNonNull(value, "value"));
       return this;
     }
 
     /**
-     * Checks the configuration.
+     * Validates and builds the configuration.
      *
      * @throws ConfigurationException as {@link ElectionsConfig#parse(Map)} does
      */

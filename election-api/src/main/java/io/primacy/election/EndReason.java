@@ -44,7 +44,10 @@ public enum EndReason {
    */
   FAILED;
 
-  /** Whether the leader was asked to finish its work first. It may not have finished in time. */
+  /**
+   * Returns whether the leader was asked to finish its work first. It may not have finished in
+   * time.
+   */
   public boolean isOrderly() {
     return switch (this) {
       case WITHDRAWN, HANDED_OVER, CLOSED, NOT_ELIGIBLE, DRAINED, CONTENDER_FAILED -> true;

@@ -8,7 +8,7 @@ package io.primacy.election;
  * is lower than the highest one it has seen. This also protects the time between a check of {@link
  * Leadership#isHeld()} and the action that follows, which no lease can protect.
  *
- * @param value positive
+ * @param value the number, which must be positive
  */
 public record FencingToken(long value) implements Comparable<FencingToken> {
 

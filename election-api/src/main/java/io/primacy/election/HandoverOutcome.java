@@ -72,12 +72,12 @@ public enum HandoverOutcome {
     this.sentence = sentence;
   }
 
-  /** Whether the target leads. */
+  /** Returns whether the target leads. */
   public boolean isDone() {
     return this == HANDED_OVER || this == DRAIN_TOO_LONG;
   }
 
-  /** The outcome as a clause that can end a sentence. */
+  /** Returns the outcome as a clause that can end a sentence. */
   public String sentence() {
     return sentence;
   }

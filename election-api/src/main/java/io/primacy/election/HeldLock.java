@@ -4,7 +4,10 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 
-/** Keys that this process holds until it releases them or loses its session. Thread-safe. */
+/**
+ * A lock on one or more keys, which this process holds until it releases the lock or loses its
+ * session. Thread-safe.
+ */
 public interface HeldLock extends AutoCloseable {
 
   /** Why a lock has ended. */
@@ -24,24 +27,25 @@ public interface HeldLock extends AutoCloseable {
   interface Pin extends AutoCloseable {
 
     /**
-     * The transaction may still commit, for example because its connection broke during the commit.
-     * The lock is lost, and the next holder finds its {@linkplain LockHolder#generation generation}
-     * among the lost ones.
+     * Reports that the transaction may still commit, for example because its connection broke
+     * during the commit. The lock is lost, and the next holder finds this holder's {@linkplain
+     * LockHolder#generation generation} among the {@linkplain LockHolder#lost lost} generations.
      */
     void abandon();
 
-    /** The transaction has certainly ended. */
+    /** Reports that the transaction has certainly ended. */
     @Override
     void close();
   }
 
   Set<String> keys();
 
-  /** Whether the lock is still held. Needs no I/O. Never true again after it was false. */
+  /** Returns whether the lock is still held. Needs no I/O. Never true again after it was false. */
   boolean isHeld();
 
   /**
-   * The fencing token of one key. It is larger than the tokens of all earlier holders of that key.
+   * Returns the fencing token of one key. It is larger than the tokens of all earlier holders of
+   * that key.
    *
    * @throws IllegalArgumentException if the key is not part of this lock
    */
@@ -53,10 +57,10 @@ public interface HeldLock extends AutoCloseable {
   /**
    * Ends the lock at once. Idempotent.
    *
-   * @return completes on a thread for user code when the store has the release, or the session has
-   *     ended. Does not wait while the lock is {@linkplain #pin pinned}. Fails with {@link
-   *     ElectionException} if the store has not confirmed within two call timeouts; the node keeps
-   *     trying
+   * @return completes on a thread for user code when the store has recorded the release, or the
+   *     session has ended. Does not wait while the lock is {@linkplain #pin pinned}. Fails with
+   *     {@link ElectionException} if the store has not confirmed within two call timeouts; the node
+   *     keeps trying
    */
   CompletionStage<Void> release();
 
@@ -64,14 +68,17 @@ public interface HeldLock extends AutoCloseable {
   @Override
   void close();
 
-  /** For a fence: who holds this lock, and which former holders it must shut out. */
+  /**
+   * Returns what a fence needs to know: who holds this lock, and which former holders it must shut
+   * out.
+   */
   LockHolder holder();
 
   /**
-   * For a fence: keeps other requests from getting the keys after a release, until the pin is
-   * closed. A pin does not prevent the loss of the lock.
+   * Pins the lock on behalf of a fence. This keeps other requests from getting the keys after a
+   * release, until the pin is closed. A pin does not prevent the loss of the lock.
    *
-   * @return empty if the lock has ended
+   * @return the pin, or empty if the lock has ended
    */
   Optional<Pin> pin();
 }

@@ -29,7 +29,9 @@ public record Interruptions(Duration longest, Duration observed) {
    */
   private static final int LEASE_PER_INTERRUPTION = 3;
 
+  /** The interruption that a lease allows for even if all observed ones were shorter. */
   private static final Duration SHORTEST_INTERRUPTION = Duration.ofMillis(100);
+
   private static final Duration WEEK = Duration.ofDays(7);
 
   public Interruptions {
@@ -44,7 +46,9 @@ public record Interruptions(Duration longest, Duration observed) {
     return new Interruptions(longer(longest, other.longest), longer(observed, other.observed));
   }
 
-  /** The lease that a leader with this configuration has, or would have if it were adaptive. */
+  /**
+   * Returns the lease that a leader with this configuration has, or would have if it were adaptive.
+   */
   public Duration lease(ElectionsConfig config) {
     return config
         .shortestLease()
@@ -52,15 +56,15 @@ public record Interruptions(Duration longest, Duration observed) {
         .orElseGet(this::lease);
   }
 
-  /** The lease that suits these interruptions, from 1 s to 10 s. */
+  /** Returns the lease that suits these interruptions, from 1 s to 10 s. */
   public Duration lease() {
     return lease(SHORTEST_LEASE, LONGEST_LEASE);
   }
 
   /**
-   * The lease that survives these interruptions with a safety margin. Until a full week has been
-   * observed, the longest interruption of a week has probably not happened yet, so the margin is
-   * larger.
+   * Returns the lease that survives these interruptions with a safety margin. Until a full week has
+   * been observed, the longest interruption of a week has probably not happened yet, so the margin
+   * is larger.
    *
    * @param least the shortest lease to choose
    * @param most the longest lease to choose, and the result if nothing has been observed

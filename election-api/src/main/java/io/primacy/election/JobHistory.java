@@ -7,8 +7,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
- * When each periodic job of an election last ran, so that the next leader can keep to the schedule.
- * All nodes can read it, and only the leader writes it. See {@link LeaderElection#jobs}.
+ * Records when each periodic job of an election last ran, so that the next leader can keep to the
+ * schedule. All nodes can read it, and only the leader writes it. See {@link LeaderElection#jobs}.
  */
 public interface JobHistory {
 
@@ -16,7 +16,8 @@ public interface JobHistory {
   int MOST_JOBS = 150;
 
   /**
-   * The last run of each job by its name, as far as this node knows. Does not access the store.
+   * Returns the last run of each job by its name, as far as this node knows. Does not access the
+   * store.
    *
    * @return empty before the first answer of the store
    */
@@ -39,7 +40,7 @@ public interface JobHistory {
    * Replaces the last run of a job, if this node leads and the store still contains the expected
    * run. Record a run before starting it, so that no run goes unrecorded.
    *
-   * @param leadership under which the job runs
+   * @param leadership the leadership under which the job runs
    * @param expected the run that {@link #latest} contains; empty if there is none
    * @return completes with the run that the store contains now, which is {@code next} if it was
    *     replaced; fails with {@link ElectionException} if the leadership has ended, or if the store

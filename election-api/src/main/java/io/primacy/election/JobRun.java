@@ -6,8 +6,8 @@ import static java.util.Objects.requireNonNull;
  * The last run of a periodic job, see {@link JobHistory}. All times are milliseconds since
  * 1970-01-01 UTC on the clock of the leader that wrote them.
  *
- * @param node the leader that began the run; the one that found the job, if it has never run
- * @param token of its leadership
+ * @param node the leader that began the run; if the job has never run, the leader that found it
+ * @param token the fencing token of that node's leadership
  * @param startedAt when the run began; 0 if the job has never run
  * @param tookMillis how long it took; 0 until it has ended
  * @param missed how many scheduled runs no leader started on time, since the job was first recorded
@@ -17,7 +17,7 @@ import static java.util.Objects.requireNonNull;
  *     empty if it is not recorded
  * @param nextAt when that schedule has its next run; 0 if it is not recorded
  * @param interrupted whether the leader interrupted the run because its leadership ended. The
- *     result is still {@code RUNNING} or {@code REPEATING} then, so every version treats the run as
+ *     result is still {@code RUNNING} or {@code REPEATING} then, so every release treats the run as
  *     unfinished
  */
 public record JobRun(
@@ -58,7 +58,7 @@ public record JobRun(
     }
   }
 
-  /** A run without a recorded schedule, which was not interrupted. */
+  /** Creates a run without a recorded schedule, which was not interrupted. */
   public JobRun(
       String node,
       long token,

@@ -10,7 +10,8 @@ import static java.util.Objects.requireNonNull;
  *     of the store's server
  * @param cause the sign that the store may have lost writes
  * @param evidence why it was safe to continue, or who accepted the store
- * @param floor all earlier fencing tokens are lower than this, and all later ones higher
+ * @param floor a number that is higher than all fencing tokens before the recovery, and lower than
+ *     all tokens after it
  */
 public record LastRecovery(long wallMillis, String cause, String evidence, long floor) {
 

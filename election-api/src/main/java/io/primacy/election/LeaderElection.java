@@ -8,7 +8,8 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeoutException;
 
 /**
- * One election. See {@link Elections#election}.
+ * A named election, in which this node can campaign, observe the leader and hand over. See {@link
+ * Elections#election}.
  *
  * <pre>{@code
  * LeaderElection election = elections.election("ledger");
@@ -74,7 +75,7 @@ public interface LeaderElection {
    * decreases and is lost when the process ends, so read it from the resource at each start.
    *
    * @param floor at most 2<sup>61</sup>, which leaves room for later tokens
-   * @return completes when it is in force
+   * @return completes when the floor is in force
    */
   CompletionStage<Void> raiseAbove(FencingToken floor);
 
@@ -84,7 +85,10 @@ public interface LeaderElection {
    */
   default void reportRefusedWrite() {}
 
-  /** How many writes were reported with {@link #reportRefusedWrite} since the process started. */
+  /**
+   * Returns how many writes were reported with {@link #reportRefusedWrite} since the process
+   * started.
+   */
   default long refusedWrites() {
     return 0;
   }
@@ -120,18 +124,19 @@ public interface LeaderElection {
    */
   CompletionStage<HandoverOutcome> stepDown(Duration coolDown);
 
-  /** The present leadership of this node, if it leads. */
+  /** Returns the present leadership of this node, if it leads. */
   Optional<Leadership> leadership();
 
-  /** The state of the election; empty before the first answer of the store. */
+  /** Returns the state of the election; empty before the first answer of the store. */
   Optional<ElectionView> view();
 
   /** Calls an observer with the present state, if it is known, and after each change. */
   Registration observe(ElectionObserver observer);
 
   /**
-   * What the store knows about the periodic jobs of the leader. From the first call on, this node
-   * follows the record {@code jobs/NAME} with the name of this election.
+   * Returns what the store knows about the periodic jobs of the leader. From the first call on,
+   * this node watches the record {@code jobs/NAME}, where {@code NAME} is the name of this
+   * election.
    *
    * @param names the jobs of this application, at most {@link JobHistory#MOST_JOBS}; if the record
    *     is full, other jobs are removed from it

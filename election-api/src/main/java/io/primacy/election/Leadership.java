@@ -24,15 +24,15 @@ import org.jspecify.annotations.Nullable;
  */
 public interface Leadership {
 
-  /** The name of the election. */
+  /** Returns the name of the election. */
   String election();
 
-  /** The number of this leadership. Send it to each resource that can check it. */
+  /** Returns the fencing token of this leadership. Send it to each resource that can check it. */
   FencingToken token();
 
   /**
-   * Whether this node leads at the time of the call. Once false, it stays false. Allocates no
-   * memory.
+   * Returns whether this node leads at the time of the call. Once false, it stays false. Allocates
+   * no memory.
    *
    * <p>No other process receives {@code true} for the same election at the same moment, if the
    * clock rates of the machines differ by no more than the configured limit. The process can stop
@@ -42,8 +42,8 @@ public interface Leadership {
   boolean isHeld();
 
   /**
-   * How long {@link #isHeld()} remains true if no further renewal succeeds; zero if it is false.
-   * Use it to refuse work that takes longer.
+   * Returns how long {@link #isHeld()} remains true if no further renewal succeeds; zero if it is
+   * false. Use it to refuse work that takes longer.
    */
   Duration remaining();
 
@@ -53,7 +53,7 @@ public interface Leadership {
    * @return the result of the action
    * @throws NotLeadingException if this node does not lead before the action, which then does not
    *     run, or no longer leads after it, so that another node may have led in the meantime
-   * @throws Exception of the action
+   * @throws Exception if the action throws it
    */
   @SuppressWarnings("exports") // Callers compile without the annotation's module.
   default <T extends @Nullable Object> T whileHeld(Callable<T> action) throws Exception {
@@ -72,8 +72,8 @@ public interface Leadership {
    * {@linkplain EndReason#isOrderly orderly} reason, this node still leads. Does not wait for the
    * contender, so that a start which takes long can be cancelled.
    *
-   * <p>Each call keeps some memory until the end, so keep the result instead of calling this in a
-   * loop.
+   * <p>Each call retains some memory until the leadership ends, so keep the result instead of
+   * calling this in a loop.
    */
   default CompletionStage<EndReason> ending() {
     return ended();

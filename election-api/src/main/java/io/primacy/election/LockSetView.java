@@ -10,7 +10,7 @@ import java.util.Map;
  * keys can appear in part.
  *
  * @param keys all keys that are held, in alphabetical order
- * @param sessions of the nodes that have claims, by node
+ * @param sessions the sessions of the nodes that have {@linkplain Claim claims}, by node name
  */
 public record LockSetView(String name, List<Key> keys, Map<String, NodeView> sessions) {
 
@@ -21,11 +21,11 @@ public record LockSetView(String name, List<Key> keys, Map<String, NodeView> ses
   }
 
   /**
-   * One key.
+   * One locked key, with its holder and its waiters.
    *
    * @param holder the first claim; its request may still be waiting for other keys
-   * @param waiters in order, at most one for each session. A node keeps its further requests for
-   *     the key in memory
+   * @param waiters the remaining claims in order, at most one for each session. A node keeps its
+   *     further requests for the key in memory
    */
   public record Key(String key, Claim holder, List<Claim> waiters) {
 
@@ -37,10 +37,10 @@ public record LockSetView(String name, List<Key> keys, Map<String, NodeView> ses
   }
 
   /**
-   * The claim of one request on one key.
+   * The claim of one lock request on one key, that is, its place in the queue for that key.
    *
    * @param session the incarnation of the node's session
-   * @param requestedAt in milliseconds, on the wall clock of that node
+   * @param requestedAt when the lock was requested, in milliseconds, on the wall clock of that node
    * @param sessionEnded whether the session is over. Such a claim blocks nobody, and stays until a
    *     node uses its record
    */

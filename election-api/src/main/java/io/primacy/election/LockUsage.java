@@ -8,18 +8,18 @@ import java.time.Duration;
  */
 public interface LockUsage {
 
-  /** The name of the set. */
+  /** Returns the name of the set. */
   String set();
 
-  /** The number of locks that this node holds. A lock on several keys counts once. */
+  /** Returns the number of locks that this node holds. A lock on several keys counts once. */
   int holders();
 
-  /** The number of requests on this node that wait for another holder or for the store. */
+  /** Returns the number of requests on this node that wait for another holder or for the store. */
   int waiters();
 
-  /** How long the oldest lock has been held; zero if there is none. */
+  /** Returns how long the oldest lock has been held; zero if there is none. */
   Duration oldestHolder();
 
-  /** How long the oldest request has been waiting; zero if there is none. */
+  /** Returns how long the oldest request has been waiting; zero if there is none. */
   Duration oldestWaiter();
 }

@@ -43,14 +43,14 @@ public interface Locks {
   /**
    * Locks all keys or none.
    *
-   * @param keys any texts
-   * @param owner tells operators who holds the keys, for example a flow
+   * @param keys the keys to lock, which can be any strings
+   * @param owner tells operators who holds the keys, for example the id of a payment
    * @param wait how long to wait for other holders; can be zero. The store gets two more call
    *     timeouts to answer
    * @return the lock, which the caller must close; empty if another request held or wanted one of
    *     the keys until the end of the wait
-   * @throws IllegalArgumentException if there is no key, the wait is negative, or a limit above is
-   *     exceeded
+   * @throws IllegalArgumentException if there is no key, the wait is negative, or {@link
+   *     #LONGEST_TEXT} or {@link #MOST_KEYS} is exceeded
    * @throws ElectionException if the store does not answer, the set has no room for the request, or
    *     the elections are closed. No key is locked then
    * @throws InterruptedException if the thread is interrupted; the request is withdrawn
@@ -68,8 +68,8 @@ public interface Locks {
   CompletionStage<Optional<HeldLock>> tryLockAsync(Set<String> keys, String owner, Duration wait);
 
   /**
-   * One key as a {@link Lock}, for code that expects one. It is reentrant and belongs to a thread.
-   * It has no token and no conditions, so it cannot be fenced.
+   * Returns one key as a {@link Lock}, for code that expects one. It is reentrant and belongs to a
+   * thread. It has no token and no conditions, so it cannot be fenced.
    *
    * <p>{@code unlock} waits for the store, and throws {@link IllegalMonitorStateException} if the
    * lock was lost in the meantime. The other methods can throw {@link ElectionException}.

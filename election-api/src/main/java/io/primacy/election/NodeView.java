@@ -12,18 +12,19 @@ import java.util.OptionalLong;
  *
  * @param node the name of the node
  * @param exists whether the store has a session record of this node
- * @param version of the record; changes with each renewal. If it stays the same for longer than the
- *     lease, the node is dead, suspended or disconnected
- * @param incarnation rises with each session of the node
+ * @param version the version of the record, which changes with each renewal. If it stays the same
+ *     for longer than the lease, the node is dead, suspended or disconnected
+ * @param incarnation the number of the session, which rises with each session of the node
  * @param open whether the session is open; a node with a closed session cannot lead
  * @param lease how long the session lasts without a renewal
  * @param renewedAt when it was last renewed, on the wall clock of the node in milliseconds
  * @param application the application that the node belongs to, if it reports one
- * @param process that runs as this node, with its host, for example {@code 4711@host-a}; in
- *     Kubernetes, the host is the pod. Empty if the node does not report it
+ * @param process the process that runs as this node, with its host, for example {@code
+ *     4711@host-a}; in Kubernetes, the host is the pod. Empty if the node does not report it
  * @param refusedWrites how many writes of this process a resource has refused because their fencing
  *     token was too low, by election; see {@link LeaderElection#reportRefusedWrite}
- * @param interruptions of the renewals of this node, across restarts of its process
+ * @param interruptions the interruptions of the renewals of this node, across restarts of its
+ *     process
  */
 public record NodeView(
     String node,
@@ -48,7 +49,7 @@ public record NodeView(
     requireNonNull(interruptions, "interruptions");
   }
 
-  /** For a node whose interruptions are not known. */
+  /** Creates a view of a node whose interruptions are not known. */
   public NodeView(
       String node,
       boolean exists,
@@ -74,7 +75,7 @@ public record NodeView(
         Interruptions.NONE);
   }
 
-  /** For a node that reports no process name. */
+  /** Creates a view of a node that reports no process name. */
   public NodeView(
       String node,
       boolean exists,
@@ -97,7 +98,7 @@ public record NodeView(
         Map.of());
   }
 
-  /** A copy of this session, renewed at another time. */
+  /** Returns a copy of this view with another renewal time. */
   public NodeView withRenewedAt(OptionalLong time) {
     return new NodeView(
         node,
@@ -113,7 +114,7 @@ public record NodeView(
         interruptions);
   }
 
-  /** For a node that reports no application. */
+  /** Creates a view of a node that reports no application. */
   public NodeView(
       String node,
       boolean exists,

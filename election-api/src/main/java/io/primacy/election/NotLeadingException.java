@@ -1,6 +1,6 @@
 package io.primacy.election;
 
-/** An action required leadership, and this node did not lead. */
+/** Thrown if an action requires the leadership and this node does not lead. */
 public final class NotLeadingException extends RuntimeException {
 
   private static final long serialVersionUID = 1L;
@@ -12,19 +12,21 @@ public final class NotLeadingException extends RuntimeException {
     this.actionRan = actionRan;
   }
 
-  /** This node was not the leader when the action was about to start. */
+  /**
+   * Creates the exception for a node that was not the leader when the action was about to start.
+   */
   public static NotLeadingException without(String election) {
     return new NotLeadingException(
         "This node does not lead '" + election + "'; the action did not run.", false);
   }
 
-  /** The leadership ended before the action began. */
+  /** Creates the exception for a leadership that ended before the action began. */
   public static NotLeadingException before(String election, FencingToken token) {
     return new NotLeadingException(
         "Leadership " + token + " of '" + election + "' is over; the action did not run.", false);
   }
 
-  /** The leadership ended while the action ran. */
+  /** Creates the exception for a leadership that ended while the action ran. */
   public static NotLeadingException during(String election, FencingToken token) {
     return new NotLeadingException(
         "Leadership "
@@ -36,7 +38,10 @@ public final class NotLeadingException extends RuntimeException {
         true);
   }
 
-  /** A fence rejected the action, because a newer leader has taken over. */
+  /**
+   * Creates the exception for an action that a fence rejected because a newer leader has taken
+   * over.
+   */
   public static NotLeadingException fenced(String election, FencingToken token) {
     return new NotLeadingException(
         "The fence stopped a transaction of this node, because another node has replaced it as the"
@@ -48,7 +53,7 @@ public final class NotLeadingException extends RuntimeException {
         true);
   }
 
-  /** Whether the action ran, at least in part. */
+  /** Returns whether the action ran, at least in part. */
   public boolean actionRan() {
     return actionRan;
   }

@@ -14,9 +14,10 @@ import java.util.function.BiConsumer;
 import java.util.function.Supplier;
 
 /**
- * Reads the settings below {@code election.move-from}.
+ * Reads the settings below {@code primacy.election.move-from}, which describe the store that the
+ * elections are moving away from.
  *
- * @param keys without that prefix
+ * @param keys the configured values, by their keys without that prefix
  * @param problems receives the full key and one sentence for each error
  */
 record OldStoreReader(
@@ -30,10 +31,12 @@ record OldStoreReader(
   private static final Setting<String> NAMESPACE = GeneralSettings.NAMESPACE.optional();
 
   /**
-   * The result is only to be used if there was no problem.
+   * Returns the old store, or empty if none is configured. The result is valid only if no problem
+   * was reported.
    *
-   * @param given the provider that the program has set
-   * @param namespace that of the new store
+   * @param givenProvider the provider that the program has set, if any
+   * @param defaultNamespace the namespace of the new store, which applies unless the old store has
+   *     its own
    */
   Optional<OldStore> read(Optional<ElectionProvider> given, String namespace) {
     if (keys.isEmpty()) {
@@ -46,12 +49,14 @@ record OldStoreReader(
         ProviderNames.resolve(written, provider.map(ElectionProvider::name).stream().toList());
     Map<String, String> own = new TreeMap<>();
     Map<String, String> ofProvider = new TreeMap<>();
+    // If the provider is unknown, other keys with a dot are skipped rather than reported, because
+    // they could be valid settings of the intended provider.
     keys.forEach(
         (key, value) -> {
           if (key.startsWith(name + ".")) {
             ofProvider.put(key.substring(name.length() + 1), value);
           } else if (provider.isPresent() || !key.contains(".")) {
-            own.put(key, value); // Without a provider, each of the other settings could be right.
+            own.put(key, value);
           }
         });
     Settings general = Settings.check(PREFIX, List.of(PROVIDER, NAMESPACE), own, problems);

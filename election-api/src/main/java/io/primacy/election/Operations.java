@@ -60,7 +60,7 @@ public interface Operations {
   /**
    * Asks the leader to hand over to the best other candidate.
    *
-   * @param stays whether it stays a candidate; otherwise it becomes one again only when its
+   * @param stays whether the leader stays a candidate; otherwise it becomes one again only when its
    *     application calls {@link LeaderElection#campaign}
    * @param coolDown how long it must not lead again if it stays a candidate; at most one hour
    * @return as {@link #handOver}
@@ -77,9 +77,9 @@ public interface Operations {
       String election, String leader, boolean stays, Duration coolDown, Actor by);
 
   /**
-   * The names of all elections in the namespace, in alphabetical order, at most 450. A new election
-   * is listed about a minute after its first candidacy. The shards of a group are not listed, only
-   * the election with the name of the group.
+   * Lists the names of all elections in the namespace, in alphabetical order, at most 450. A new
+   * election is listed about a minute after its first candidacy. The shards of a group are not
+   * listed, only the election with the name of the group.
    */
   CompletionStage<List<String>> elections();
 
@@ -138,9 +138,9 @@ public interface Operations {
    * leader that runs a newer release may be able to read the old record. Tokens continue above all
    * earlier ones. The directives in the record are lost.
    *
-   * @param key of the record, see {@link DamagedRecordException#key}
-   * @param version of the damaged record, see {@link DamagedRecordException#stored}
-   * @param longestLease of all nodes; a longer one in the record takes precedence
+   * @param key the key of the record, see {@link DamagedRecordException#key}
+   * @param version the version of the damaged record, see {@link DamagedRecordException#stored}
+   * @param longestLease the longest lease of all nodes; a longer one in the record takes precedence
    * @param by the operator and the reason
    * @return completes when the record is replaced; fails without a change if the record is not
    *     damaged or changes in the meantime
@@ -165,7 +165,8 @@ public interface Operations {
   CompletionStage<ReapOutcome> reap(String node, String run);
 
   /**
-   * The certificates of the operators who changed an election, if the store verifies certificates.
+   * Reads the certificates of the operators who changed an election, if the store verifies
+   * certificates.
    *
    * @return completes with the name in the certificate for each {@link Actor} in the record; an
    *     actor without an entry is not verified
@@ -173,8 +174,8 @@ public interface Operations {
   CompletionStage<Map<Actor, String>> certificates(String election);
 
   /**
-   * Problems with the configuration of the store that do not stop it from working, for example
-   * records that every client can write, or a certificate that expires soon.
+   * Reports problems with the configuration of the store that do not stop it from working, for
+   * example records that every client can write, or a certificate that expires soon.
    *
    * @return completes with a message for each problem, which states what was found and what to do
    */
@@ -243,8 +244,9 @@ public interface Operations {
    *     if the new store already contains some of the records, which then stay as they are there
    * @param progress receives the number of records that have moved so far, on threads for user code
    *     and not always in order
-   * @return completes when all records are in the new store, also if they were already; fails with
-   *     the reason if a node is not ready, the new store is in use, or a store does not answer
+   * @return completes when all records are in the new store, even if they were there before this
+   *     call; fails with the reason if a node is not ready, the new store is in use, or a store
+   *     does not answer
    */
   default CompletionStage<Void> move(Actor by, boolean force, IntConsumer progress) {
     return CompletableFuture.failedStage(new ElectionException("These elections cannot move."));

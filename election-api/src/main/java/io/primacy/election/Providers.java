@@ -23,14 +23,15 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * The installed providers. Immutable: the search runs only once. A provider that fails to load does
- * not affect the others, see {@link #broken}.
+ * The installed {@link ElectionProvider}s, each of which opens one kind of store. Immutable: the
+ * search runs only once. A provider that fails to load does not affect the others, see {@link
+ * #broken}.
  */
 public final class Providers {
 
   private static final String CLASS_PATH = "the class path";
 
-  /* For messages only. */
+  /* The Maven artifact of each provider that ships with Primacy, for error messages. */
   private static final Map<String, String> ARTIFACTS =
       Map.of(
           "zookeeper", "primacy-election-zookeeper",
@@ -42,7 +43,7 @@ public final class Providers {
 
   private final List<ElectionProvider> found = new ArrayList<>();
   private final List<String> broken = new ArrayList<>();
-  // The error for each provider that was built for another SPI.
+  // The error message for each provider that was built for an incompatible SPI, by provider name.
   private final Map<String, String> incompatible = new HashMap<>();
   private final String place;
 
@@ -55,8 +56,8 @@ public final class Providers {
   }
 
   /**
-   * The providers of this thread's context class loader, and those with other names that this
-   * library's own class loader sees.
+   * Returns the providers of this thread's context class loader, plus any providers with other
+   * names that this library's class loader sees.
    */
   public static Providers onClassPath() {
     ClassLoader own = Providers.class.getClassLoader();
@@ -83,10 +84,10 @@ public final class Providers {
   }
 
   /**
-   * The providers of several class loaders, which can keep the libraries of the providers apart.
-   * All must share the exported packages of this library.
+   * Returns the providers of several class loaders, which can keep the libraries of the providers
+   * apart. All loaders must share the exported packages of this library.
    *
-   * @param place where to add a provider, for messages: "the class path"
+   * @param place where error messages tell the user to add a provider, for example "the class path"
    */
   public static Providers in(String place, Collection<ClassLoader> loaders) {
     return new Providers(requireNonNull(place, "place"), loaders);
@@ -139,17 +140,17 @@ public final class Providers {
         + (error.getCause() == null ? "" : " (" + error.getCause() + ")");
   }
 
-  /** The providers, sorted by name. */
+  /** Returns the providers, sorted by name. */
   public List<ElectionProvider> available() {
     return List.copyOf(found);
   }
 
-  /** The providers that failed to load, with the reason. */
+  /** Returns the providers that failed to load, with the reason. */
   public List<String> broken() {
     return List.copyOf(broken);
   }
 
-  /** The names of the installed providers, and of all providers that ship with Primacy. */
+  /** Returns the names of the installed providers, and of all providers that ship with Primacy. */
   Set<String> names() {
     Set<String> names = new TreeSet<>(ARTIFACTS.keySet());
     found.forEach(provider -> names.add(provider.name()));
@@ -157,8 +158,8 @@ public final class Providers {
   }
 
   /**
-   * The provider with the given name. If none has exactly that name, case is ignored, and {@code
-   * postgresql} and {@code mariadb} stand for {@code postgres} and {@code mysql}.
+   * Returns the provider with the given name. If none has exactly that name, case is ignored, and
+   * {@code postgresql} and {@code mariadb} stand for {@code postgres} and {@code mysql}.
    *
    * @throws ConfigurationException if there is none or more than one
    */
@@ -167,7 +168,9 @@ public final class Providers {
   }
 
   /**
-   * @param key the setting that has this name as its value
+   * Like {@link #get(String)}, for a name that any setting can supply.
+   *
+   * @param key the key of that setting, for the error message
    */
   ElectionProvider get(String name, String key) {
     String meant = ProviderNames.resolve(name, installed());
@@ -208,7 +211,10 @@ public final class Providers {
         : asked + failures(name) + toDo;
   }
 
-  /* The name of a provider that failed to load is unknown, so it may be the requested one. */
+  /*
+   * Describes the providers that failed to load. Their names are unknown, so any of them may be the
+   * requested provider.
+   */
   private String failures(String name) {
     return " Failed to load: "
         + String.join("; ", broken)

@@ -18,7 +18,7 @@ public record Renewals(long count, Duration total, Duration last, Duration least
   /** {@link #leastHeadroom} covers at least this number of renewals, and at most twice as many. */
   public static final int REMEMBERED = 32;
 
-  /** For a session that is not open. */
+  /** The statistics of a session that is not open. */
   public static final Renewals NONE = new Renewals(0, Duration.ZERO, Duration.ZERO, Duration.ZERO);
 
   public Renewals {

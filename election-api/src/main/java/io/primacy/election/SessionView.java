@@ -9,16 +9,16 @@ import java.util.Optional;
 /**
  * The state of this node's session.
  *
- * @param incarnation of the present or last session, 0 before the first
+ * @param incarnation the number of the present or last session, 0 before the first
  * @param remaining how long the session lasts without a further renewal; zero unless it is open
  * @param renewals {@link Renewals#NONE} unless the session is open
  * @param detail a readable explanation: what the session waits for, which record cannot be read, or
  *     that another application takes part in an election; may be empty
  * @param refusal why the store rejects this process until someone fixes the cause, for example a
  *     missing permission or a wrong password; empty if it does not
- * @param interruptions of the renewals of this node and of those that it watches
- * @param lease in the last confirmed renewal; zero unless the session is open. It changes if the
- *     lease is {@linkplain ElectionsConfig.Builder#adaptiveLease adaptive}
+ * @param interruptions the interruptions of the renewals of this node and of those that it watches
+ * @param lease the lease of the last confirmed renewal; zero unless the session is open. It changes
+ *     if the lease is {@linkplain ElectionsConfig.Builder#adaptiveLease adaptive}
  */
 public record SessionView(
     State state,
@@ -40,7 +40,7 @@ public record SessionView(
     requireNonNull(lease, "lease");
   }
 
-  /** For a session whose lease and interruptions are not known. */
+  /** Creates a view of a session whose lease and interruptions are not known. */
   public SessionView(
       State state,
       long incarnation,
@@ -59,13 +59,13 @@ public record SessionView(
         Duration.ZERO);
   }
 
-  /** For a session that the store does not reject. */
+  /** Creates a view of a session that the store does not reject. */
   public SessionView(
       State state, long incarnation, Duration remaining, Renewals renewals, String detail) {
     this(state, incarnation, remaining, renewals, detail, Optional.empty());
   }
 
-  /** Whether the {@link #refusal} is only that the store must be recovered first. */
+  /** Returns whether the {@link #refusal} is only that the store must be recovered first. */
   public boolean awaitsRecovery() {
     return refusal.filter(RecoveryTexts::isRecovery).isPresent();
   }

@@ -13,9 +13,9 @@ import java.util.stream.IntStream;
 /**
  * A group of shards, and how this node takes part in it. See {@link Elections#shards}.
  *
- * @param name of the group, and of the election of its planner: the member that assigns the shards
- *     to the nodes. The shard {@code 17} of the group {@code flows} is the election {@code
- *     flows.17}
+ * @param name the name of the group, and of the election of its planner: the member that assigns
+ *     the shards to the nodes. The shard {@code 17} of the group {@code flows} is the election
+ *     {@code flows.17}
  * @param weights the relative cost of each shard, 1 to {@value #MAX_WEIGHT}, by the name of the
  *     shard
  * @param numbered whether the shards are numbered from 0. Their count can never change, because it
@@ -66,8 +66,8 @@ public record ShardGroup(
   }
 
   /**
-   * A group of shards that are numbered from 0. {@link #shardOf} distributes ids over them. Choose
-   * ten times the largest number of nodes that you expect.
+   * Creates a group of shards that are numbered from 0. {@link #shardOf} distributes ids over them.
+   * Choose ten times the largest number of nodes that you expect.
    */
   public static ShardGroup numbered(String name, int count) {
     requireBetween("The number of shards", count, MOST_SHARDS);
@@ -77,8 +77,8 @@ public record ShardGroup(
   }
 
   /**
-   * A group of named shards, for example one for each customer. Shards can be added and removed
-   * with a restart of the nodes.
+   * Creates a group of named shards, for example one for each customer. Shards can be added and
+   * removed with a restart of the nodes.
    *
    * @param weights the relative cost of each shard
    */
@@ -87,8 +87,8 @@ public record ShardGroup(
   }
 
   /**
-   * The shard that an id belongs to. This needs no store, so a sender can choose a shard's queue
-   * without joining the group.
+   * Returns the shard that an id belongs to. This needs no store, so a sender can choose a shard's
+   * queue without joining the group.
    *
    * <p>In a numbered group, the result depends only on the id and the number of shards, and is the
    * same in every release. In a group with names, the id is the name of the shard.

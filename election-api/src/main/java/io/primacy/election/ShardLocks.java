@@ -10,7 +10,8 @@ import java.util.Map;
  * time. They are kept in the memory of the shard's owner, so they cause no writes to the store.
  *
  * <p>A lock is held by a <em>flow</em>: a piece of work of the application, such as one payment. A
- * text identifies it, not a thread, so the next owner of the shard can continue it.
+ * flow is identified by a string rather than by a thread, so the next owner of the shard can
+ * continue it.
  *
  * <p>The locks end with the ownership. The next owner restores those of the unfinished flows: it
  * calls {@link #restore} for each of them in {@link ShardWorker#granted}, and then {@link #ready}.
@@ -22,7 +23,7 @@ import java.util.Map;
 public interface ShardLocks {
 
   /**
-   * What can be locked.
+   * Identifies a piece of data that can be locked.
    *
    * @param id whose data it is, for example a customer; it decides the shard, see {@link
    *     Shards#shardOf}
@@ -61,9 +62,9 @@ public interface ShardLocks {
    */
   void restore(String flow, Collection<Key> keys);
 
-  /** All locks of unfinished flows are restored: new flows can begin. */
+  /** Reports that all locks of unfinished flows are restored, so that new flows can begin. */
   void ready();
 
-  /** All locks, each with the flow that holds it. */
+  /** Returns all locks, each with the flow that holds it. */
   Map<Key, String> held();
 }

@@ -37,18 +37,20 @@ public interface Shards extends AutoCloseable {
   CompletionStage<Void> joined();
 
   /**
-   * The shard that an id belongs to, as {@link ShardGroup#shardOf} computes it.
+   * Returns the shard that an id belongs to, as {@link ShardGroup#shardOf} computes it.
    *
    * @throws IllegalArgumentException if the group has no shard with this name
    */
   String shardOf(String id);
 
   /**
-   * The node to which to send a request for an id, from memory: the owner of the shard if this node
-   * is its owner or standby, otherwise the planned owner, or the standby if that node is no longer
-   * a member. The answer can be out of date, so the receiver checks with {@link #ifOwned}. If it is
-   * empty, or names this node although {@code ifOwned} does nothing, the shard is moving: try again
-   * later.
+   * Returns, from memory, the node to which to send a request for an id. If this node is the owner
+   * or the standby of the shard, the result is the actual owner. Otherwise it is the planned owner,
+   * or the standby if the planned owner is no longer a member.
+   *
+   * <p>The result can be out of date, so the receiver checks with {@link #ifOwned}. If the result
+   * is empty, or names this node although {@code ifOwned} does nothing, the shard is moving: try
+   * again later.
    */
   Optional<String> owner(String id);
 
@@ -58,18 +60,18 @@ public interface Shards extends AutoCloseable {
    * <p>A handover does not wait for the action. Work that must not overlap with the next owner
    * sends the {@linkplain OwnedShard#token fencing token} to its resource.
    *
-   * @param action returns a value, because an empty result means that it did not run
+   * @param action must return a value, because an empty result means that it did not run
    * @return the result of the action; empty if this node does not own the shard
-   * @throws Exception of the action
+   * @throws Exception if the action throws it
    */
   <T> Optional<T> ifOwned(String id, OwnedAction<T> action) throws Exception;
 
-  /** The shards that this node owns now. */
+  /** Returns the shards that this node owns now. */
   Set<String> owned();
 
   /**
-   * The shards that the plan assigns to this node. This differs from {@link #owned} while shards
-   * move, or if a worker cannot start.
+   * Returns the shards that the plan assigns to this node. This differs from {@link #owned} while
+   * shards move, or if a worker cannot start.
    */
   Set<String> planned();
 
@@ -84,7 +86,7 @@ public interface Shards extends AutoCloseable {
    * Idempotent. {@link Elections#close} does this too.
    *
    * @return completes when this node owns no shard of the group; never fails. If no new owner is
-   *     ready in time, the standby of the shard follows
+   *     ready in time, the standby of the shard takes over
    */
   CompletionStage<Void> closeAsync();
 

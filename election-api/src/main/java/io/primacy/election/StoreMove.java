@@ -23,11 +23,11 @@ public record StoreMove(
 
   /** Where the records are. */
   public enum Phase {
-    /** All are in the old store, and the old configuration still works. */
+    /** All records are in the old store, and the old configuration still works. */
     PREPARING,
     /** {@link Operations#move} has begun and must be completed. Both stores are needed. */
     MOVING,
-    /** All are in the new store, so {@code election.move-from} can be removed. */
+    /** All records are in the new store, so {@code election.move-from} can be removed. */
     MOVED
   }
 

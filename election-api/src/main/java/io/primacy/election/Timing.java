@@ -56,7 +56,7 @@ public record Timing(
     }
   }
 
-  /** The default timing for a lease. */
+  /** Returns the default timing for a lease. */
   public static Timing ofLease(Duration lease) {
     if (!isLease(lease)) {
       throw ConfigurationException.of(List.of(invalidLease(lease)));
@@ -72,8 +72,8 @@ public record Timing(
   }
 
   /**
-   * How long other nodes wait after the last change of a session with this lease before they may
-   * close it: the lease with clock drift and margin.
+   * Returns how long other nodes wait after the last change of a session with this lease before
+   * they may close it: the lease with clock drift and margin.
    */
   public Duration patience(Duration sessionLease) {
     long nanos = (long) Math.ceil(sessionLease.toNanos() * (1 + clockDrift));
@@ -81,12 +81,13 @@ public record Timing(
   }
 
   /**
-   * The longest time from the death of a leader's process to the next leadership, if the store
-   * answers each call within {@code callTimeout}. It consists of one call each for the last renewal
-   * and for seeing it, {@link #patience}, one call each to close the session and to see that, and
-   * one call to claim the election.
+   * Returns the longest time from the death of a leader's process to the next leadership, if the
+   * store answers each call within {@code callTimeout}. It consists of one call each for the last
+   * renewal and for seeing it, {@link #patience}, one call each to close the session and to see
+   * that, and one call to claim the election.
    *
-   * @param deadCandidates the better candidates that are dead too; each adds {@code stagger}
+   * @param deadCandidates the number of better candidates that are dead too; each adds {@code
+   *     stagger}
    */
   public Duration worstCaseFailover(int deadCandidates) {
     if (deadCandidates < 0) {
@@ -99,11 +100,12 @@ public record Timing(
   }
 
   /**
-   * How long the store's client waits before it abandons a call. It is above the call timeout,
-   * because a write that is cancelled and repeated takes even longer, and a slow store would then
-   * confirm nothing. By default it is 7/16 of the lease, which covers writes of a third of the
-   * lease even where a client keeps some of it in reserve. It always leaves one call timeout for
-   * another renewal.
+   * Returns how long the store's client waits before it abandons a call.
+   *
+   * <p>This is up to 75 % more than the call timeout, because cancelling and repeating a slow write
+   * takes longer than waiting for it, and a slow store would then confirm nothing. The default is
+   * 7/16 of the lease, which lets a write take a third of the lease even if the client keeps some
+   * time in reserve. The result always leaves one call timeout of the lease for another renewal.
    */
   Duration longestCall() {
     Duration wanted = callTimeout.multipliedBy(7).dividedBy(4);
@@ -111,7 +113,7 @@ public record Timing(
     return wanted.compareTo(available) < 0 ? wanted : available;
   }
 
-  /** The durations in configuration syntax. */
+  /** Returns the durations in configuration syntax. */
   @Override
   public String toString() {
     return "lease "
@@ -130,13 +132,16 @@ public record Timing(
         + text(drainLimit);
   }
 
-  /* Records store whole milliseconds, so other nodes would not wait for a remaining fraction. */
+  /*
+   * Returns whether a duration is a valid lease. It must be whole milliseconds, because records
+   * store no fraction, so other nodes would wait for less than the lease.
+   */
   static boolean isLease(Duration lease) {
     return isBetween(SHORTEST_LEASE, lease, LONGEST_LEASE)
         && lease.toNanos() % NANOS_PER_MILLI == 0;
   }
 
-  /** Why a duration cannot be the lower bound of an adaptive lease. Empty if it can. */
+  /** Checks the lower bound of an adaptive lease, and returns an empty list if it is valid. */
   static List<Problem> shortestLeaseProblems(Duration shortest, Duration longest) {
     if (isLease(shortest) && shortest.compareTo(longest) <= 0) {
       return List.of();
@@ -226,6 +231,7 @@ public record Timing(
     return value.compareTo(least) >= 0 && value.compareTo(most) <= 0;
   }
 
+  /** Formats a duration for messages, for example {@code 10s} or {@code 250ms}. */
   static String text(Duration duration) {
     if (duration.toNanosPart() == 0) {
       return duration.toSeconds() + "s";

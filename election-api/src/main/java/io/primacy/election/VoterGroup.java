@@ -8,9 +8,9 @@ import java.util.List;
 /**
  * The voters of one store, a majority of which must confirm every write.
  *
- * @param store names the store for people
+ * @param store the display name of the store
  * @param inUse false for the destination of a move that has not begun
- * @param voters empty if the store does not report them
+ * @param voters the state of each voter; empty if the store does not report them
  */
 public record VoterGroup(String store, boolean inUse, List<VoterStatus> voters) {
 
@@ -23,12 +23,12 @@ public record VoterGroup(String store, boolean inUse, List<VoterStatus> voters) 
     return (int) voters.stream().filter(voter -> voter.state() == state).count();
   }
 
-  /** How many voters are known to be unreachable or not ready. */
+  /** Returns how many voters are known to be unreachable or not ready. */
   public int unavailable() {
     return count(State.UNREACHABLE) + count(State.NOT_READY);
   }
 
-  /** Whether the state of every voter is known. */
+  /** Returns whether the state of every voter is known. */
   public boolean isKnown() {
     return !voters.isEmpty() && count(State.UNKNOWN) == 0;
   }
@@ -37,7 +37,10 @@ public record VoterGroup(String store, boolean inUse, List<VoterStatus> voters) 
     return voters.size() / 2 + 1;
   }
 
-  /** How many more voters can certainly fail; negative if no majority is known to be up to date. */
+  /**
+   * Returns how many more voters can fail with a majority certain to remain; negative if no
+   * majority is known to be up to date.
+   */
   public int spare() {
     return count(State.UP_TO_DATE) - majority();
   }

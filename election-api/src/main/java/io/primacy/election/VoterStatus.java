@@ -18,16 +18,16 @@ public record VoterStatus(String name, Optional<String> node, State state, Strin
 
   /** Whether the store can rely on a voter. */
   public enum State {
-    /** It works with the present leader of the voters, has caught up, and may vote. */
+    /** The voter works with the present leader of the voters, has caught up, and may vote. */
     UP_TO_DATE,
 
     /**
-     * It runs, but is catching up, is cut off from the others, has left them, or has an expired
-     * certificate.
+     * The voter runs, but is catching up, is cut off from the others, has left them, or has an
+     * expired certificate.
      */
     NOT_READY,
 
-    /** It does not answer. */
+    /** The voter does not answer. */
     UNREACHABLE,
 
     /** The store cannot tell, for example because the voter runs an earlier release. */
@@ -41,7 +41,7 @@ public record VoterStatus(String name, Optional<String> node, State state, Strin
     requireNonNull(detail, "detail");
   }
 
-  /** A voter whose node is not known. */
+  /** Creates the status of a voter whose node is not known. */
   public VoterStatus(String name, State state, String detail) {
     this(name, Optional.empty(), state, detail);
   }
