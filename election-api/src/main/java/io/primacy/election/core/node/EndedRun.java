@@ -26,9 +26,9 @@ import java.util.regex.Pattern;
  * Lets a voter's next process close the session that this one could not close, usually because the
  * other voters had stopped.
  *
- * <p>A file in the voter's directory names the node and the run of a process whose work has
- * stopped, and which opens no other session. That stays true for ever, so a stale, restored or
- * copied file is harmless, and nothing needs to delete it.
+ * <p>A file in the voter's directory holds the node name and the run id of a process that has
+ * stopped its work and will never open another session. This fact can never become false, so a
+ * stale, restored or copied file is harmless, and nothing needs to delete it.
  */
 final class EndedRun {
 
@@ -48,8 +48,9 @@ final class EndedRun {
   }
 
   /**
-   * Notes that this process has ended, unless its work may still run. Call this only after the
-   * session has begun to close. Blocks for at most a call timeout, even if the disk hangs.
+   * Records in each voter directory that this process has ended, unless its work may still run.
+   * Call this only after the session has begun to close. Blocks for at most a call timeout, even if
+   * the disk hangs.
    */
   void note(String node, boolean mayStillWork) {
     List<Path> all = directories.get();
@@ -85,7 +86,8 @@ final class EndedRun {
   }
 
   /**
-   * Reads the files, and then tries in the background until the store answers or the node closes.
+   * Closes the session of each earlier process that a file names. Retries in the background until
+   * the store responds or the node closes.
    */
   void closePreviousSession(BooleanSupplier isClosing) {
     for (Path directory : directories.get()) {
@@ -98,7 +100,7 @@ final class EndedRun {
           warn("Ignoring " + file + ", which names no node and run. Delete it");
         }
       } catch (NoSuchFileException e) {
-        // The earlier processes have closed their sessions, or have crashed.
+        // There is no file if the earlier processes closed their sessions, or crashed.
       } catch (IOException e) {
         warn("Ignoring " + file + ", which cannot be read: " + e + ". Delete it");
       }

@@ -13,7 +13,7 @@ import java.util.function.BooleanSupplier;
  */
 final class LastVoterWatch {
 
-  /** A node whose store works has usually closed before the first check. */
+  /** The polling interval. If the store works, a node usually closes before the first poll. */
   private static final Duration INTERVAL = Duration.ofMillis(200);
 
   private final MoveAwareBackend backend;
@@ -24,7 +24,10 @@ final class LastVoterWatch {
     this.loop = loop;
   }
 
-  /** Checks regularly while the node waits, and runs the action each time the voters are gone. */
+  /**
+   * Polls the voters as long as {@code isWaiting} is true, and runs {@code onMajorityLost} after
+   * each poll that finds too many of them stopped. Does nothing for an external store.
+   */
   void during(BooleanSupplier waits, Runnable whenGone) {
     if (backend.hasEmbeddedVoters()) {
       loop.schedule(INTERVAL, () -> check(waits, whenGone));

@@ -27,8 +27,8 @@ final class NodeCalls {
   }
 
   /**
-   * Runs a task on the event loop, which completes the result. The result fails if the node is
-   * closing or has failed, even if that happens after this call.
+   * Runs a task on the event loop. The task must complete the future that it is given. The result
+   * fails if the node is closing or has failed, even if that happens after this call.
    */
   <T> CompletionStage<T> call(Consumer<CompletableFuture<T>> task) {
     CompletableFuture<T> result = new CompletableFuture<>();

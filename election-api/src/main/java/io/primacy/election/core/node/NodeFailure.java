@@ -47,9 +47,10 @@ final class NodeFailure {
     return failed.minimalCompletionStage();
   }
 
-  /** Runs on the event loop, which calls it again until it returns normally. */
+  /** Stops the node. The event loop repeats this call until it returns normally. */
   void handle(Error cause) {
-    session.fail(); // First, because it needs no memory and makes every isHeld() return false.
+    // Fail the session first: that allocates no memory, and makes every isHeld() return false.
+    session.fail();
     ElectionException why = markFailed(cause);
     for (LocalElection election : elections.all()) {
       election.participation().fail(why);
@@ -67,7 +68,8 @@ final class NodeFailure {
     try {
       LOG.log(Level.ERROR, message, why);
     } catch (RuntimeException | LinkageError e) {
-      // A logger class that ran out of memory while it was initialized stays broken: do not retry.
+      // Rethrowing would repeat this method for ever, because a logger class that ran out of memory
+      // during its initialization stays broken.
     }
   }
 

@@ -6,12 +6,12 @@ import io.primacy.election.core.store.CoreContext;
 import java.time.Duration;
 
 /**
- * Closes the record of a session that has ended while the store was away. This is as safe as
- * closing the session of a dead process: the node has left everything, and never opens another
- * session.
+ * Keeps trying to close a node's session record during shutdown, if the session ended while the
+ * store was unavailable. This is as safe as closing the session of a dead process: the node has
+ * left its elections and locks, and never opens another session.
  *
- * <p>A store that needs a recovery refuses these calls. That starts the recovery in this process,
- * which checks in like any other node. Confined to the event loop, except {@link #hasGivenUp}.
+ * <p>A store that needs a recovery refuses these calls. The refusal makes this process take part in
+ * the recovery, like any other node. Confined to the event loop, except {@link #hasGivenUp}.
  */
 final class PatientClose {
 
@@ -37,13 +37,18 @@ final class PatientClose {
             });
   }
 
-  /** The session begins to close. Returns when to give up, instead of the usual time. */
+  /**
+   * Returns the extended deadline for closing the session, and schedules {@code onDelay} for the
+   * default deadline. Both are in nanoseconds on the monotonic clock.
+   */
   long begin(long usualEnd) {
     notice.set(usualEnd);
     return context.now() + limit.toNanos();
   }
 
-  /** Tries until the store shows no open session of this process. */
+  /**
+   * Retries until the store shows no open session of this process, and then runs {@code onClosed}.
+   */
   void closeRecord(String node, Runnable closed) {
     if (isOver) {
       return;

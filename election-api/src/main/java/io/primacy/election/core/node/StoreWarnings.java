@@ -33,7 +33,10 @@ final class StoreWarnings {
     this.context = context;
   }
 
-  /** Call this once a session is open, because the store examines records that it creates. */
+  /**
+   * Starts the daily check. Call this only after a session has opened, because the check examines
+   * records that the session creates.
+   */
   void startOnce() {
     if (!started) {
       started = true;
