@@ -31,11 +31,11 @@ import java.util.stream.Stream;
  * @param recreationWaitMillis 0, or how long candidates wait because the record was deleted or
  *     replaced by an old copy: an earlier leader needs this time to notice
  * @param holder the leader, if there is one
- * @param candidates in no particular order; at most one for each node
+ * @param candidates the candidates in no particular order; at most one for each node
  * @param directives what operators have decided
- * @param cleared the directives that operators ended last, oldest first
+ * @param cleared the most recently cleared directives, oldest first
  * @param request a pending request to the leader
- * @param answers to the last requests, oldest first
+ * @param answers the outcomes of the most recent requests, oldest first
  * @param failbacks when leaders handed over to a candidate with a higher rank without a request,
  *     oldest first, in wall clock time
  * @param transitions the last changes of leader, oldest first
@@ -99,7 +99,8 @@ public record ElectionRecord(
   }
 
   /**
-   * The node that the record names as leader. It may not lead yet, or no longer.
+   * The node that the record names as leader. It may not have begun to lead yet, or may already
+   * have stopped.
    *
    * @param leaseMillis its lease, in case its session record cannot be found
    * @param confirmed whether the node has confirmed that it leads; false after a transfer to it
@@ -147,6 +148,7 @@ public record ElectionRecord(
       this(id, outcome.name());
     }
 
+    /** Returns the outcome, or empty if only a newer release knows it. */
     public Optional<HandoverOutcome> known() {
       return Arrays.stream(HandoverOutcome.values())
           .filter(each -> each.name().equals(outcome))
@@ -157,7 +159,8 @@ public record ElectionRecord(
   /**
    * A change of leader, for the history.
    *
-   * @param token of the leadership that began; without a next leader, of the one that ended
+   * @param token the token of the new leadership or, if there is no new leader, of the leadership
+   *     that ended
    * @param node the new leader, if there is one
    * @param from the previous leader, if there was one
    */
@@ -170,7 +173,7 @@ public record ElectionRecord(
    * @param by the operator who requested it, if there is one
    * @param gapMillis the time without a leader before this write, as the writer measured it: since
    *     the end of its own work, or since the last renewal or the release that it has seen
-   * @param wallMillis when, on the writer's wall clock
+   * @param wallMillis the time of the change, on the writer's wall clock
    */
   public record Cause(String word, Optional<Actor> by, OptionalLong gapMillis, long wallMillis) {
 
@@ -190,13 +193,14 @@ public record ElectionRecord(
     }
 
     /**
-     * Whether the former leader stopped by failback or on request, although it could have gone on.
+     * Returns whether the former leader stopped by failback or on request, although it could have
+     * gone on.
      */
     public boolean isPlanned() {
       return word.equals(FAILBACK) || answersRequest();
     }
 
-    /** Whether an operator requested this change, so that the record contains an answer. */
+    /** Returns whether an operator requested this change, so that the record contains an answer. */
     public boolean answersRequest() {
       return by.isPresent() && Set.of(HANDOVER, STEP_DOWN, WITHDRAW).contains(word);
     }
@@ -217,7 +221,10 @@ public record ElectionRecord(
     return Optional.empty();
   }
 
-  /** The candidates in the order in which they lead: by rank, then by arrival. */
+  /**
+   * Returns the candidates in order of succession: by rank, which reflects priorities and an
+   * operator's preference, and then by arrival.
+   */
   public List<Candidate> inPrecedence() {
     return candidates.size() < 2
         ? candidates
@@ -230,7 +237,7 @@ public record ElectionRecord(
             .toList();
   }
 
-  /** Whether a candidate has a higher rank than another, regardless of their arrival. */
+  /** Returns whether a candidate has a higher rank than another, regardless of their arrival. */
   public boolean outranks(Candidate one, Candidate other) {
     return rank(one) > rank(other);
   }
@@ -239,7 +246,7 @@ public record ElectionRecord(
     return directives.rank(candidate.node(), candidate.priority());
   }
 
-  /** Whether the candidate is eligible and not drained by an operator. */
+  /** Returns whether the candidate is eligible and not drained by an operator. */
   public boolean mayLead(Candidate candidate) {
     return candidate.eligible() && !directives.isDrained(candidate.node());
   }
@@ -270,14 +277,14 @@ public record ElectionRecord(
     return withoutCandidates(each -> each.node().equals(node));
   }
 
-  /** The present leader, or the last one if there is none now. */
+  /** Returns the current leader, or the last one if there is none now. */
   public Optional<String> lastLeader() {
     return holder
         .map(Holder::node)
         .or(() -> lastTransition().flatMap(last -> last.node().or(last::from)));
   }
 
-  /** When the last leader left without a successor, on its wall clock. */
+  /** Returns when the last leader left without a successor, on its wall clock. */
   public OptionalLong leaderlessSince() {
     return lastTransition()
         .filter(last -> last.node().isEmpty())
@@ -291,7 +298,7 @@ public record ElectionRecord(
         : Optional.of(transitions.get(transitions.size() - 1));
   }
 
-  /** This record after a candidate has claimed the election for itself. */
+  /** Returns a copy in which a candidate has claimed the election for itself. */
   public ElectionRecord claimedBy(Candidate leader, long newEpoch, Cause cause) {
     return with(
         draft -> {
@@ -300,7 +307,7 @@ public record ElectionRecord(
         });
   }
 
-  /** This record with a new leader, which still has to confirm that it leads. */
+  /** Returns a copy with a new leader, which still has to confirm that it leads. */
   public ElectionRecord transferredTo(
       Candidate leader, long newEpoch, Cause cause, HandoverOutcome answer) {
     return with(
@@ -313,7 +320,7 @@ public record ElectionRecord(
         });
   }
 
-  /** This record after the leader has confirmed that it leads. */
+  /** Returns a copy in which the leader has confirmed that it leads. */
   public ElectionRecord confirmed() {
     return with(
         draft ->
@@ -321,7 +328,7 @@ public record ElectionRecord(
                 holder.map(h -> new Holder(h.node(), h.incarnation(), h.leaseMillis(), true)));
   }
 
-  /** This record without a leader. */
+  /** Returns a copy without a leader. */
   public ElectionRecord released(Cause cause) {
     return with(
         draft -> {
@@ -332,29 +339,33 @@ public record ElectionRecord(
   }
 
   /**
-   * Whether another record has a later epoch. An epoch close to the largest number does not count:
-   * no node has written it, and a repair must be able to get rid of it.
+   * Returns whether another record has a later epoch. An implausibly high epoch is ignored, because
+   * no node can have written it, and a repair must be able to lower it.
    */
   public boolean isBehind(ElectionRecord other) {
     return epoch < other.epoch && other.epoch <= Line.LARGEST_COUNT / 2;
   }
 
   /**
-   * What a node writes when it finds that this old copy has overwritten a newer record. It keeps
-   * the content, which somebody has restored on purpose, but not its leader and its epoch.
+   * Returns the record to write after this old copy has overwritten {@code later}. The result keeps
+   * the content, which somebody has restored on purpose, but has no leader and takes the later
+   * epoch.
    */
   public ElectionRecord caughtUpWith(ElectionRecord later, long ownLeaseMillis) {
     return recreated(later.longestLease(ownLeaseMillis)).with(draft -> draft.epoch = later.epoch);
   }
 
-  /** This record after a recovery of the store: no leader, and an epoch above the lost ones. */
+  /**
+   * Returns the record to write in a recovery: it has no leader, and an epoch above all lost
+   * epochs.
+   */
   public ElectionRecord recovered(long newEpoch, long wallMillis) {
     return released(new Cause(Cause.RECOVERY, Optional.empty(), wallMillis))
         .with(draft -> draft.epoch = newEpoch)
         .withNotes(notes.recovered(epoch, newEpoch, isUsed()));
   }
 
-  /** The longest lease that a process named in this record can have, but at least the given one. */
+  /** Returns the longest lease of any process in this record, but at least {@code minMillis}. */
   public long longestLease(long leastMillis) {
     return Stream.concat(
             candidates.stream().map(Candidate::leaseMillis),
@@ -362,7 +373,10 @@ public record ElectionRecord(
         .reduce(Math.max(leastMillis, recreationWaitMillis), Math::max);
   }
 
-  /** What a node writes after this record was deleted. */
+  /**
+   * Returns the record to write after this one was deleted. It has no leader, and makes candidates
+   * wait until any earlier leader has noticed the deletion.
+   */
   public ElectionRecord recreated(long ownLeaseMillis) {
     long longest = longestLease(ownLeaseMillis);
     ElectionRecord copy =
@@ -371,12 +385,12 @@ public record ElectionRecord(
               draft.leaderChanges(HandoverOutcome.OVERTAKEN);
               draft.holder = Optional.empty();
               draft.recreationWaitMillis = longest;
-              // No node writes such an epoch, so it must come from something else.
+              // No node writes an exhausted epoch, so the value is foreign and can be reset.
               if (hasNoNextToken()) {
                 draft.epoch = 0;
               }
             });
-    // The same goes for content that leaves no room for a leader.
+    // Unknown content that leaves no room for a leader is foreign too, so it is dropped.
     return copy.isBlocked() ? copy.with(draft -> draft.unknown = UnknownContent.NONE) : copy;
   }
 
@@ -405,20 +419,21 @@ public record ElectionRecord(
     return changed.equals(notes) ? this : with(draft -> draft.notes = changed);
   }
 
-  /** What the leader has published about its work. */
+  /** Returns what the leader has published about its work. */
   public Optional<WorkState> work() {
     return holder.flatMap(leader -> notes.work(epoch));
   }
 
   /**
-   * Drops the candidates, so that any node that joins, of whatever release, voids the retirement.
-   * The holder stays, because only its session can prove that it is gone.
+   * Returns a copy that is marked as retired (no longer in use). The candidates are dropped, so
+   * that any node that joins cancels the retirement, whatever its release. The holder stays,
+   * because only its session can prove that it is gone.
    */
   public ElectionRecord retired(Actor by) {
     return withoutCandidates(any -> true).withNotes(notes.withRetirement(epoch, Optional.of(by)));
   }
 
-  /** Whether the election has ever had a candidate. */
+  /** Returns whether the election has ever had a candidate. */
   public boolean isUsed() {
     return !candidates.isEmpty() || notes.isUsed(epoch);
   }
@@ -431,7 +446,7 @@ public record ElectionRecord(
     return with(draft -> draft.request = Optional.of(asked));
   }
 
-  /** This record with an answer to the open request, if there is one. */
+  /** Returns a copy with an answer to the pending request, if there is one. */
   public ElectionRecord answered(HandoverOutcome outcome) {
     return request.isEmpty() ? this : with(draft -> draft.answer(outcome));
   }
@@ -441,8 +456,8 @@ public record ElectionRecord(
   }
 
   /**
-   * Whether this content may replace another one. A record that is nearly full accepts no growth,
-   * so that there is always room for the next leader.
+   * Returns whether this record may be written over the current one. A record that is nearly full
+   * accepts no growth, so that there is always room for the next leader.
    */
   public boolean mayReplace(Optional<ElectionRecord> present) {
     if (epoch >= Line.LARGEST_COUNT) {
@@ -459,8 +474,8 @@ public record ElectionRecord(
   }
 
   /**
-   * Makes room for a claim by dropping candidates from the end of the line. They need not be dead:
-   * a live one joins again once the leader has removed the dead ones.
+   * Makes room for a claim by dropping candidates that come last in the order of succession. This
+   * may drop a live candidate, which joins again once the leader has removed the dead ones.
    */
   public ElectionRecord withRoomForLeader(ElectionRecord before) {
     String leader = holder.orElseThrow().node();
@@ -481,7 +496,7 @@ public record ElectionRecord(
     return fitting;
   }
 
-  /** Why {@link #mayReplace} refuses this content, and what to do. */
+  /** Returns a message that says why {@link #mayReplace} rejects this record, and what to do. */
   public String refusal(String key) {
     return epoch >= Line.LARGEST_COUNT
         ? "The record " + key + " has the largest possible token, so no leader can follow."
@@ -493,8 +508,8 @@ public record ElectionRecord(
   }
 
   /**
-   * Whether the record has no token or no room for the next leader, and neither a command nor a
-   * departing candidate can change that. Nodes never write such a record.
+   * Returns whether the record has no token or no room for the next leader, and neither a command
+   * nor a departing candidate can change that. Nodes never write such a record.
    */
   boolean isBlocked() {
     ElectionRecord permanent =
@@ -515,8 +530,8 @@ public record ElectionRecord(
   }
 
   /**
-   * The changed record; empty if there is nothing to change. If the record is nearly full, the list
-   * of cleared directives is dropped to make room.
+   * Applies a change and returns the record to write, or empty if the change has no effect. If the
+   * record is nearly full, the list of cleared directives is dropped to make room.
    */
   public static Optional<ElectionRecord> changed(
       RecordKey key, Optional<ElectionRecord> present, UnaryOperator<ElectionRecord> change) {
@@ -553,14 +568,14 @@ public record ElectionRecord(
     return changed.subList(Math.max(0, changed.size() - most), changed.size());
   }
 
-  /** A changed copy of this record. */
+  /** Returns a changed copy of this record. */
   public ElectionRecord with(Consumer<Draft> change) {
     Draft draft = new Draft(this);
     change.accept(draft);
     return draft.toRecord();
   }
 
-  /** A record while it is being changed. */
+  /** A mutable copy of a record, for {@link ElectionRecord#with}. */
   public static final class Draft {
 
     public long epoch;
@@ -613,7 +628,10 @@ public record ElectionRecord(
       request = Optional.empty();
     }
 
-    /** Answers the pending request, and corrects the last answer if its leader never confirmed. */
+    /**
+     * Answers the pending request when the leader changes. If the outgoing leader was the target of
+     * a requested handover and never confirmed, also corrects that request's answer to a failure.
+     */
     private void leaderChanges(HandoverOutcome outcome) {
       int last = answers.size() - 1;
       boolean unconfirmed =

@@ -26,12 +26,12 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * How an election record is written as text.
+ * Encodes and decodes an {@link ElectionRecord} as text.
  *
  * <p>A newer release may add lines and values. This release preserves them: a value stays as long
  * as its line describes the same thing, for example the same candidate.
  *
- * <p>Three stored words are older than the names in the code: {@code reborn} is the wait after a
+ * <p>Three stored keywords differ from the names in the code: {@code reborn} is the wait after a
  * deletion, {@code lifted} a cleared directive, and {@code floor} in a session record the first
  * incarnation.
  */
@@ -58,7 +58,8 @@ public final class ElectionText {
 
   static ElectionRecord decode(byte[] bytes) throws UnreadableRecordException {
     ElectionRecord record = new Decoder().decode(Line.decode(bytes));
-    // A record that was edited by hand can contain characters that triple in size when escaped.
+    // A record that was edited by hand can contain characters that triple in size when escaped, so
+    // check that a large record could be written back.
     int written = bytes.length > StoredRecord.MAX_BYTES / 4 ? record.encode().length : 0;
     if (written > StoredRecord.MAX_BYTES) {
       throw new UnreadableRecordException(
@@ -71,12 +72,15 @@ public final class ElectionText {
   }
 
   /**
-   * The certificate under which each operator wrote, according to the lines of a record. Operators
-   * who used several certificates are left out.
+   * Returns the name in the certificate with which each operator wrote to a record. Operators who
+   * used several certificates are left out.
+   *
+   * @param authors the certificate names for each line; the empty line stands for all lines whose
+   *     authors the store has forgotten
    */
   public static Map<Actor, String> certificates(Map<String, Set<String>> authors) {
     if (authors.containsKey("")) {
-      return Map.of(); // The store has dropped some lines, and they could name any operator.
+      return Map.of(); // The forgotten lines could name any operator.
     }
     Map<Actor, Set<String>> found = new HashMap<>();
     authors.forEach(
@@ -89,7 +93,7 @@ public final class ElectionText {
                   .addAll(certificates);
             }
           } catch (UnreadableRecordException e) {
-            // No readable record contains this line.
+            // Skip the line, because it cannot belong to a readable record.
           }
         });
     found.values().removeIf(certificates -> certificates.size() != 1);
@@ -105,7 +109,11 @@ public final class ElectionText {
     }
   }
 
-  /** Identifies the lines of a record by what they describe, and equal lines by their order. */
+  /**
+   * Gives each line a key that is the same when decoding and encoding, so that unknown values
+   * return to their line. A key consists of what the line describes, and a counter that tells
+   * duplicates apart.
+   */
   private static final class Identities {
 
     private final Map<List<Object>, Integer> counts = new HashMap<>();
@@ -317,7 +325,7 @@ public final class ElectionText {
       }
     }
 
-    /** Keeps the values that no method of this class has read. */
+    /** Saves the line's unread values, which come from a newer release, for the encoder. */
     private void keep(LineReader line, Object... description) {
       List<Object> identity = identities.next(description);
       if (!line.rest().isEmpty()) {
@@ -419,7 +427,8 @@ public final class ElectionText {
     }
 
     /**
-     * Only token, node, cause and at were in the original format, so the other values are optional.
+     * Decodes a transition. The earliest releases write only {@code token}, {@code node}, {@code
+     * cause} and {@code at}, so the other values are optional.
      */
     private Transition transition(LineReader line) throws UnreadableRecordException {
       Transition found =

@@ -11,7 +11,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The {@link Notes} about failed work.
+ * Reads and writes the {@link Notes} about failed work. A {@code failure} line describes the latest
+ * failure of one candidate, and the {@code failed} line lists the tokens of failed leaderships.
  *
  * <pre>
  * failure node=n1 incarnation=4 count=2 at=1766382000000 error=... start=failed until=1766383200000
@@ -23,19 +24,22 @@ public final class FailureNotes {
   static final String FAILURE = "failure";
   static final String FAILED = "failed";
 
-  /** Earlier releases cannot drop these lines, so they must leave room for candidates. */
+  /**
+   * Limits the failure lines so that they leave room for candidates, because earlier releases never
+   * remove them.
+   */
   private static final int MAX_FAILURES = 16;
 
   private FailureNotes() {}
 
-  /** The failure of a candidate, unless an operator has cleared it. */
+  /** Returns the failure of a candidate, unless an operator has cleared it. */
   public static Optional<WorkFailure> of(Notes notes, Candidate candidate) {
     return find(notes, candidate)
         .filter(line -> Notes.actor(line).isEmpty())
         .flatMap(FailureNotes::decode);
   }
 
-  /** The operator who has cleared this very failure. */
+  /** Returns the operator who has cleared this particular failure, if any. */
   public static Optional<Actor> clearedBy(Notes notes, String node, WorkFailure failure) {
     return failures(notes)
         .filter(line -> Notes.has(line, "node", node))
@@ -45,7 +49,10 @@ public final class FailureNotes {
         .flatMap(Notes::actor);
   }
 
-  /** Sets a node's own failure, and keeps those of the best candidates. */
+  /**
+   * Returns the notes with the local node's failure set or removed. Keeps at most {@link
+   * #MAX_FAILURES} failures, preferring the candidates that come first in the order of succession.
+   */
   public static Notes with(
       Notes notes,
       ElectionRecord record,
@@ -76,7 +83,10 @@ public final class FailureNotes {
     return notes.replace(FAILURE, Optional.empty()).replace(FAILED, Optional.empty());
   }
 
-  /** The last leaderships whose work failed. They outlast the process, for the history. */
+  /**
+   * Returns the tokens of the latest leaderships whose work failed. They stay in the record after
+   * the process has ended, so that the history can show them.
+   */
   public static List<Long> failedTokens(Notes notes) {
     return notes.lines().stream()
         .filter(line -> line.word().equals(FAILED))

@@ -31,10 +31,10 @@ public record HandoverRequest(
     WITHDRAW
   }
 
-  /** To exclude a node for longer, an operator drains it. */
+  /** The longest allowed cool-down. To exclude a node for longer, an operator drains it. */
   static final Duration LONGEST_COOL_DOWN = Duration.ofHours(1);
 
-  /** A request from the leader's own application. */
+  /** Creates a request from the leader's own application. */
   public static HandoverRequest local(Kind kind, Optional<String> target, Duration coolDown) {
     return new HandoverRequest("", kind, target, coolDown.toMillis(), Optional.empty(), 0);
   }

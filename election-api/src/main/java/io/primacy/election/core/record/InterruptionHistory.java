@@ -7,9 +7,10 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The interruptions of one node's renewals in this week and the previous one. They are stored in
- * its session record, so they survive a restart. A week is seven days in which the node had a
- * session, on the monotonic clock. Immutable.
+ * The interruptions of one node's renewals in this week and the previous one. An interruption is
+ * the time from when a renewal is due until the store confirms it. The history is stored in the
+ * node's session record, so it survives a restart. A week is seven days of having a session,
+ * measured on the monotonic clock. Immutable.
  *
  * @param ageMillis the time since this week began
  */
@@ -35,9 +36,9 @@ public record InterruptionHistory(Week present, Week before, long ageMillis) {
   public static final InterruptionHistory NONE = new InterruptionHistory(Week.EMPTY, Week.EMPTY, 0);
 
   /**
-   * A renewal only samples the moment when it is due. Sampling every 250 ms catches every
-   * interruption that matters to the shortest lease, so one renewal counts as this much observed
-   * time.
+   * The most observed time that one renewal counts for. A renewal probes the store only at one
+   * instant, and it takes a probe every 250 ms to catch every interruption that matters to the
+   * shortest lease.
    */
   private static final long OBSERVED_PER_RENEWAL_MILLIS = 250;
 
@@ -46,10 +47,10 @@ public record InterruptionHistory(Week present, Week before, long ageMillis) {
       Pattern.compile("(\\d{1,9}):(\\d{1,9}):(\\d{1,9}):(\\d{1,9}):(\\d{1,9})");
 
   /**
-   * The history after another confirmed renewal.
+   * Returns the history after another confirmed renewal.
    *
-   * @param elapsedMillis since the last one
-   * @param interruptionMillis from when it was due until it was confirmed
+   * @param elapsedMillis the time since the previous renewal
+   * @param interruptionMillis the time from when this renewal was due until it was confirmed
    * @param longestLeaseMillis an interruption longer than three quarters of this lease is ignored,
    *     because no allowed lease would survive it
    */
@@ -72,7 +73,7 @@ public record InterruptionHistory(Week present, Week before, long ageMillis) {
         present.and(other.present), before.and(other.before), Math.max(ageMillis, other.ageMillis));
   }
 
-  /** Both weeks together. */
+  /** Returns the longest interruption and the total observed time of both weeks. */
   public Interruptions interruptions() {
     return new Interruptions(
         Duration.ofMillis(Math.max(present.longestMillis, before.longestMillis)),
@@ -91,7 +92,9 @@ public record InterruptionHistory(Week present, Week before, long ageMillis) {
         + ageMillis;
   }
 
-  /** Ignores text that cannot be parsed, because that must not stop a session. */
+  /**
+   * Parses the stored form. Returns {@link #NONE} for invalid text, which must not stop a session.
+   */
   static InterruptionHistory parse(String text) {
     Matcher found = TEXT.matcher(text);
     return found.matches()

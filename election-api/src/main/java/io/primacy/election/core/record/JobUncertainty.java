@@ -7,11 +7,12 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Until when the jobs of each election may have had runs that the store has lost. It is part of the
- * {@link RecoveryRecord}. Releases that do not know it take the time of the recovery for all jobs.
+ * Tells, for each election, up to what time the store may have lost the records of job runs. It is
+ * stored as part of the {@link RecoveryRecord}. Releases that do not know these lines assume the
+ * time of the recovery for all elections.
  *
- * @param intact the elections that lost nothing in this recovery, each with the time of the last
- *     recovery in which it may have; 0 if there was none
+ * @param intact the elections that lost nothing in this recovery. Each maps to the time, in epoch
+ *     milliseconds, of the last recovery in which it may have lost a run, or to 0 if there was none
  */
 public record JobUncertainty(LastRecovery recovery, Map<String, Long> intact) {
 
@@ -20,14 +21,17 @@ public record JobUncertainty(LastRecovery recovery, Map<String, Long> intact) {
 
   private static final String INTACT = "intact";
 
-  /** The time of the last recovery that may have lost a run of this election's jobs. */
+  /** Returns the time of the last recovery that may have lost a run of this election's jobs. */
   public Optional<Instant> until(String election) {
     return Optional.of(intact.getOrDefault(election, recovery.wallMillis()))
         .filter(millis -> millis > 0)
         .map(Instant::ofEpochMilli);
   }
 
-  /** If the record would be too long, the last elections are omitted, and so count as uncertain. */
+  /**
+   * Encodes the record. If it would be too long, the last elections are omitted, and so count as
+   * uncertain.
+   */
   public byte[] encode() {
     return RecordSize.fitting(intact.size(), this::encode);
   }

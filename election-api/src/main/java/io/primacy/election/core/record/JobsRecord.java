@@ -25,11 +25,11 @@ import java.util.TreeMap;
  * </pre>
  *
  * <p>The values {@code schedule}, {@code next} and {@code interrupted} are optional. Earlier
- * versions ignore them, and drop them when they rewrite the line.
+ * releases ignore them, and drop them when they rewrite the line.
  *
- * @param lines of the jobs by name, as they were read, so that values from a newer release stay
- *     until the next run
- * @param runs what the lines mean
+ * @param lines each job's line by job name, exactly as it was read, so that values from a newer
+ *     release stay until the next run
+ * @param runs the decoded last run of each job
  * @param others lines from a newer release
  * @param damage why the record cannot be used; empty if it can
  */
@@ -37,13 +37,13 @@ public record JobsRecord(
     Map<String, Line> lines, Map<String, JobRun> runs, List<Line> others, Optional<String> damage) {
 
   /**
-   * Never rejects a record. Damage is reported in {@link #damage}, because it affects only the jobs
-   * and not the election.
+   * The format for nodes, which never rejects a record. Damage is reported in {@link #damage},
+   * because it affects only the jobs and not the election.
    */
   public static final RecordFormat<JobsRecord> FORMAT =
       new RecordFormat<>(JobsRecord::encode, JobsRecord::decode, record -> false);
 
-  /** For operators, to whom damage is reported like that of any other record. */
+  /** The format for operator commands, which rejects a damaged record as other formats do. */
   public static final RecordFormat<JobsRecord> STRICT_FORMAT =
       new RecordFormat<>(JobsRecord::encode, JobsRecord::decodeStrictly, record -> false);
 
@@ -59,7 +59,7 @@ public record JobsRecord(
   }
 
   /**
-   * This record with a new last run for a job.
+   * Returns a copy with a new last run for a job.
    *
    * @param kept the jobs that are never evicted. If the record is full, the least recently run of
    *     the other jobs is removed
@@ -106,7 +106,7 @@ public record JobsRecord(
   }
 
   /**
-   * The text that is stored.
+   * Returns the text to store.
    *
    * @throws ElectionException if a store would not accept the record
    */

@@ -14,17 +14,17 @@ import java.util.TreeSet;
 import java.util.stream.IntStream;
 
 /**
- * One of the records in the old store of a move that name every key which nodes use there. Not
- * every store can list its records, and no listing shows a record whose creation is still under
- * way.
+ * A part of the index of record keys that a move to another store must copy. Nodes keep this index
+ * in the old store, hashed over several records. The store's own listing would not do: some stores
+ * have none, and no listing shows a record that is still being created.
  *
- * @param version of the record; 0 if there is none
- * @param closed whether the move has taken the keys, so that no more can be added
- * @param keys as {@code kind/name}
+ * @param version the version of this list's record; 0 if it does not exist
+ * @param closed whether the move has closed the list, so that no more keys can be added
+ * @param keys the listed keys, each in the form {@code kind/name}
  */
 public record KeyList(long version, boolean closed, Set<String> keys) {
 
-  /** The keys of all lists. */
+  /** The record keys under which the lists are stored. */
   public static final List<RecordKey> ALL =
       IntStream.range(0, 16).mapToObj(n -> new RecordKey(RecordKinds.MOVES, "keys-" + n)).toList();
 
@@ -36,7 +36,10 @@ public record KeyList(long version, boolean closed, Set<String> keys) {
     keys = Collections.unmodifiableSet(new TreeSet<>(keys));
   }
 
-  /** The list to which a key belongs. Java specifies the hash code, so all nodes agree. */
+  /**
+   * Returns the record key of the list to which a key belongs. Java specifies the hash code of a
+   * string, so all nodes agree.
+   */
   public static RecordKey of(RecordKey key) {
     return ALL.get(Math.floorMod(key.toString().hashCode(), ALL.size()));
   }
@@ -51,7 +54,7 @@ public record KeyList(long version, boolean closed, Set<String> keys) {
     return new KeyList(version, true, keys);
   }
 
-  /** Whether a store accepts this list, even after it has been closed. */
+  /** Returns whether a store accepts this list, even after it has been closed. */
   public boolean fits() {
     return close().encode().length <= StoredRecord.MAX_BYTES;
   }

@@ -21,7 +21,7 @@ import java.util.Optional;
  */
 public record Line(String word, Map<String, String> values) {
 
-  /** The first line of every record. All versions that can work together write the same format. */
+  /** The first line of every record. All releases that can work together write the same format. */
   public static final String FORMAT = "primacy/1";
 
   /** Written instead of a name if there is none. */
@@ -42,7 +42,8 @@ public record Line(String word, Map<String, String> values) {
   private static final String UNESCAPED = "._-:/+@";
 
   public Line {
-    // Saves memory, because a foreign record can have thousands of lines without values.
+    // Sharing the empty map saves memory: a record that Primacy did not write can have thousands of
+    // lines without values.
     values = values.isEmpty() ? Map.of() : Collections.unmodifiableMap(new LinkedHashMap<>(values));
   }
 
@@ -113,7 +114,7 @@ public record Line(String word, Map<String, String> values) {
   }
 
   static Line parse(String text) throws UnreadableRecordException {
-    String[] parts = text.strip().split(" ", -1); // No regular expression is compiled.
+    String[] parts = text.strip().split(" ", -1); // A one-character split compiles no regex.
     if (parts.length == 1) {
       return new Line(parts[0], Map.of());
     }
@@ -131,6 +132,7 @@ public record Line(String word, Map<String, String> values) {
     return new Line(parts[0], values);
   }
 
+  /** Rejects this line if an earlier line with the same word has already been decoded. */
   void requireFirst(Optional<?> earlier) throws UnreadableRecordException {
     if (earlier.isPresent()) {
       throw new UnreadableRecordException("it has two lines '" + word + "'");
@@ -178,7 +180,7 @@ public record Line(String word, Map<String, String> values) {
       return text;
     }
     byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
-    int length = 0; // The result is decoded in place, and has this length.
+    int length = 0; // The number of bytes decoded so far, in place.
     for (int i = 0; i < bytes.length; i++) {
       byte next = bytes[i];
       if (next == '%') {

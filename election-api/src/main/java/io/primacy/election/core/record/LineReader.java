@@ -19,12 +19,16 @@ public final class LineReader {
     this.rest = new LinkedHashMap<>(line.values());
   }
 
-  /** The values that have not been read, which must come from a newer release. */
+  /**
+   * Returns the unread values. Once all known keys have been read, these come from a newer release.
+   */
   public Map<String, String> rest() {
     return rest;
   }
 
-  /** Reads all values whose keys start with the prefix. */
+  /**
+   * Reads all values whose keys start with the prefix, and returns them with the prefix removed.
+   */
   Map<String, String> getAll(String prefix) {
     Map<String, String> found = new HashMap<>();
     line.values()
@@ -51,7 +55,7 @@ public final class LineReader {
     return value;
   }
 
-  /** A name, or none if the value is {@link Line#NO_NAME}. */
+  /** Reads a name. Returns empty if the value is {@link Line#NO_NAME}. */
   Optional<String> name(String key) throws UnreadableRecordException {
     String name = get(key);
     if (name.equals(Line.NO_NAME)) {
@@ -74,7 +78,7 @@ public final class LineReader {
     return number(key, get(key), Long.MIN_VALUE, Long.MAX_VALUE, "which is not a number");
   }
 
-  /** A counter, which must leave room for further increments. */
+  /** Reads a counter, which must leave room for further increments. */
   public long count(String key) throws UnreadableRecordException {
     String range = "which is not a number from 0 to " + Line.LARGEST_COUNT;
     return number(key, get(key), 0, Line.LARGEST_COUNT, range);
@@ -90,12 +94,15 @@ public final class LineReader {
     return number(key, digits, least, most, range);
   }
 
-  /** A lease. Other nodes wait for it, so it is at most the longest that can be configured. */
+  /**
+   * Reads a lease in milliseconds. Rejects a lease above the configurable maximum, because other
+   * nodes would have to wait that long.
+   */
   public long lease(String key, long least) throws UnreadableRecordException {
     return millis(key, least, Timing.LONGEST_LEASE.toMillis());
   }
 
-  /** Whether the value is the first of two allowed words. */
+  /** Reads a boolean that is stored as one of two words, and rejects any other word. */
   boolean either(String key, String yes, String no) throws UnreadableRecordException {
     String value = get(key);
     if (!value.equals(yes) && !value.equals(no)) {
@@ -104,6 +111,7 @@ public final class LineReader {
     return value.equals(yes);
   }
 
+  /** Returns an exception that quotes the invalid value, followed by the reason. */
   public UnreadableRecordException wrong(String key, String why) {
     return new UnreadableRecordException(
         "line '"
@@ -124,7 +132,7 @@ public final class LineReader {
         return number;
       }
     } catch (NumberFormatException e) {
-      // The message below covers it.
+      // Fall through to the exception below.
     }
     throw wrong(key, otherwise);
   }

@@ -8,13 +8,16 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * What a move stores in the place of a record: a placeholder in the new store, which counts as no
- * record, or a forwarding mark in the old one. Releases that know no moves cannot read either, so
- * they do not lead with it, and their error quotes the first line.
+ * A marker that stands in for a record while elections move to another store. In the new store, a
+ * <em>placeholder</em> reserves the key and counts as an absent record. In the old store, a
+ * <em>forwarding mark</em> replaces the record and holds its last content.
+ *
+ * <p>Releases that do not support moves find both markers unreadable, and therefore do not lead.
+ * Their error quotes the marker's first line, which is worded as a warning to operators.
  *
  * @param forwards whether this is a forwarding mark
- * @param placeholder the random id of this placeholder, or of the one that the content is to
- *     replace; empty if there is nothing to copy
+ * @param placeholder the random id of this placeholder or, in a forwarding mark, of the placeholder
+ *     that the content will replace; empty if there is nothing to copy
  * @param content the last content of the record in the old store
  */
 @SuppressWarnings("ArrayRecordComponent") // Marks are not compared.
@@ -36,9 +39,10 @@ public record MoveMark(boolean forwards, String placeholder, byte[] content) {
     return new MoveMark(true, placeholder, content);
   }
 
-  /** The mark that is stored there; empty if it is an ordinary record, or none. */
+  /** Parses a stored record as a mark. Returns empty if the record is ordinary or absent. */
   public static Optional<MoveMark> in(Optional<StoredRecord> found) {
-    // Every answer of the store passes here, and the first byte rules out all ordinary records.
+    // This runs for every response of the store, so rule out ordinary records cheaply: both marks
+    // begin with 'M'.
     if (found.isEmpty() || found.get().value().length == 0 || found.get().value()[0] != 'M') {
       return Optional.empty();
     }
@@ -59,7 +63,7 @@ public record MoveMark(boolean forwards, String placeholder, byte[] content) {
     return in(found).filter(mark -> !mark.forwards);
   }
 
-  /** The record that is stored there, unless it is a mark. */
+  /** Returns the given record, or empty if it is a mark. */
   public static Optional<StoredRecord> recordIn(Optional<StoredRecord> found) {
     return in(found).isPresent() ? Optional.empty() : found;
   }

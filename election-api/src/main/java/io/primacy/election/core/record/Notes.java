@@ -17,8 +17,8 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * The lines of an election record that inform operators. No claim depends on them, so one that
- * cannot be understood is ignored.
+ * The lines of an election record that inform operators. No claim depends on them, so a line that
+ * cannot be parsed is ignored.
  *
  * <pre>
  * work token=17 state=active
@@ -31,8 +31,9 @@ import java.util.stream.Stream;
  * unused token=17
  * </pre>
  *
- * <p>Earlier releases copy these lines without updating them. So each names the token or the
- * session that it describes, and is void for any other. {@link FailureNotes} has further lines.
+ * <p>Earlier releases copy these lines without updating them. So each line names the token or the
+ * session that it describes, and does not apply to any other. {@link FailureNotes} has further
+ * lines.
  */
 public record Notes(List<Line> lines) {
 
@@ -82,7 +83,7 @@ public record Notes(List<Line> lines) {
             WORK, work.map(state -> line(WORK, TOKEN, epoch, "state", RecordFormat.word(state))));
   }
 
-  /** The failback setting of this epoch's leader, if it has published it. */
+  /** Returns the failback setting of this epoch's leader, if it has published it. */
   public Optional<Failback> policy(long epoch) {
     return find(POLICY, epoch).flatMap(Notes::decodePolicy);
   }
@@ -114,7 +115,10 @@ public record Notes(List<Line> lines) {
     }
   }
 
-  /** The epoch of a single run that succeeded. It may be an earlier one than the record's. */
+  /**
+   * Returns the epoch of a one-off run that succeeded while a command was waiting for it. The
+   * record may already have a later epoch.
+   */
   public OptionalLong finished() {
     return lines.stream()
         .filter(line -> line.word().equals(FINISHED))
@@ -128,6 +132,10 @@ public record Notes(List<Line> lines) {
     return withFlag(FINISHED, epoch, true);
   }
 
+  /**
+   * Returns whether the election's candidates leave after one run, so that having no leader is
+   * normal.
+   */
   public boolean isOnDemand(long epoch) {
     return find(ON_DEMAND, epoch).isPresent();
   }
@@ -137,20 +145,26 @@ public record Notes(List<Line> lines) {
   }
 
   /**
-   * Whether the election has ever had a candidate. An epoch above 0 normally means yes. Two flags
-   * record the exceptions: candidates that left before anyone led, and an epoch that only a
+   * Returns whether the election has ever had a candidate. An epoch above 0 normally means yes. Two
+   * flags record the exceptions: candidates that left before anyone led, and an epoch that only a
    * recovery has raised.
    */
   boolean isUsed(long epoch) {
     return epoch == 0 ? find(USED, 0).isPresent() : find(UNUSED, epoch).isEmpty();
   }
 
-  /** Marks the election as used, for a write to a record that has or just had a candidate. */
+  /**
+   * Updates the flags so that {@link #isUsed} stays true. Call this when writing a record that has
+   * a candidate, or has just lost its last one.
+   */
   public Notes withUse(long epoch, boolean hasCandidates) {
     return withFlag(USED, 0, epoch == 0 && !hasCandidates).withFlag(UNUSED, epoch, false);
   }
 
-  /** A recovery raises the epoch although nobody has led, which must not void these notes. */
+  /**
+   * Carries the on-demand, retired and unused notes over to the epoch that a recovery sets. They
+   * remain true, because nobody has led in between.
+   */
   Notes recovered(long epoch, long newEpoch, boolean used) {
     return withWork(epoch, Optional.empty())
         .withOnDemand(newEpoch, isOnDemand(epoch))
@@ -166,6 +180,9 @@ public record Notes(List<Line> lines) {
     return replace(RETIRED, by.map(actor -> signed(line(RETIRED, TOKEN, epoch), actor)));
   }
 
+  /**
+   * Returns a session's cool-down: a period after a step-down or failure in which it does not lead.
+   */
   public Optional<CoolDown> coolDown(String node, long incarnation) {
     return findCoolDown(node, incarnation).flatMap(Notes::decodeCoolDown);
   }
@@ -190,12 +207,15 @@ public record Notes(List<Line> lines) {
                     coolDown.until())));
   }
 
-  /** The operator who has asked the node to end its cool-down. */
+  /** Returns the operator who has asked the node to end its cool-down. */
   public Optional<Actor> coolDownEndedBy(String node, long incarnation) {
     return findCoolDown(node, incarnation).flatMap(Notes::actor);
   }
 
-  /** Asks a node to end its cool-down, and to forget that its work has failed. */
+  /**
+   * Adds the operator to a node's cool-down and failure lines. This asks the node to end its
+   * cool-down, and to forget that its work has failed.
+   */
   public Notes withCoolDownEnded(String node, Actor by) {
     return new Notes(
         lines.stream()
@@ -209,9 +229,9 @@ public record Notes(List<Line> lines) {
   }
 
   /**
-   * Drops the cool-downs of all other sessions.
+   * Drops all cool-downs except those of the given sessions.
    *
-   * @param incarnations by node
+   * @param incarnations the incarnation of each session to keep, by node name
    */
   public Notes withCoolDownsOnlyOf(Map<String, Long> incarnations) {
     return replace(

@@ -7,20 +7,25 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * What the versions were before they were raised on a new server. A raise hides lost writes from a
- * process that compares versions, so that process compares with this record instead.
+ * The record versions from before the last <em>raise</em>, which lifts all versions above a floor
+ * when a new database server takes over (see {@code RaiseRules}).
+ *
+ * <p>A process detects a lost write by finding a lower version than it remembers. A raise hides
+ * that evidence, so the process also compares its versions with this record.
  *
  * @param server the server of the last raise
  * @param recoveries a number that changes with each recovery of the store
  * @param wallMillis the time of the last raise, on the clock of the server
- * @param gaps one for each raise since the last recovery, the oldest first; never empty
- * @param versions of records before the last raise, by path; as many as fit
+ * @param gaps the versions skipped by each raise since the last recovery, the oldest first; never
+ *     empty
+ * @param versions the version of each record before the last raise, by path; as many as fit
  */
 public record RaiseRecord(
     String server, long recoveries, long wallMillis, List<Gap> gaps, Map<String, Long> versions) {
 
   /**
-   * The store has never contained a version above the highest one, up to and including the floor.
+   * The versions that a raise skipped: those above {@code highest}, up to and including {@code
+   * floor}. A process that remembers such a version has seen a lost write.
    */
   public record Gap(long highest, long floor) {}
 
@@ -28,12 +33,12 @@ public record RaiseRecord(
   private static final String GAP = "gap";
   private static final String RECORD = "record";
 
-  /** The floor of the last raise. */
+  /** Returns the floor of the last raise. */
   public long floor() {
     return gaps.get(gaps.size() - 1).floor();
   }
 
-  /** Omits the last of the versions if the record would be too long. */
+  /** Encodes the record, omitting the last entries of {@code versions} if it would be too long. */
   public byte[] encode() {
     return RecordSize.fitting(versions.size(), this::encode);
   }

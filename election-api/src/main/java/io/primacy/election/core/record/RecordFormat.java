@@ -6,10 +6,10 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 
 /**
- * How the content of a record is written and read.
+ * The encoder and decoder for one kind of record.
  *
- * @param isBlocked whether no leader or no session can follow, for example because the record is
- *     full. Nodes never write such a record
+ * @param isBlocked tests whether a record cannot take another leader or session, for example
+ *     because it is full. Nodes never write such a record
  */
 public record RecordFormat<T>(
     Function<T, byte[]> encoder, Decoder<T> decoder, Predicate<T> isBlocked) {
@@ -17,7 +17,7 @@ public record RecordFormat<T>(
   public interface Decoder<T> {
     T decode(byte[] bytes) throws UnreadableRecordException;
 
-    /** The content, or empty if it is unreadable and the caller does not need to know why. */
+    /** Returns the decoded content, or empty if the bytes are unreadable. */
     default Optional<T> tryDecode(byte[] bytes) {
       try {
         return Optional.of(decode(bytes));
@@ -27,7 +27,7 @@ public record RecordFormat<T>(
     }
   }
 
-  /** A copy of this format, except that a blocked record counts as unreadable. */
+  /** Returns a copy of this format in which a blocked record counts as unreadable. */
   public RecordFormat<T> refusingBlocked() {
     return new RecordFormat<>(
         encoder,
@@ -42,7 +42,9 @@ public record RecordFormat<T>(
         isBlocked);
   }
 
-  /** The word for a constant: {@code step-down} for {@code STEP_DOWN}. */
+  /**
+   * Returns the stored form of an enum constant, such as {@code step-down} for {@code STEP_DOWN}.
+   */
   public static String word(Enum<?> constant) {
     return constant.name().toLowerCase(Locale.ROOT).replace('_', '-');
   }

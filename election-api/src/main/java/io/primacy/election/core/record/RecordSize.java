@@ -9,7 +9,7 @@ final class RecordSize {
   private RecordSize() {}
 
   /**
-   * Encodes roughly as many of the entries as a store accepts.
+   * Encodes the record with roughly as many entries as fit into the maximum record size.
    *
    * @param encoder encodes the record with the given number of entries
    */

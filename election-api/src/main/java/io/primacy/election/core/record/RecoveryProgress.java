@@ -8,16 +8,19 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 
 /**
- * The stored progress of a recovery. All processes that take part continue from it.
+ * The stored progress of a recovery. All processes that take part continue from it. {@code
+ * RecoveryRules} describes the steps.
  *
- * @param id differs for each recovery; a session that checks in names it
+ * @param id identifies this recovery. A process <em>checks in</em> by writing the id into its
+ *     session record
  * @param server the id of the server that is being recovered
- * @param serverName its name, in case another failover makes it a previous server
+ * @param serverName that server's name, in case another failover makes it a previous server
  * @param previous the other servers that may still be serving a leader
  * @param cause the sign that the store may have lost writes
- * @param remembered the highest version that a process has reported
- * @param evidence why no previous server can confirm a lease any more; the wait begins with it
- * @param floor chosen when the wait has ended
+ * @param remembered the highest version that any process has reported seeing
+ * @param evidence why no previous server can confirm a lease any more; once it is stored, the wait
+ *     for the old leases begins
+ * @param floor the floor; empty until that wait has ended
  * @param hasLoss whether a process or an operator has reported that writes really are missing
  */
 public record RecoveryProgress(
@@ -31,17 +34,22 @@ public record RecoveryProgress(
     Optional<Floor> floor,
     boolean hasLoss) {
 
-  /** No real server has this name, so this predecessor is never seen to be read-only. */
+  /**
+   * Stands for a previous server whose name is unknown. It matches no real server, so it never
+   * counts as read-only.
+   */
   public static final String UNKNOWN_SERVER = "an unknown server";
 
   /**
-   * What every version, epoch and incarnation is raised to.
+   * The lower bound to which the recovery raises every version, epoch and incarnation.
    *
    * @param wallMillis when it was chosen, on the clock of the server
    */
   public record Floor(long version, long wallMillis) {}
 
-  /* Stored in the evidence, so every release must use the same words. */
+  /*
+   * isAcceptance searches stored evidence for this text, so it must be the same in every release.
+   */
   private static final String ACCEPTED = " accepted the server: ";
 
   private static final String RECOVERING = "recovering";
@@ -54,7 +62,7 @@ public record RecoveryProgress(
     previous = Collections.unmodifiableSet(new TreeSet<>(previous));
   }
 
-  /** The evidence that an operator has allowed the recovery. */
+  /** Returns the evidence text which says that an operator has allowed the recovery. */
   public static String acceptedBy(Actor operator) {
     return operator.name() + ACCEPTED + operator.reason();
   }
@@ -142,7 +150,10 @@ public record RecoveryProgress(
         hasLoss);
   }
 
-  /** The names to store for the previous servers that a backend reports. Empty means unknown. */
+  /**
+   * Returns the names to store for the previous servers that a backend reports. An empty name
+   * becomes {@link #UNKNOWN_SERVER}.
+   */
   public static Set<String> storedNames(Set<String> reported) {
     return reported.stream()
         .map(name -> name.isEmpty() ? UNKNOWN_SERVER : name)

@@ -18,9 +18,9 @@ import java.util.stream.Collectors;
  * The session record of a node, as stored.
  *
  * @param incarnation rises with each session of the node; 0 in a record that was only just created
- * @param firstIncarnation the first incarnation in this record, which proves nothing about earlier
- *     ones: an operator may have deleted the record before
- * @param run identifies the process that wrote it
+ * @param firstIncarnation the first incarnation since this record was created. The record proves
+ *     nothing about earlier incarnations, whose record an operator may have deleted
+ * @param run the run id of the process that wrote the record
  * @param sequence rises with every write of that process; no number is used twice
  * @param leaseMillis how long the session lasts after this write was sent
  * @param open whether the session is open; a closed session proves that this incarnation leads
@@ -41,6 +41,7 @@ public record SessionRecord(
   public static final RecordFormat<SessionRecord> FORMAT =
       new RecordFormat<>(SessionRecord::encode, SessionRecord::decode, SessionRecord::isBlocked);
 
+  /** The run id in a record that has never had a session. */
   public static final String NO_RUN = "-";
 
   /** The note that says when the record was written. */
@@ -77,25 +78,39 @@ public record SessionRecord(
   /** The note with the {@linkplain InterruptionHistory interruptions} of this node's renewals. */
   private static final String INTERRUPTIONS = "interruptions";
 
-  /** The note with the run of a process that takes part in a recovery of the store. */
+  /** The note with the run id of a process that takes part in a recovery of the store. */
   private static final String RECOVERS = "recovers";
 
-  /** The note with the recovery for which the process of this session has checked in. */
+  /**
+   * The note with the id of the recovery for which the process has checked in, which means that it
+   * has stopped using the previous database servers.
+   */
   private static final String CHECKED_IN = "checked-in";
 
-  /** The note with the recovery in which that process has found every write that it remembers. */
+  /**
+   * The note with the id of the recovery in which the process has found every write that it
+   * remembers.
+   */
   private static final String MISSES_NOTHING = "misses-nothing";
 
-  /** The note with the run of a process that is ready for a move, and the id of the new store. */
+  /**
+   * The note with the run id of a process that is ready for a move, and the id of the new store.
+   */
   private static final String MOVES_TO = "moves-to";
 
-  /** The note with the run of a process that closes the expired sessions after its own. */
+  /**
+   * The note with the run id of a process that closes other nodes' expired sessions; see {@code
+   * SessionSweeper}.
+   */
   private static final String SWEEPS = "sweeps";
 
-  /** The note with the run of a process that keeps the promise of {@link StoreState#isGuarded}. */
+  /**
+   * The note with the run id of a process that notices lost writes of a move; see {@link
+   * StoreState#isGuarded}.
+   */
   private static final String GUARDS_MOVE = "guards-move";
 
-  /** The word for the first incarnation. It is stored, so it cannot change. */
+  /** The key of the first incarnation. It is stored, so it cannot change. */
   private static final String FIRST_INCARNATION = "floor";
 
   private static final String WORD = "session";
@@ -118,12 +133,12 @@ public record SessionRecord(
     this(incarnation, firstIncarnation, run, sequence, leaseMillis, open, Map.of(), List.of());
   }
 
-  /** The record before the first session. */
+  /** Returns the record of a node that has not had a session yet. */
   public static SessionRecord fresh(long leaseMillis) {
     return new SessionRecord(0, 0, NO_RUN, 0, leaseMillis, false);
   }
 
-  /** This record, closed for an incarnation that is proven gone. */
+  /** Returns a closed copy that covers an incarnation which is proven to have ended. */
   public SessionRecord closedFor(long goneIncarnation) {
     return closed(
         Math.max(incarnation, goneIncarnation),
@@ -131,7 +146,7 @@ public record SessionRecord(
   }
 
   /**
-   * This record, closed because an operator confirms that the machine is off.
+   * Returns a copy that is closed because an operator confirms that the machine is off.
    *
    * @param goneIncarnation the incarnation that an election record names as leader; 0 if none
    */
@@ -142,7 +157,7 @@ public record SessionRecord(
         : closed.closed(closed.incarnation, Math.min(closed.firstIncarnation, goneIncarnation));
   }
 
-  /** This closed record, with the operator who has fenced its node. */
+  /** Returns a copy of this closed record that names the operator who fenced the node. */
   public SessionRecord withFence(Actor by) {
     return withNote(FENCED_BY, by.name()).withNote(PROOF, by.reason());
   }
@@ -152,23 +167,23 @@ public record SessionRecord(
         newIncarnation, newFirstIncarnation, run, sequence, leaseMillis, false, notes, others);
   }
 
-  /** This record, marked to show that its process takes part in recoveries of the store. */
+  /** Returns a copy which shows that its process takes part in recoveries of the store. */
   public SessionRecord knowingRecovery() {
     return withNote(RECOVERS, run);
   }
 
   /**
-   * The note holds a run id, because an older release would preserve the note of the previous
-   * process.
+   * Returns whether the process takes part in recoveries. The note is a run id rather than a flag,
+   * because an older release would preserve a flag that the previous process had set.
    */
   public boolean knowsRecovery() {
     return run.equals(notes.get(RECOVERS));
   }
 
   /**
-   * This record, with the store to which its process is ready to move.
+   * Returns a copy that names the store to which its process is ready to move.
    *
-   * @param store its id; empty if there is none
+   * @param store the id of that store; empty if there is none
    */
   public SessionRecord readyFor(Optional<String> store) {
     return store.isPresent()
@@ -180,7 +195,7 @@ public record SessionRecord(
     return run.equals(notes.get(GUARDS_MOVE));
   }
 
-  /** This record, saying whether its process closes the expired sessions that follow it. */
+  /** Returns a copy that says whether its process closes other nodes' expired sessions. */
   public SessionRecord sweeping(boolean sweeps) {
     return sweeps ? withNote(SWEEPS, run) : withoutNote(SWEEPS);
   }
@@ -189,7 +204,10 @@ public record SessionRecord(
     return run.equals(notes.get(SWEEPS));
   }
 
-  /** False for an earlier release, which preserves the note of the process before it. */
+  /**
+   * Returns whether the process is ready to move to the given store. The run id must match, because
+   * an earlier release preserves the note of the previous process.
+   */
   public boolean isReadyFor(String store) {
     return (run + ":" + store).equals(notes.get(MOVES_TO));
   }
@@ -211,8 +229,9 @@ public record SessionRecord(
   }
 
   /**
-   * This record after a recovery of the store, which ends all incarnations up to the floor. No
-   * write has the sequence number 0, so no process can mistake this one for a confirmed renewal.
+   * Returns the record to write in a recovery of the store, which ends all incarnations up to the
+   * floor. Its sequence number is 0, which no renewal uses, so no process can mistake this write
+   * for a confirmed renewal.
    */
   public SessionRecord recovered(long floor, boolean staysOpen) {
     if (incarnation == 0) {
@@ -232,7 +251,10 @@ public record SessionRecord(
         others);
   }
 
-  /** Whether the incarnation counter is exhausted. Only a forged record can be in this state. */
+  /**
+   * Returns whether the incarnation counter is exhausted. Only a forged record can be in this
+   * state.
+   */
   boolean isBlocked() {
     return incarnation == Line.LARGEST_COUNT;
   }
@@ -258,7 +280,7 @@ public record SessionRecord(
   }
 
   /**
-   * This record, with information about the process that writes it.
+   * Returns a copy with information about the process that writes it.
    *
    * @param process its display name; empty if it has none
    */
@@ -267,7 +289,7 @@ public record SessionRecord(
     changed
         .keySet()
         .removeAll(List.of(PROCESS, APPLICATION, SCHEMA, BEFORE, REFUSED_WRITES, PROCESS_RUN));
-    // Otherwise the next session that merely expires would look as if an operator had fenced it.
+    // Drop the notes of an earlier fence, or this session would look fenced when it merely expires.
     changed.keySet().removeAll(List.of(FENCED_BY, PROOF));
     if (!process.isEmpty()) {
       changed.put(PROCESS, process);
@@ -283,7 +305,7 @@ public record SessionRecord(
     return withNotes(changed);
   }
 
-  /** This record, with the time at which the previous session was last written. */
+  /** Returns a copy with the time at which the previous session was last written. */
   public SessionRecord after(OptionalLong lastSign) {
     return lastSign.isEmpty()
         ? this
@@ -291,7 +313,8 @@ public record SessionRecord(
   }
 
   /**
-   * When a session of this node was last renewed, on the wall clock of the node; for display only.
+   * Returns when a session of this node was last renewed, on the wall clock of the node; for
+   * display only.
    *
    * @param ofIncarnation this incarnation or an earlier one
    */
@@ -301,7 +324,7 @@ public record SessionRecord(
         : ofWriter(BEFORE).map(SessionRecord::time).orElse(OptionalLong.empty());
   }
 
-  /** This record, with the number of refused writes for each election of the process. */
+  /** Returns a copy with the number of refused writes for each election of the process. */
   public SessionRecord withRefusedWrites(Map<String, Long> refused) {
     if (refused.isEmpty()) {
       return this;
@@ -317,7 +340,7 @@ public record SessionRecord(
     return withNotes(changed);
   }
 
-  /** How many writes of the process that wrote the record were refused, by election. */
+  /** Returns how many writes of the process that wrote the record were refused, by election. */
   public Map<String, Long> refusedWrites() {
     return REFUSED_WRITE
         .matcher(ofWriter(REFUSED_WRITES).orElse(""))
@@ -327,7 +350,7 @@ public record SessionRecord(
                 found -> found.group(1), found -> Long.parseLong(found.group(2)), Math::max));
   }
 
-  /** This record, with the interruptions of its node's renewals. */
+  /** Returns a copy with the interruptions of its node's renewals. */
   public SessionRecord withInterruptions(InterruptionHistory history) {
     return history.equals(InterruptionHistory.NONE)
         ? this
@@ -335,37 +358,38 @@ public record SessionRecord(
   }
 
   /**
-   * The interruptions of this node's renewals, including those that an earlier process has
+   * Returns the interruptions of this node's renewals, including those that an earlier process has
    * recorded.
    */
   public InterruptionHistory interruptions() {
     return InterruptionHistory.parse(notes.getOrDefault(INTERRUPTIONS, ""));
   }
 
-  /** The process that wrote the record, for example {@code 4711@host-a}, if it is known. */
+  /** Returns the process that wrote the record, for example {@code 4711@host-a}, if it is known. */
   public Optional<String> process() {
     return ofWriter(PROCESS);
   }
 
-  /** The application of the process that wrote the record, if it is known. */
+  /** Returns the application of the process that wrote the record, if it is known. */
   public Optional<Application> application() {
     Set<String> schemas =
         ofWriter(SCHEMA).map(all -> Set.copyOf(List.of(all.split(",", -1)))).orElse(Set.of());
     return ofWriter(APPLICATION).map(name -> new Application(name, schemas));
   }
 
+  /** Returns a note about the process, unless an earlier process left that note behind. */
   private Optional<String> ofWriter(String note) {
     return run.equals(notes.get(PROCESS_RUN))
         ? Optional.ofNullable(notes.get(note))
         : Optional.empty();
   }
 
-  /** The operator who closed it after a confirmation that the machine is off, if one did. */
+  /** Returns the operator who closed the session with the command {@code fence}, if any. */
   public Optional<String> fencedBy() {
     return open ? Optional.empty() : Optional.ofNullable(notes.get(FENCED_BY));
   }
 
-  /** When the record was written, on the wall clock of its writer. */
+  /** Returns when the record was written, on the wall clock of its writer. */
   public OptionalLong writtenAt() {
     return time(notes.getOrDefault(AT, ""));
   }
@@ -377,8 +401,8 @@ public record SessionRecord(
   }
 
   /**
-   * Omits the notes and unknown lines if the record would be too long, because that must not stop a
-   * session.
+   * Encodes the record. Omits the notes and unknown lines if they do not fit, because they must not
+   * stop a session.
    */
   public byte[] encode() {
     byte[] whole = encode(notes, others);
@@ -423,7 +447,7 @@ public record SessionRecord(
         run,
         session.count("sequence"),
         session.lease("lease", 1),
-        // Strict, because an unknown state could mean that the session is open.
+        // An unknown state is rejected, because it could mean that the session is open.
         session.either("state", "open", "closed"),
         session.rest(),
         others);

@@ -6,17 +6,19 @@ import io.primacy.election.spi.ElectionBackend.StoredRecord;
 
 /**
  * The record {@code moves/store}, which says whether the elections of a namespace are in this
- * store. A store that has never taken part in a move does not have it.
+ * store. It exists only in stores that have taken part in a move, which migrates running elections
+ * from one store to another.
  *
- * @param version of the record; 0 if there is none
+ * @param version the version of the record; 0 if it does not exist
  * @param id identifies this store in the state of another one
  * @param origin the namespace that the elections had before their first move
- * @param base is added to every version of this store, so that versions keep rising across moves
- * @param ceiling nodes that are ready to move away have only seen versions below it. It becomes the
- *     base of the next store
+ * @param base an offset that is added to every version of this store, so that versions keep rising
+ *     across moves
+ * @param ceiling an upper bound on the versions seen by nodes that are ready to move away. It
+ *     becomes the base of the next store
  * @param from the id of the store from which the elections came; empty if there is none
  * @param to the id of the store to which they went; empty if there is none
- * @param otherStore describes the other store of the latest move, for people
+ * @param otherStore describes the other store of the latest move, for display
  * @param isGuarded applies while this store is reserved for a move. If true, the moving nodes
  *     notice by themselves when this store loses writes of the move, and then stop using it. So
  *     other namespaces can recover from that loss without an operator
@@ -66,12 +68,12 @@ public record StoreState(
     this(version, id, phase, origin, base, ceiling, from, to, otherStore, false);
   }
 
-  /** The first state of a store that is in use. */
+  /** Returns the initial state of a store that is in use. */
   public static StoreState inUse(String id, String namespace) {
     return new StoreState(0, id, Phase.HOME, namespace, 0, 0, "", "", "");
   }
 
-  /** The first state of a store that will receive the elections of another one. */
+  /** Returns the initial state of a store that will receive the elections of another one. */
   public static StoreState reserved(String id, StoreState old, String oldStore) {
     return new StoreState(0, id, Phase.ARRIVING, old.origin, 0, 0, old.id, "", oldStore);
   }
@@ -80,12 +82,12 @@ public record StoreState(
     return version > 0;
   }
 
-  /** Whether the point of no return of a move away from this store has passed. */
+  /** Returns whether a move away from this store has passed its point of no return. */
   public boolean isAbandoned() {
     return phase == Phase.LEAVING || phase == Phase.LEFT;
   }
 
-  /** Whether a move into this store is complete, and the elections are still here. */
+  /** Returns whether a move into this store is complete, and the elections are still here. */
   public boolean hasReceivedElections() {
     return phase == Phase.HOME && !from.isEmpty();
   }

@@ -1,8 +1,8 @@
 package io.primacy.election.core.record;
 
 /**
- * A stored record cannot be used: something else wrote it, this release does not know its format,
- * or it is so full that no leader or session can follow.
+ * Thrown if a stored record cannot be used: another program wrote it, this release does not know
+ * its format, or it has no room for another leader or session.
  */
 public final class UnreadableRecordException extends Exception {
 

@@ -1,7 +1,7 @@
 /**
- * The text format of all records, and the records that several subjects read.
+ * The text format of all records, and the records that several packages read.
  *
- * <p>Start at {@code ElectionRecord} and {@code SessionRecord}. {@code Line} is the syntax.
+ * <p>Start at {@code ElectionRecord} and {@code SessionRecord}. {@code Line} defines the syntax.
  *
  * <p>Internal. Uses no other package of the core.
  */
