@@ -10,26 +10,28 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Decides whether {@code accept --force} has got its recovery. Nodes can finish or restart a
- * recovery between any two inspections, so each inspection decides anew. A pure function.
+ * Tracks whether a recovery that satisfies the command {@code accept --force} has begun. {@link
+ * RecoveryRules} defines the terms. Nodes can finish or restart a recovery between any two
+ * inspections, so each inspection decides anew. A pure function.
  *
- * <p>A recovery counts, whoever began it, if:
+ * <p>A recovery satisfies the command, whoever began it, if:
  *
  * <ul>
  *   <li>its floor is chosen after the command's first inspection. An earlier floor may come from
  *       the backup, and tokens above it may have been granted since;
- *   <li>its evidence is an acceptance, without which a namespace that has lost its move stays
- *       blocked;
+ *   <li>its evidence is an operator's acceptance, without which a namespace that has lost writes of
+ *       a move stays blocked;
  *   <li>it assumes that writes were lost, because reports that nothing is missing may be outdated.
  * </ul>
  *
- * @param earlierFloors when the floors of the first inspection were chosen. The times only identify
- *     the floors, whose values differ between namespaces
- * @param hasBegun whether the latest recovery counts. If not, the command must begin one
+ * @param earlierFloors the timestamps of the floors that the first inspection found. Floors are
+ *     identified by timestamp because their values differ between namespaces
+ * @param hasBegun whether the latest recovery satisfies the command. If not, the command must begin
+ *     one
  */
 record ForcedRecovery(Set<Long> earlierFloors, boolean hasBegun) {
 
-  /** The state after the command's first inspection. */
+  /** Returns the state after the command's first inspection. */
   static ForcedRecovery of(RecoveryRules first) {
     Set<Long> floors = new HashSet<>();
     first.records().recoveries().values().forEach(last -> floors.add(last.wallMillis()));
@@ -37,14 +39,15 @@ record ForcedRecovery(Set<Long> earlierFloors, boolean hasBegun) {
     return new ForcedRecovery(floors, false).after(first);
   }
 
-  /** The state after a further inspection. */
+  /** Returns the state after a further inspection. */
   ForcedRecovery after(RecoveryRules inspected) {
     if (inspected.found().progress().isPresent()) {
       return new ForcedRecovery(
           earlierFloors, inspected.progress().filter(this::counts).isPresent());
     }
     List<StoredRecord> notes = newNotes(inspected.records());
-    // A recovery writes one note for each namespace, and therefore none in an empty store.
+    // A finished recovery leaves one record in each namespace, and so none in an empty store.
+    // Without a new record, the previous verdict therefore stands.
     return notes.isEmpty()
         ? this
         : new ForcedRecovery(earlierFloors, notes.stream().allMatch(ForcedRecovery::hasCounted));

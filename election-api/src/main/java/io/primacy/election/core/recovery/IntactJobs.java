@@ -17,8 +17,12 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Decides which elections have lost no record of a job in a recovery. A leader records each run
- * before it starts it, so it would remember a lost one. A pure function.
+ * Decides which elections are <em>intact</em> in a recovery, meaning that the store has lost none
+ * of their job runs. A leader records each run before starting it, so a leader that finds all of
+ * its writes in the store can vouch for its election. A pure function.
+ *
+ * @param isNothingMissing whether no loss is known, and the process of every open session has
+ *     reported that the store has all the writes that it remembers
  */
 record IntactJobs(RecoverySafety safety, SuspectRecords records, boolean isNothingMissing) {
 
@@ -32,7 +36,7 @@ record IntactJobs(RecoverySafety safety, SuspectRecords records, boolean isNothi
     return new IntactJobs(safety, records, isNothingMissing);
   }
 
-  /** The value of {@link JobUncertainty#intact} for one namespace. */
+  /** Returns the value of {@link JobUncertainty#intact} for one namespace. */
   Map<String, Long> in(String namespace) {
     String path = namespace + "/" + RecoveryRecord.KEY;
     StoredRecord stored = records.stored().get(path);
@@ -54,7 +58,10 @@ record IntactJobs(RecoverySafety safety, SuspectRecords records, boolean isNothi
     return intact;
   }
 
-  /* Elections with jobs come first, because thousands of shards may not fit into the record. */
+  /**
+   * Returns the elections whose leader still has its session open, and so can vouch for them.
+   * Elections with jobs come first, because thousands of shards may not fit into the record.
+   */
   private List<String> withLeaderAsWitness(String namespace) {
     String elections = namespace + "/" + RecordKinds.ELECTIONS + "/";
     String jobs = namespace + "/" + RecordKinds.JOBS + "/";
@@ -69,7 +76,10 @@ record IntactJobs(RecoverySafety safety, SuspectRecords records, boolean isNothi
         .toList();
   }
 
-  /* A later session may belong to a restarted process, which remembers nothing. */
+  /**
+   * Returns the session in which the leader was elected. A later session does not count, because it
+   * may belong to a restarted process, which remembers nothing.
+   */
   private Optional<SessionRecord> sessionOf(ElectionRecord.Holder leader, String namespace) {
     String path = namespace + "/" + RecordKinds.SESSIONS + "/" + leader.node();
     return Optional.ofNullable(records.sessions().get(path))

@@ -8,13 +8,16 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * Measures how long no server can have confirmed a lease during a recovery. For previous servers,
- * the evidence in the store rules that out; for this server, no session has changed. Each process
- * measures this on its own monotonic clock.
+ * Measures the quiet period of a recovery: the time during which no server can have confirmed a
+ * lease. Once it exceeds the longest lease, no earlier leader can still be leading.
+ *
+ * <p>The period begins when the store holds evidence that the previous servers confirm no leases
+ * (see {@link RecoveryRules}), and restarts whenever a session is renewed on this server. Each
+ * process measures it on its own monotonic clock.
  */
 final class QuietPeriod {
 
-  private Optional<String> recovery = Optional.empty(); // The recovery's id, once it has evidence.
+  private Optional<String> recovery = Optional.empty(); // Empty until there is evidence.
   private Map<String, String> renewals = Map.of();
   private final Set<String> renewing = new TreeSet<>();
   private long since;
@@ -54,19 +57,19 @@ final class QuietPeriod {
   }
 
   /**
-   * The length of the quiet period when the last inspection began. Negative if the period began
-   * later.
+   * Returns the length of the quiet period at the start of the last inspection. The result is
+   * negative if the period began later.
    */
   Duration until(long began) {
     return Duration.ofNanos(began - since);
   }
 
-  /** When the quiet period will reach this length, if nothing changes. */
+  /** Returns when the quiet period will reach this length, if nothing changes. */
   long reaches(Duration length) {
     return since + length.toNanos();
   }
 
-  /** The paths of the sessions whose renewals have restarted the quiet period. */
+  /** Returns the paths of the sessions whose renewals have restarted the quiet period. */
   Set<String> renewing() {
     return new TreeSet<>(renewing);
   }

@@ -16,10 +16,11 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * Decides how versions are raised on a successor: a new server that should have every commit, such
- * as a promoted standby after synchronous replication. Nothing proves that it does, so its tokens
- * continue above the floor of a recovery. Unlike a recovery, a raise changes no content and waits
- * for nothing. A pure function.
+ * Decides how to <em>raise</em> the record versions on a new database server that should have every
+ * commit, such as a promoted standby after synchronous replication. Nothing proves that no commit
+ * was lost, so all versions, and with them future tokens, jump above the floor that a {@linkplain
+ * RecoveryRules recovery} would choose. Unlike a recovery, a raise changes no content and waits for
+ * nothing. A pure function.
  *
  * @param last the stored record of earlier raises
  * @param recoveries a number that changes with each recovery of the store
@@ -28,7 +29,9 @@ import java.util.TreeMap;
 public record RaiseRules(
     RecoverySafety safety, Optional<RaiseRecord> last, long recoveries, boolean isRecovering) {
 
-  /** A process that stays away for more raises than this no longer notices a lost write. */
+  /**
+   * How many raises are remembered. A process that misses more raises cannot notice a lost write.
+   */
   private static final int MOST_GAPS = 100;
 
   /** Reads the stored record. A missing or damaged one counts as no raise. */
@@ -38,22 +41,25 @@ public record RaiseRules(
         safety, SuspectRecords.decode(stored, RaiseRecord::decode), recoveries, isRecovering);
   }
 
-  /* A finished recovery, by whichever release, has dealt with everything that was lost before it. */
+  /**
+   * Returns the last raise, unless a recovery has finished since. A recovery by any release deals
+   * with all earlier losses.
+   */
   private Optional<RaiseRecord> sinceLastRecovery() {
     return last.filter(raise -> isRecovering || raise.recoveries() == recoveries);
   }
 
-  /** The time of the last raise, on the clock of the server. */
+  /** Returns the time of the last raise, on the clock of the server. */
   public Optional<Instant> raisedAt() {
     return last.map(raise -> Instant.ofEpochMilli(raise.wallMillis()));
   }
 
-  /** Whether the versions have been raised on this server. */
+  /** Returns whether the versions have been raised on this server. */
   public boolean isRaisedOn(String server) {
     return sinceLastRecovery().filter(raise -> raise.server().equals(server)).isPresent();
   }
 
-  /** Those of the remembered versions, by path, that the store lacked when it was raised. */
+  /** Returns the remembered versions, by path, that the store lacked when it was raised. */
   public Map<String, Long> hiddenLosses(Map<String, Long> remembered) {
     Map<String, Long> lost = new TreeMap<>(remembered);
     lost.entrySet()
@@ -72,13 +78,13 @@ public record RaiseRules(
             .anyMatch(gap -> safety.wasSkipped(remembered, gap.highest(), gap.floor()));
   }
 
-  /** Whether {@link #next} uses the content of a record, and not only its version. */
+  /** Returns whether {@link #next} uses the content of a record, and not only its version. */
   public static boolean needsContent(String path) {
     return SuspectRecords.isDecoded(path);
   }
 
   /**
-   * The record of a raise that takes place now.
+   * Returns the record of a raise that takes place now.
    *
    * @param stored all records, by path
    * @return empty if tokens would reach 2^53
@@ -100,7 +106,10 @@ public record RaiseRules(
     return Optional.of(new RaiseRecord(server, recoveries, now, latest, versions(records)));
   }
 
-  /* One absurd epoch must not use up the versions of all other elections. */
+  /**
+   * Returns the highest plausible epoch. A corrupt epoch is ignored, because raising above it would
+   * exhaust the versions of all other elections.
+   */
   private static long highestEpoch(SuspectRecords records) {
     return records.elections().entrySet().stream()
         .mapToLong(each -> each.getValue().epoch() - records.stateAt(each.getKey()).base())
@@ -109,9 +118,10 @@ public record RaiseRules(
         .orElse(0);
   }
 
-  /*
-   * In MySQL each record counts its own writes, so the highest version says little about the others.
-   * Open sessions come first, because almost every loss includes a renewal.
+  /**
+   * Returns the version of each record. The highest version alone is not enough, because in MySQL
+   * each record counts its own writes. Open sessions come first in case the list is truncated,
+   * because almost every loss includes a renewal.
    */
   private static Map<String, Long> versions(SuspectRecords records) {
     Set<String> open = records.renewals().keySet();

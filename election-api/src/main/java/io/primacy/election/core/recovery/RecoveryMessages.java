@@ -16,7 +16,10 @@ final class RecoveryMessages {
   private static final String ACCEPT =
       "make sure that the previous server is stopped or read-only, and run 'primacy accept --reason old-server-stopped'.";
 
-  /* A copy looks exactly like a failover, but its "previous server" is production. */
+  /*
+   * A copy of the database looks exactly like a failover. It needs separate advice, because its
+   * "previous server" is production, which the operator must not stop.
+   */
   private static final String COPY =
       " If this is only a copy for staging, tests or development, leave the original running, and"
           + " run 'primacy accept --reason copy' on the copy";
@@ -26,7 +29,7 @@ final class RecoveryMessages {
   /**
    * Describes the state of the recovery in a few sentences.
    *
-   * @param store its name in the settings
+   * @param store the store's name in the settings
    * @param renewing the sessions that were renewed during the wait
    */
   static String describe(
@@ -72,7 +75,8 @@ final class RecoveryMessages {
           "That cannot happen while another server accepts writes: stop "
               + String.join(", ", blocked.names())
               + " or make it read-only. If it is an unrelated server, remove it from the URL.";
-      // Nothing was written, so a command may see no sign of a loss, and neither would a new node.
+      // The store is not marked yet, so neither a command nor a new node may notice the loss. That
+      // is why this advice requires --force and warns against starting nodes.
       case MAY_BE_REPLICA ->
           "This server may still be a replica, or a former primary. Bring the primary back. If"
               + " this server has replaced it, as in a rollback, make sure that the other one is"

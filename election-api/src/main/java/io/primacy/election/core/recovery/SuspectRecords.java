@@ -29,9 +29,9 @@ import java.util.stream.Stream;
  * The records of a store that may have lost writes, by path, and what a recovery needs to know
  * about them. Records that cannot be read are only in {@link #stored}.
  *
- * @param sessions of a closed one, only the note with its time is kept, because there can be very
- *     many
- * @param states of the namespaces that have taken part in a move, by namespace
+ * @param sessions the session records. Closed sessions keep no notes except their timestamp, to
+ *     save memory, because there can be very many
+ * @param states the state of each namespace that has taken part in a move between stores
  */
 public record SuspectRecords(
     SortedMap<String, StoredRecord> stored,
@@ -48,7 +48,7 @@ public record SuspectRecords(
     return NONE.updated(records);
   }
 
-  /** Like {@link #of}, but decodes only the records that differ from these. */
+  /** Like {@link #of}, but decodes only the records that have changed since this snapshot. */
   SuspectRecords updated(Map<String, StoredRecord> records) {
     if (stored.equals(records)) {
       return this;
@@ -78,7 +78,7 @@ public record SuspectRecords(
             List.of());
   }
 
-  /** A session with all its notes, as it is needed to write it again. */
+  /** Decodes a session with all its notes, so that it can be rewritten without loss. */
   Optional<SessionRecord> wholeSession(String path) {
     return Optional.ofNullable(stored.get(path))
         .filter(record -> isOfKind(path, RecordKinds.SESSIONS))
@@ -100,7 +100,7 @@ public record SuspectRecords(
     return found;
   }
 
-  /** Whether {@link #of} looks at the content of this record. */
+  /** Returns whether {@link #of} looks at the content of this record. */
   static boolean isDecoded(String path) {
     return Stream.of(
             RecordKinds.SESSIONS, "elections", RecoveryRecord.KEY.kind(), StoreState.KEY.kind())
@@ -111,7 +111,7 @@ public record SuspectRecords(
     return path.substring(0, path.indexOf('/'));
   }
 
-  /** The state of the namespace that contains this record. */
+  /** Returns the state of the namespace that contains this record. */
   StoreState stateAt(String path) {
     return states.getOrDefault(namespaceOf(path), StoreState.NONE);
   }
@@ -139,7 +139,10 @@ public record SuspectRecords(
     return found;
   }
 
-  /** A damaged record must not prevent a recovery: it is kept as it is, for {@code repair}. */
+  /**
+   * Decodes a record, or returns empty if it is damaged. Damage must not prevent a recovery, so the
+   * content is left for the command {@code repair}.
+   */
   static <T> Optional<T> decode(byte[] bytes, RecordFormat.Decoder<T> decoder) {
     return decoder.tryDecode(bytes);
   }
@@ -154,7 +157,7 @@ public record SuspectRecords(
     return all;
   }
 
-  /** The paths of the sessions that fail a test, and of those that cannot be read. */
+  /** Returns the paths of the sessions that fail a test, and of those that cannot be read. */
   SortedSet<String> sessionsUnless(Predicate<SessionRecord> test) {
     SortedSet<String> paths = new TreeSet<>();
     for (String path : stored.keySet()) {
@@ -169,7 +172,10 @@ public record SuspectRecords(
     return paths;
   }
 
-  /** The last write of each open session. It changes with a renewal, but not with a check-in. */
+  /**
+   * Returns the run id and sequence number of each open session, by path. The value changes with a
+   * renewal, but not with a check-in for a recovery.
+   */
   public Map<String, String> renewals() {
     Map<String, String> last = new TreeMap<>();
     sessions.forEach(
@@ -182,8 +188,9 @@ public record SuspectRecords(
   }
 
   /**
-   * Checks both kinds of record: a session holds only its current lease, but an election holds the
-   * longest lease of each candidate.
+   * Returns the longest lease that any process can have. Elections are checked too, because a
+   * session holds only its current lease, but an election holds the longest lease of each
+   * candidate.
    */
   long longestLeaseMillis(Timing own) {
     return LongStream.concat(
@@ -199,8 +206,9 @@ public record SuspectRecords(
   }
 
   /**
-   * When the last of these records was written, according to their own timestamps, but no later
-   * than now. A raise counts as a write, although it changes no timestamp.
+   * Returns when the last of these records was written, according to their own timestamps, but no
+   * later than now. A {@linkplain RaiseRules raise} counts as a write, although it changes no
+   * timestamp.
    */
   long writtenAt(long nowMillis, Optional<Instant> raisedAt) {
     long latest =

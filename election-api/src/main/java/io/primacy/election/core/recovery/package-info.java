@@ -2,7 +2,7 @@
  * Makes a store usable again after a failover or restore that may have lost writes.
  *
  * <p>Start at {@code RecoveryRules}, whose decisions {@code Recovery} executes. {@code RaiseRules}
- * cover a promotion that appears to have lost nothing.
+ * covers the promotion of a database standby that appears to have lost nothing.
  *
  * <p>Internal. May use {@code loop}, {@code record}, {@code safety}, {@code store} and {@code
  * move}.
