@@ -19,8 +19,8 @@ import org.jspecify.annotations.Nullable;
  * <p>The lease counts from the moment when the last confirmed renewal was sent, on the monotonic
  * clock, which can stop while a machine is suspended. The wall clock, which is cheap to read,
  * reveals that this may have happened. The machine's uptime then shows how long it was suspended,
- * and the lease is shortened by that time. Where the uptime is not known, the wall clock counts,
- * too. Neither can extend a lease.
+ * and the lease is shortened by that time. If the uptime is unknown, the lease ends as soon as it
+ * has expired on either clock. Neither the wall clock nor the uptime can extend a lease.
  */
 public final class Lease {
 
@@ -41,7 +41,7 @@ public final class Lease {
   public record Moment(long nanos, long wallMillis, OptionalLong suspended) {
 
     public static Moment now(TimeSource time) {
-      // Read first, so that the difference is never overestimated.
+      // The uptime is read first, so that the difference is never overestimated.
       OptionalLong uptime = time.uptimeNanos();
       long nanos = time.nanoTime();
       return new Moment(
@@ -50,18 +50,19 @@ public final class Lease {
           uptime.isPresent() ? OptionalLong.of(uptime.getAsLong() - nanos) : uptime);
     }
 
-    /** A later moment, if the machine is not suspended. */
+    /** Returns a later moment, assuming that the machine is not suspended in between. */
     private Moment plus(long length) {
       return new Moment(
           nanos + length, wallMillis + TimeUnit.NANOSECONDS.toMillis(length), suspended);
     }
 
     /**
-     * How long the machine was suspended since this moment, rounded up to be safe. Empty if that is
-     * not known.
+     * Returns how long the machine has been suspended since this moment, rounded up to be safe.
+     * Empty if that is not known.
      */
     OptionalLong suspendedUntil(TimeSource time) {
-      long now = time.nanoTime(); // Read first, so that the result is never underestimated.
+      // The monotonic clock is read first, so that the result is never underestimated.
+      long now = time.nanoTime();
       OptionalLong uptime = time.uptimeNanos();
       if (suspended.isEmpty() || uptime.isEmpty()) {
         return OptionalLong.empty();
@@ -82,7 +83,7 @@ public final class Lease {
   public record Renewal(Moment sent, long lengthNanos) {}
 
   /**
-   * Begins with a confirmed write.
+   * Starts a lease for a write that the store has confirmed.
    *
    * @param whenClocksDiffer called on any thread, when the wall clock was set or the machine was
    *     suspended. A hypervisor that stops all clocks also sets the wall clock later, so only a
@@ -96,14 +97,12 @@ public final class Lease {
     this.statistics = new Statistics(0, 0, 0, lengthNanos, lengthNanos);
   }
 
-  /** Whether the lease is valid at the time of the call. Allocates no memory. */
+  /** Returns whether the lease is valid at the time of the call. Allocates no memory. */
   public boolean holds() {
     return remainingNanos() > 0;
   }
 
-  /**
-   * The remaining time, according to whichever clock leaves less. It is 0 once the lease has ended.
-   */
+  /** Returns the remaining time on whichever clock leaves less, or 0 if the lease has ended. */
   public long remainingNanos() {
     while (true) {
       Moment until = expiry.get();
@@ -148,7 +147,7 @@ public final class Lease {
     return true;
   }
 
-  /** The last confirmed renewal, even after the lease has ended. */
+  /** Returns the last confirmed renewal, even after the lease has ended. */
   public Renewal last() {
     return last;
   }
@@ -189,14 +188,16 @@ public final class Lease {
   }
 
   /**
-   * The renewals of one session. {@code least} is the smallest headroom since the count was last a
-   * multiple of {@link Renewals#REMEMBERED}, {@code leastBefore} that of the period before.
+   * Statistics on the renewals of one session. A renewal's headroom is the lease time that was left
+   * when it was confirmed. The minimum headroom is kept for the current and the previous period of
+   * {@link Renewals#REMEMBERED} renewals.
    */
   private record Statistics(
       long count, long totalNanos, long lastNanos, long least, long leastBefore) {
 
     /**
-     * If the lease has grown, earlier headrooms are raised by the same amount, to stay comparable.
+     * Adds a renewal. If the lease has grown, earlier headrooms are raised by the same amount, to
+     * stay comparable.
      */
     Statistics with(long latencyNanos, long headroomNanos, long growthNanos) {
       boolean newPeriod = count > 0 && count % Renewals.REMEMBERED == 0;

@@ -6,37 +6,45 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * The premises of the safety argument for locks, in the manual's architecture page. As with {@link
- * Safety}, the simulation replaces each with a wrong one and must detect that. Some parameters are
- * used only by the wrong ones.
+ * The checks that the safety proof for locks in docs/internals/architecture.md relies on. As with
+ * {@link Safety}, the simulation tests override each check with a faulty mutant and must detect the
+ * fault. That is why some methods are trivial, or have parameters that only mutants use.
+ *
+ * <p>Keys are hashed into <em>buckets</em>, each of which is one record. A lock request queues for
+ * a key by adding a <em>claim</em> to the key's bucket. A claim carries its node's
+ * <em>generation</em>, a number that starts at the session's incarnation, and by which the database
+ * fence rejects former holders.
  */
 public class LockSafety {
 
   public static final LockSafety CHECKS = new LockSafety();
 
-  /** Whether a lock that has not been released is still held. */
+  /** Returns whether a lock that has not been released is still held. */
   public boolean isHeld(Lease lease) {
     return lease.holds();
   }
 
-  /** Whether the claims of another session may be removed. An expired one must be closed first. */
+  /**
+   * Returns whether the claims of another session may be removed. A session that has merely expired
+   * must be closed first.
+   */
   public boolean isGone(Peer.Status status) {
     return status instanceof Peer.Status.Gone;
   }
 
-  /** Whether closing a node ends its locks before it lets others take their keys. */
+  /** Returns whether a closing node ends its locks before it lets other nodes take their keys. */
   public boolean endsLocksBeforeTheSession() {
     return true;
   }
 
-  /** Whether a waiting request starts over when its claims have become void. */
+  /** Returns whether a waiting request starts over when its claims have become void. */
   public boolean startsOver() {
     return true;
   }
 
   /**
-   * The number of a request's next attempt. The claims of an earlier attempt are being removed, and
-   * the record may still show them.
+   * Returns the number of a request's next attempt. The number must be unused, because the record
+   * may still show the claims of an earlier attempt while they are being removed.
    *
    * @param previous the number of its last attempt; 0 if there was none
    */
@@ -44,23 +52,30 @@ public class LockSafety {
     return fresh;
   }
 
-  /** The order in which a request waits for its buckets. One order for all prevents deadlocks. */
+  /**
+   * Returns the order in which a request waits for its buckets. All requests use the same order,
+   * which prevents deadlocks.
+   */
   public List<Integer> order(Set<Integer> buckets, String owner) {
     return buckets.stream().sorted().toList();
   }
 
-  /** Whether a write with an unknown outcome can still add claims. */
+  /** Returns whether a write with an unknown outcome can still add claims. */
   public boolean mayTakeEffect(long expectedVersion, long seenVersion) {
     return expectedVersion == seenVersion;
   }
 
-  /** Whether the claims of a released lock may be removed. */
+  /**
+   * Returns whether the claims of a released lock may be removed.
+   *
+   * @param pins the number of transactions that still use the lock
+   */
   public boolean mayWithdraw(int pins) {
     return pins == 0;
   }
 
   /**
-   * Whether later holders must shut out the generation of a claim that is removed.
+   * Returns whether later holders must fence off the generation of a claim that is removed.
    *
    * @param ofThisSession whether the session that removes the claim has also made it
    */
@@ -69,14 +84,15 @@ public class LockSafety {
   }
 
   /**
-   * Whether a generation is below every later session of its node, whose incarnation will exceed
-   * the present version of the session record.
+   * Returns whether a node may use a generation. The generation must be below the incarnation of
+   * every later session, and those incarnations will exceed the current version of the session
+   * record.
    */
   public boolean isUsable(long generation, long incarnation, long sessionVersion) {
     return generation == incarnation || generation <= sessionVersion;
   }
 
-  /** The generation up to which the store may have lost claims. */
+  /** Returns the generation up to which the store may have lost claims. */
   public long floor(Optional<LastRecovery> recovery) {
     return recovery.map(LastRecovery::floor).orElse(0L);
   }

@@ -8,17 +8,21 @@ import io.primacy.election.spi.ElectionBackend.StoredRecord;
 import java.util.Optional;
 
 /**
- * The premises of the safety argument for a move to another store, which docs/internals/moves.md
- * explains. As with {@link Safety}, the simulation replaces each with a wrong one and must detect
- * that.
+ * The checks that make it safe to move the records to another store, as docs/internals/moves.md
+ * explains. As with {@link Safety}, the simulation tests override each check with a faulty mutant
+ * and must detect the fault.
+ *
+ * <p>A move first <em>reserves</em> the namespace in the new store. Each record then moves in three
+ * writes: create a <em>placeholder</em> in the new store, replace the old record with a
+ * <em>forwarding mark</em> that carries its content, and replace the placeholder with that content.
  */
 public class MoveSafety {
 
   public static final MoveSafety CHECKS = new MoveSafety();
 
   /**
-   * What a forwarding mark must carry after a write has come between the copy and the mark. That
-   * write may have been confirmed, so the copy is useless.
+   * Returns the content for a forwarding mark if the record was written again after it had been
+   * copied. That write may have been confirmed, so the stale copy must not be used.
    */
   public Optional<StoredRecord> toCarry(
       Optional<StoredRecord> copied, Optional<StoredRecord> present) {
@@ -26,8 +30,9 @@ public class MoveSafety {
   }
 
   /**
-   * Whether the content of a forwarding mark may be written over what the new store contains. Each
-   * placeholder is created once, so a late copy cannot revive a record that was changed or deleted.
+   * Returns whether the content of a forwarding mark may be written over what the new store
+   * contains. Each placeholder is created once, so a late copy cannot revive a record that was
+   * changed or deleted.
    */
   public boolean mayFill(Optional<StoredRecord> inNewStore, MoveMark forwarding) {
     return MoveMark.placeholderIn(inNewStore)
@@ -35,45 +40,52 @@ public class MoveSafety {
         .isPresent();
   }
 
-  /** Whether the move will find this key, so that a node may use it in the old store. */
+  /** Returns whether the move will find this key, so that a node may use it in the old store. */
   public boolean isListed(KeyList list, RecordKey key) {
     return list.keys().contains(key.toString());
   }
 
-  /** Whether a node may see this version of the old store: it is below all those of the new one. */
+  /**
+   * Returns whether a node may use a version from the old store. Only versions below the ceiling
+   * are certain to be lower than all versions in the new store.
+   */
   public boolean isBelowCeiling(long version, StoreState old) {
     return version < old.ceiling();
   }
 
-  /** Whether the forwarding marks of the old store point to this new store. */
+  /** Returns whether the forwarding marks of the old store point to this new store. */
   public boolean isDestination(StoreState old, StoreState next) {
     return old.isAbandoned() && old.to().equals(next.id());
   }
 
   /**
-   * What is added to the versions of a store. It must stay after the move, because a record that is
-   * deleted takes its next token from its version.
+   * Returns the offset that is added to the versions of a store. The offset must remain after the
+   * move, because a record that is deleted takes its next token from its version.
    */
   public long base(StoreState state) {
     return state.base();
   }
 
   /**
-   * Whether a process must read the state of a store again before it creates a record there. A
-   * recovery by another namespace can have turned the store back into an empty reservation.
+   * Returns whether a process must read the state of a store again before it creates a record
+   * there. A recovery by another namespace can have turned the store back into an empty
+   * reservation.
    */
   public boolean mustRecheck(StoreState known) {
     return !known.from().isEmpty();
   }
 
-  /** Whether the old store proves that the new one cannot have lost a write of the move. */
+  /**
+   * Returns whether the old store shows that the move has not begun, in which case the new store
+   * cannot have lost any of the move's writes.
+   */
   public boolean hasNotBegun(StoreState old) {
     return !old.isAbandoned();
   }
 
   /**
-   * The id of a reservation after a recovery. It is new, so that the copy on the previous server is
-   * no destination, and every process computes the same.
+   * Returns a new id for a reservation after a recovery, so that the copy on the previous server is
+   * not mistaken for the destination. Every process computes the same id.
    */
   public String idAfterRecovery(StoreState reserved, String namespace, long floor) {
     return Long.toHexString(floor) + Integer.toHexString(namespace.hashCode());

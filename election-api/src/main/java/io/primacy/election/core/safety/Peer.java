@@ -13,16 +13,17 @@ import java.util.concurrent.TimeUnit;
  *
  * <p>A leader is gone only if the session record says so: it shows that incarnation closed, or a
  * later one. If the record does not change for its own lease, measured here from the time when this
- * version was first seen, this node may close it with a write on the condition of that version. If
- * the session was renewed in the meantime, the write fails. A record that is absent, or shows an
+ * version was first seen, this node may close it with a write that is conditional on that version.
+ * If the session was renewed in the meantime, the write fails. A record that is absent, or shows an
  * earlier incarnation, may be a stale read and is treated like one that does not change. If an
  * operator deleted the record and it was created again, the leader is gone after its lease.
  *
  * @param seen whether the record was read at all
- * @param version of the record, 0 while it is absent
+ * @param version the version of the record, 0 while it is absent
  * @param session the content, if there is any
  * @param versionSince when this version was first seen
- * @param firstIncarnationSince when a record with this first incarnation was first seen
+ * @param firstIncarnationSince when the current {@link SessionRecord#firstIncarnation} was first
+ *     seen. That number changes if the record is deleted and created again
  * @param renewals how often its owner was seen to renew it, capped at about {@link
  *     #MAX_COUNTED_RENEWALS}
  * @param lastSign when its owner was last seen to write it
@@ -46,25 +47,28 @@ public record Peer(
   /** Whether a leader may still lead. */
   public sealed interface Status {
 
-    /** It knows that it no longer leads, and this incarnation will never lead again. */
+    /** The node knows that it no longer leads, and this incarnation will never lead again. */
     record Gone() implements Status {}
 
     /**
-     * It may still be leading, so no other node may lead before {@code until}.
+     * The node may still be leading, so no other node may lead before {@code until}.
      *
      * @param renewalPostpones whether a renewal of its session postpones that time
      */
     record PossiblyLeading(long until, boolean renewalPostpones) implements Status {}
 
-    /** Its session has expired: {@code closed} may be written on the condition of the version. */
+    /**
+     * The session has expired: {@code closed} may be written if the record still has this version.
+     */
     record Expired(long version, SessionRecord closed) implements Status {}
 
-    /** Its session record has not been read yet. */
+    /** The node's session record has not been read yet. */
     record Unseen() implements Status {}
   }
 
   /**
-   * The state after a read of its session record, or after a conflict that returned this content.
+   * Returns the state after a read of the session record, or after a conflict that returned this
+   * content.
    */
   public Peer after(long newVersion, Optional<SessionRecord> content, long now) {
     if (seen && newVersion == version) {
@@ -95,7 +99,10 @@ public record Peer(
         seen, version, session, versionSince, firstIncarnationSince, renewals, lastSign, true);
   }
 
-  /** Whether this node may still lead as the holder of an election. */
+  /**
+   * Returns whether the observed node may still lead an election whose record names it as the
+   * holder.
+   */
   public Status status(Holder holder, Safety safety, Timing timing, long now) {
     if (!seen) {
       return new Status.Unseen();
@@ -108,7 +115,8 @@ public record Peer(
     }
     SessionRecord found = session.orElseGet(() -> SessionRecord.fresh(holder.leaseMillis()));
     if (session.isPresent() && found.firstIncarnation() > holder.incarnation()) {
-      // An operator deleted the record that this holder renewed. It cannot renew the new one.
+      // An operator deleted the record that this holder renewed. The holder cannot renew the new
+      // record, so one lease is enough to wait.
       long until = safety.expiresAt(firstIncarnationSince, holder.leaseMillis(), timing);
       return now - until >= 0 ? new Status.Gone() : new Status.PossiblyLeading(until, false);
     }
@@ -121,7 +129,10 @@ public record Peer(
         : new Status.PossiblyLeading(until, true);
   }
 
-  /** Whether the session of a candidate is open and was renewed within its lease, as seen here. */
+  /**
+   * Returns whether the session of a candidate is open and was renewed within its lease, as seen
+   * here.
+   */
   public boolean isAlive(long incarnation, long now) {
     return session.isPresent()
         && session.get().open()

@@ -12,33 +12,40 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * The premises of the safety argument for a recovery, in docs/internals/architecture.md. As with
- * {@link Safety}, the simulation replaces each with a wrong one and must detect that.
+ * The checks that make it safe to recover a store that may have lost writes, as
+ * docs/internals/architecture.md explains. As with {@link Safety}, the simulation tests override
+ * each check with a faulty mutant and must detect the fault.
+ *
+ * <p>A recovery first needs <em>evidence</em> that no previous database server still confirms
+ * renewals, for example because every process has <em>checked in</em> on the new server. It then
+ * waits for the old leases to expire, and <em>raises</em> the version of every record above a
+ * <em>floor</em>, which exceeds all lost versions and tokens.
  */
 public class RecoverySafety {
 
   public static final RecoverySafety CHECKS = new RecoverySafety();
 
+  /** The margin above a known version, as a time span on the {@link VersionClock}. */
   private static final long GAP_MILLIS = 1000;
 
-  /** Whether another server could be confirming leases right now. */
+  /** Returns whether another server could be confirming leases right now. */
   public boolean hasOtherPrimary(Servers servers) {
     return !servers.writable().isEmpty();
   }
 
   /**
-   * Whether stored progress is that of this server. A replica can hold the progress of its primary,
-   * which may have finished since and granted tokens.
+   * Returns whether the stored progress of a recovery belongs to this server. A replica can hold
+   * the progress of its primary, which may have finished since and granted tokens.
    */
   public boolean isOf(RecoveryProgress progress, Servers servers) {
     return progress.server().equals(servers.id());
   }
 
   /**
-   * Whether stored progress accounts for everything that this process has seen. Otherwise,
-   * elections may have continued elsewhere since, and its check-ins and its evidence are outdated.
-   * If that happened on a server that the progress already names, a jump in the versions reveals
-   * it.
+   * Returns whether the stored progress accounts for everything that this process has seen.
+   * Otherwise, elections may have continued elsewhere since, so the recorded check-ins and evidence
+   * are outdated. If that happened on a server that the progress already names, a jump in the
+   * versions reveals it.
    *
    * @param stored the highest version in the records
    */
@@ -48,24 +55,30 @@ public class RecoverySafety {
         && found.remembered() <= expected;
   }
 
-  /** Whether no previous server confirms leases. One that cannot be reached proves nothing. */
+  /**
+   * Returns whether all previous servers are known to be read-only, and so cannot confirm renewals.
+   * An unreachable server does not count as read-only.
+   */
   public boolean areReadOnly(Set<String> previous, Servers servers) {
     return servers.readOnly().containsAll(previous);
   }
 
-  /** Whether the process of a session has stopped using the previous servers. */
+  /** Returns whether the process of a session has stopped using the previous servers. */
   public boolean hasLeft(SessionRecord session, RecoveryProgress progress) {
     return !session.open() || session.hasCheckedIn(progress.id());
   }
 
-  /** How long after the evidence a lease from a previous server can still be valid. */
+  /**
+   * Returns how long to wait after the evidence was read, which is as long as a lease from a
+   * previous server can still be valid.
+   */
   public Duration waitFor(long longestLeaseMillis, Timing timing) {
     return timing.patience(Duration.ofMillis(longestLeaseMillis));
   }
 
   /**
-   * A number above everything that a stored counter can have reached in the lost writes. Counters
-   * rise more slowly than the clock, so one that was ahead of it is now no further ahead.
+   * Returns a number above every value that a stored counter can have reached in the lost writes.
+   * Counters rise more slowly than the clock, so a counter's lead over the clock cannot have grown.
    *
    * @param storedAt the time of the last write that the store still has
    */
@@ -75,50 +88,66 @@ public class RecoverySafety {
     return Math.max(byClock, aboveRemembered(stored, clock));
   }
 
-  /** A number above a version that a process has seen, and above the writes just after it. */
+  /**
+   * Returns a number above a version that a process has seen, and above the writes just after it.
+   */
   public long aboveRemembered(long remembered, VersionClock clock) {
     return remembered + GAP_MILLIS * clock.versionsPerMilli();
   }
 
-  /** Whether a record has been raised, so that no version from the lost writes can be reused. */
+  /**
+   * Returns whether a record has been raised, so that no version from the lost writes can be
+   * reused.
+   */
   public boolean isRaised(long version, long floor) {
     return version > floor;
   }
 
-  // ---- A raise without a recovery
+  // ---- Raising the versions without a full recovery
 
-  /** Whether a promoted server may be used without an operator if commits waited for a standby. */
+  /**
+   * Returns whether a promoted server may be used without an operator if commits waited for a
+   * standby.
+   */
   public boolean trustsPromotion(Policy policy) {
     return policy != Policy.MANUAL;
   }
 
   /**
-   * The counter from which the floor of a raise is derived. A raise leaves epochs as they are, so
-   * the versions must overtake one that {@code raiseAbove} has lifted.
+   * Returns the counter from which the floor of a raise is derived. A raise does not change epochs,
+   * so the floor must also cover an epoch that {@code raiseAbove} has lifted above its record's
+   * version.
    */
   public long highestCounter(long version, long epoch) {
     return Math.max(version, epoch);
   }
 
-  /** Whether a raise jumped over a version, which therefore belongs to a lost write. */
+  /** Returns whether a raise jumped over a version, which therefore belongs to a lost write. */
   public boolean wasSkipped(long remembered, long beforeRaise, long floor) {
     return beforeRaise < remembered && remembered <= floor;
   }
 
   // ---- Jobs after a recovery
 
-  /** Whether any process, with or without an open session, or an operator knows of a lost write. */
+  /**
+   * Returns whether an operator or any process, even one without an open session, knows of a lost
+   * write.
+   */
   public boolean isLossKnown(RecoveryProgress progress) {
     return progress.hasLoss();
   }
 
-  /** Whether a process has said that it misses no write. A plain check-in does not say that. */
+  /**
+   * Returns whether a process has reported that the store still has every write that the process
+   * remembers. A plain check-in does not imply this.
+   */
   public boolean missesNothing(SessionRecord session, RecoveryProgress progress) {
     return session.missesNothing(progress.id());
   }
 
   /**
-   * Whether the process that would have run the jobs of an election is among those that report.
+   * Returns whether an election's leader, which would have run its jobs, has an open session, and
+   * is therefore among the processes that report lost writes.
    *
    * @param ofLeader the session in which the recorded leader leads, if there is one
    */
@@ -126,7 +155,10 @@ public class RecoverySafety {
     return ofLeader.filter(SessionRecord::open).isPresent();
   }
 
-  /** Until when runs are uncertain after a recovery that has lost nothing. */
+  /**
+   * Returns the time up to which it is unknown whether jobs have run, after a recovery that has
+   * lost nothing. Only the uncertainty from an earlier recovery remains.
+   */
   public long remainingUncertainty(long earlierUntil) {
     return earlierUntil;
   }

@@ -14,8 +14,8 @@ import java.util.Optional;
 /**
  * The checks that the safety proof in docs/internals/architecture.md relies on, and those that
  * enforce what operators decide. With a wrong result, two nodes can lead, or a node can ignore what
- * an operator has decided. The simulation replaces each check with a wrong one and must detect
- * that. Some parameters are used only by these mutants.
+ * an operator has decided. The simulation tests override each check with a faulty mutant and must
+ * detect the fault. That is why some methods are trivial, or have parameters that only mutants use.
  *
  * <p>The proof also relies on the {@link Lease}.
  */
@@ -25,24 +25,24 @@ public class Safety {
 
   private static final long NANOS_PER_MILLI = 1_000_000;
 
-  /** The checks for the recovery of a store that may have lost writes. */
+  /** Returns the checks for the recovery of a store that may have lost writes. */
   public RecoverySafety recovery() {
     return RecoverySafety.CHECKS;
   }
 
-  /** The checks for locks. */
+  /** Returns the checks for locks. */
   public LockSafety locks() {
     return LockSafety.CHECKS;
   }
 
-  /** The checks for a move to another store. */
+  /** Returns the checks for a move to another store. */
   public MoveSafety move() {
     return MoveSafety.CHECKS;
   }
 
   /**
-   * Whether a session record proves that an incarnation of its node is gone. A record that is
-   * absent, or shows an earlier incarnation, may be a stale read. A record that was deleted and
+   * Returns whether a session record proves that an incarnation of its node is gone. A record that
+   * is absent, or shows an earlier incarnation, may be a stale read. A record that was deleted and
    * created again proves nothing about the incarnations before its first one.
    */
   public boolean isGone(Optional<SessionRecord> session, long incarnation) {
@@ -55,43 +55,50 @@ public class Safety {
         .isPresent();
   }
 
-  /** When another node may close a session record that has not changed since it was first seen. */
+  /**
+   * Returns when another node may close a session record that has not changed since it was first
+   * seen.
+   */
   public long expiresAt(long firstSeen, long leaseMillis, Timing timing) {
     return firstSeen + timing.patience(Duration.ofMillis(leaseMillis)).toNanos();
   }
 
   /**
-   * Whether two scans show the same write of a session. A server that has lost writes can use a
-   * version again, but no process writes the same value twice.
+   * Returns whether two scans show the same write of a session. A server that has lost writes can
+   * reuse a version, so the values are compared too: no process writes the same value twice.
    */
   public boolean isSameWrite(StoredRecord earlier, StoredRecord later) {
     return earlier.version() == later.version() && Arrays.equals(earlier.value(), later.value());
   }
 
-  /** Whether the owner of a session closes the expired sessions that follow it in the ring. */
+  /**
+   * Returns whether the owner of a session can be relied on to close the expired sessions that
+   * follow its own in the ring of all sessions. See {@code Sweep}.
+   */
   public boolean sweepsOnwards(SessionRecord session, boolean wasSeenRenewed) {
     return session.sweeps() && wasSeenRenewed;
   }
 
-  /** Whether an open session belongs to a process that is known to be dead. */
+  /** Returns whether an open session belongs to a process that is known to be dead. */
   public boolean isOfDeadProcess(SessionRecord session, String run) {
     return session.run().equals(run);
   }
 
   /**
-   * Whether this number of changes proves that a process is alive although it was reported dead.
+   * Returns whether this number of changes to its session record proves that a process is alive
+   * although it was reported dead.
    */
   public boolean isAliveAfter(int changes) {
     return changes > 1; // The last write of a dead process can take effect late, once.
   }
 
-  /** From which moment a confirmed renewal extends the lease. */
+  /** Returns the moment from which a confirmed renewal extends the lease. */
   public Moment leaseStart(Moment sent, Moment confirmed) {
     return sent;
   }
 
   /**
-   * The lease that a write of the session record contains. It ends no earlier than the lease in any
+   * Returns the lease to write into the session record. It ends no earlier than the lease in any
    * earlier write of this process: this process may rely on one of them, and other nodes see only
    * the last one.
    *
@@ -104,7 +111,7 @@ public class Safety {
   }
 
   /**
-   * How long a confirmed renewal is valid. Nothing else extends a leadership.
+   * Returns how long a confirmed renewal is valid. Nothing else extends a leadership.
    *
    * @param longestMillis the longest lease of this process
    * @param latestMillis the lease in the latest renewal, which may not be confirmed yet
@@ -114,58 +121,62 @@ public class Safety {
   }
 
   /**
-   * The lease that the election record contains for this process. It is the longest one, because
-   * the record does not change when the present lease does.
+   * Returns the lease to write into an election record. This is the longest lease of this process,
+   * because the election record is not updated when the lease adapts.
    */
   public long recordedMillis(long longestMillis, long latestMillis) {
     return longestMillis;
   }
 
-  /** Whether this process has neither led nor given up an epoch before. */
+  /** Returns whether an epoch is above all epochs that this process has led or given up. */
   public boolean isUnused(long epoch, long highestUsed) {
     return epoch > highestUsed;
   }
 
-  /** Whether an epoch is above the highest fencing token that a resource has seen. */
+  /** Returns whether an epoch is above the highest fencing token that a resource has seen. */
   public boolean isAboveFloor(long epoch, long floor) {
     return epoch > floor;
   }
 
-  /** Whether a pause with this many nanoseconds left is in force. */
+  /** Returns whether an operator's pause with this many nanoseconds left is in force. */
   public boolean isInForce(long remaining) {
     return remaining > 0;
   }
 
   /**
-   * Whether a leadership belonged to this process, and no operator has fenced the process since.
-   * Only then may it lead again during a pause.
+   * Returns whether a leadership belonged to this process, and no operator has fenced the process
+   * since. Only then may it lead again during a pause.
    */
   public boolean isOfThisProcess(long incarnation, long unbrokenSince) {
     return incarnation >= unbrokenSince;
   }
 
-  /** Whether an operator has drained a node, so that it must not lead. */
+  /** Returns whether an operator has drained a node, so that it must not lead. */
   public boolean isDrained(Directives directives, String node) {
     return directives.isDrained(node);
   }
 
-  /** When a leader may fail back to a better candidate that it first saw at the given time. */
+  /**
+   * Returns when a leader may fail back to a better candidate that it first saw at the given time.
+   */
   public long failbackAllowedAt(long since, Failback failback) {
     return since + failback.holdOff().toNanos();
   }
 
   /**
-   * The fencing token of the next leadership. No epoch exceeds the version of the write that set
-   * it, so the version is at least every earlier token, even if somebody has deleted the record or
-   * written back an old copy. Only a floor from an earlier store can lift an epoch above it.
+   * Returns the fencing token of the next leadership. No epoch exceeds the version of the write
+   * that set it, so the version is at least every earlier token, even if somebody has deleted the
+   * record or written back an old copy. Only a floor from an earlier store can lift an epoch above
+   * the version.
    */
   public long nextEpoch(ElectionRecord record, long version, long floor) {
     return 1 + Math.max(Math.max(record.epoch(), version), floor);
   }
 
   /**
-   * The incarnation of the next session, which follows the version for the same reason. If it were
-   * used twice, a process could find itself in an old election record, and lead with its token.
+   * Returns the incarnation of the next session, which is derived from the version as in {@link
+   * #nextEpoch}. If an incarnation were used twice, a process could find itself in an old election
+   * record, and lead with its token.
    */
   public long nextIncarnation(SessionRecord session, long version) {
     return 1 + Math.max(session.incarnation(), version);
