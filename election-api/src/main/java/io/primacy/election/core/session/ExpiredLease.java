@@ -12,7 +12,7 @@ final class ExpiredLease {
   private ExpiredLease() {}
 
   /**
-   * The most probable cause.
+   * Describes the most probable cause of the expiry.
    *
    * @param last the last confirmed renewal
    * @param longestStall the longest stall of the event loop since then

@@ -8,7 +8,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Measures how long a renewal takes, and how long renewals are interrupted, including interruptions
- * that cost the session. Confined to the event loop, except {@link #history}.
+ * that cost the session. An interruption lasts from when a renewal is due until one is confirmed.
+ * Confined to the event loop, except {@link #history}.
  */
 final class InterruptionMeter {
 
@@ -28,13 +29,13 @@ final class InterruptionMeter {
     this.longestLeaseMillis = longestLeaseMillis;
   }
 
-  /** Adds what an earlier process of this node, or another node, has recorded. */
+  /** Adds the interruptions that an earlier process of this node, or another node, has recorded. */
   void remember(SessionRecord recorded) {
     history = history.and(recorded.interruptions());
   }
 
   /**
-   * Call this when a renewal is confirmed.
+   * Measures a renewal that the store has just confirmed.
    *
    * @param nextNanos the time from sending it until the next one is due
    */
@@ -66,12 +67,12 @@ final class InterruptionMeter {
             longestLeaseMillis);
   }
 
-  /** The moving average of the renewal latency. */
+  /** Returns the moving average of the renewal latency. */
   long meanRenewalNanos() {
     return meanNanos;
   }
 
-  /** Any thread may call this. */
+  /** Returns the interruptions so far. Any thread may call this. */
   InterruptionHistory history() {
     return history;
   }

@@ -12,13 +12,16 @@ import java.util.Set;
 import java.util.function.Consumer;
 
 /**
- * Tells the work that one lease has ended if the event loop does not, for example because it hangs
- * in a blocked log. Runs on a loop of its own, which neither logs nor changes the node's state.
- * Thread-safe.
+ * A watchdog for one lease. It notifies the leader's work of the lease's end if the event loop
+ * fails to do so, for example because it is blocked in a logger. Runs on a loop of its own, which
+ * neither logs nor changes the node's state. Thread-safe.
  */
 public final class LeaseGuard {
 
-  /* Counts from when the guard notices the end, so that the event loop is first after a freeze. */
+  /**
+   * How long the event loop gets to report the end itself. The time counts from when the guard
+   * notices the end, so that the event loop still goes first after the whole process was frozen.
+   */
   private static final Duration HEAD_START = Duration.ofMillis(250);
 
   private final Lease lease;
@@ -36,7 +39,8 @@ public final class LeaseGuard {
   }
 
   /**
-   * Calls a watcher soon after the lease has ended, unless the result is closed by then.
+   * Calls a watcher soon after the lease has ended, unless the returned registration is closed by
+   * then.
    *
    * @param watcher must not block, and may be called more than once
    */
@@ -48,13 +52,13 @@ public final class LeaseGuard {
     return () -> remove(watcher);
   }
 
-  /** The lease has ended, possibly before its time. */
+  /** Records why the lease has ended, and checks it at once, since it may have ended early. */
   synchronized void ended(EndReason why) {
     reason = why;
     check();
   }
 
-  /** The event loop has failed. Allocates no memory. */
+  /** Records that the event loop has failed. Allocates no memory. */
   void failed() {
     reason = EndReason.FAILED;
   }

@@ -31,10 +31,11 @@ public record LeaseRules(Timing timing, Optional<Duration> shortest) {
   private static final int INTERVALS_PER_LEASE = 4;
 
   /**
-   * What one choice depends on.
+   * The input of {@link LeaseRules#choose}.
    *
    * @param leads whether this node leads an election
-   * @param interruptions of the renewals of this node and of those that it watches
+   * @param interruptions how long the renewals of this node and the nodes that it watches were
+   *     interrupted
    * @param candidates how many nodes can read each renewal, including this one
    * @param renewalNanos how long a renewal takes on average
    */
@@ -44,7 +45,7 @@ public record LeaseRules(Timing timing, Optional<Duration> shortest) {
   /**
    * The chosen lease and renewal interval.
    *
-   * @param renewNanos from the next renewal to the one after it
+   * @param renewNanos the time from the next renewal to the one after it
    * @param why why the lease has this length, for the log
    */
   public record Choice(long leaseMillis, long renewNanos, String why) {}

@@ -27,8 +27,8 @@ import java.util.function.Predicate;
  * name with a closed session is used, otherwise the lowest one with an expired session. Otherwise a
  * new name is used, so that a crash does not make the next process wait for a lease. That skips
  * sessions which may be abandoned, because this process has not seen them renewed. If there are
- * more than {@link #MOST_SKIPPED}, it waits until they are renewed or expire. So even a crash loop
- * leaves at most that many more session records than the peak number of processes.
+ * more than {@link #MOST_SKIPPED}, the search waits until they are renewed or expire. So even a
+ * crash loop leaves at most that many more session records than the peak number of processes.
  *
  * <p>Two processes can find the same name. The write that opens the session decides: it is
  * conditional on the version that was found, so it succeeds for one of them, and the other searches
@@ -51,7 +51,7 @@ final class NodeNames {
   private long answeredAt;
 
   /**
-   * Does not access the store yet.
+   * Creates an idle instance, which does not access the store until {@link #search}.
    *
    * @param found receives a free name and the last known state of its session record
    */
@@ -93,6 +93,7 @@ final class NodeNames {
             key(number),
             true,
             answer -> {
+              // A null answer means that the read has failed.
               if (searching && answer != null) {
                 answered(number, answer);
               } else if (searching) {
@@ -138,7 +139,10 @@ final class NodeNames {
     found.accept(key(number).name(), requireNonNull(names.get(number)).session());
   }
 
-  /** A closed session is certainly free, so it comes before one that has expired. */
+  /**
+   * Returns the number of the best free name. A closed session is certainly free, so it is
+   * preferred to an expired session.
+   */
   private Optional<Integer> lowestFree(long now) {
     return lowest(Name::isClosed)
         .or(() -> lowest(name -> name.hasExpired(context, now)))

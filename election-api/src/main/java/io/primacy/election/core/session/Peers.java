@@ -53,15 +53,15 @@ public final class Peers {
     this.left = left;
   }
 
-  /** What this process has observed about a node. */
+  /** Returns what this process has observed about a node. */
   public Peer peer(String node) {
     Watch watch = watches.get(node);
     return watch == null ? Peer.UNSEEN : watch.peer;
   }
 
   /**
-   * The session of a watched node, with the time of the last renewal on the wall clock of this
-   * machine. Any thread may call this.
+   * Returns the session of a watched node, with the time of the last renewal on the wall clock of
+   * this machine. Any thread may call this.
    */
   public Optional<NodeView> view(String node) {
     Peer peer = seen.get(node);
@@ -74,12 +74,12 @@ public final class Peers {
             .withRenewedAt(OptionalLong.of(context.time().wallMillis() - age)));
   }
 
-  /** How many nodes are watched. A leader watches all other candidates. */
+  /** Returns how many nodes are watched. A leader watches all other candidates. */
   public int count() {
     return watches.size();
   }
 
-  /** The combined interruptions that the watched nodes have recorded. */
+  /** Returns the combined interruptions that the watched nodes have recorded. */
   public Interruptions interruptions() {
     return seen.values().stream()
         .flatMap(peer -> peer.session().stream())
@@ -87,7 +87,10 @@ public final class Peers {
         .reduce(Interruptions.NONE, Interruptions::and);
   }
 
-  /** Replaces the nodes that an election depends on, and returns them. */
+  /**
+   * Changes the nodes that are watched for an election from {@code before} to {@code wanted}, and
+   * returns the new set.
+   */
   public Set<String> follow(Decider election, Set<String> before, Set<String> wanted) {
     if (before.equals(wanted)) {
       return before;
@@ -130,6 +133,7 @@ public final class Peers {
     }
   }
 
+  /** Follows the session record of one node for the elections that depend on it. */
   private final class Watch implements RecordClient.Listener<SessionRecord> {
 
     private final RecordClient<SessionRecord> record;
@@ -179,7 +183,7 @@ public final class Peers {
                 + ", which had not renewed it for "
                 + TimeUnit.NANOSECONDS.toMillis(now - peer.versionSince())
                 + " ms";
-        // In a task of its own, so that a logger that throws cannot hide the record.
+        // Logs in a separate task, so that a logger that throws cannot abort this update.
         context.loop().execute(() -> LOG.log(Level.INFO, text));
       }
     }
@@ -194,6 +198,7 @@ public final class Peers {
       logIfClosed(content, now);
       peer = peer.after(version, content, now);
       seen.put(record.key().name(), peer);
+      // A routine renewal of a live node changes no decision, so it wakes no election.
       boolean plainRenewal = peer.renewals() > 1 && wasAlive;
       changed |= !plainRenewal;
     }
@@ -238,8 +243,8 @@ public final class Peers {
   }
 
   /**
-   * All nodes share one queue, so an election decides only a few times even if hundreds of nodes
-   * change at once.
+   * Queues the elections for a decision. All watches share one queue, so an election decides only a
+   * few times even if hundreds of nodes change at once.
    */
   private void decideSoon(Set<Decider> elections) {
     boolean underWay = !undecided.isEmpty();
@@ -258,7 +263,7 @@ public final class Peers {
     Decider.decideAll(next);
   }
 
-  /** A session record as operators see it. */
+  /** Converts a session record to the view that operators see. */
   public static NodeView view(String name, RecordUpdate.Found<SessionRecord> found) {
     SessionRecord session = found.content().orElseGet(() -> SessionRecord.fresh(0));
     return new NodeView(

@@ -18,8 +18,9 @@ import java.util.function.Supplier;
  * What this process tells other nodes and operators about itself in its session record.
  *
  * @param run the run id, which identifies this process
- * @param name a description of the process for people; empty if there is none
+ * @param name a description of the process for display; empty if there is none
  * @param application the application that it belongs to, if that is known
+ * @param refusedWrites how many of its writes a fence has rejected
  * @param movesTo the id of the store to which it is ready to move, if there is one
  * @param sweeps whether it closes expired sessions, see {@link SessionSweeper}
  */
@@ -41,7 +42,7 @@ public record ProcessInfo(
         .readyFor(movesTo.get());
   }
 
-  /** This node as other nodes see it. Any thread may call this. */
+  /** Returns this node as other nodes see it. Any thread may call this. */
   NodeView view(
       String node, SessionStatus status, Interruptions interruptions, CoreContext context) {
     Lease lease = status.lease();

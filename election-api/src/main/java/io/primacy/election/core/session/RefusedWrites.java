@@ -8,8 +8,8 @@ import java.util.concurrent.atomic.LongAdder;
 import java.util.stream.Collectors;
 
 /**
- * Counts the writes of this process that resources refused, by election. They show that a former
- * leader tried to write, so operators see them. Thread-safe.
+ * Counts the writes of this process that fenced resources refused, by election. The counts are
+ * published to operators, because they show that a former leader tried to write. Thread-safe.
  */
 public final class RefusedWrites {
 
@@ -27,7 +27,7 @@ public final class RefusedWrites {
     return count == null ? 0 : count.sum();
   }
 
-  /** The elections with the most refused writes. */
+  /** Returns the counts of the elections with the most refused writes. */
   Map<String, Long> most() {
     if (counts.isEmpty()) {
       return Map.of();

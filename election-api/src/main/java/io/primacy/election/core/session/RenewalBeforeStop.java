@@ -39,7 +39,7 @@ final class RenewalBeforeStop {
     waiting.add(stop);
   }
 
-  /** Call this when a renewal is confirmed. */
+  /** Runs the delayed stops. Called when a renewal is confirmed, or on timeout. */
   void runWaiting() {
     timeout.set(Timer.NEVER);
     List<Runnable> all = List.copyOf(waiting);

@@ -8,12 +8,13 @@ import io.primacy.election.core.session.LeaseRules.Choice;
 import io.primacy.election.core.store.CoreContext;
 
 /**
- * How long the lease of the next write is, and how soon the next renewal follows. With {@code
- * timing.lease = auto}, both adapt to the measured interruptions. Confined to the event loop,
- * except {@link #history}.
+ * Determines the lease for the next write of the session record, and how soon the next renewal
+ * follows. With {@code timing.lease = auto}, both adapt to the measured interruptions. Confined to
+ * the event loop, except {@link #history}.
  */
 public final class RenewalPace {
 
+  /** The policy that turns the measurements into a lease, see {@link LeaseRules}. */
   public interface Chooser {
 
     /**
@@ -66,7 +67,7 @@ public final class RenewalPace {
     meter.remember(recorded);
   }
 
-  /** Any thread may call this. */
+  /** Returns the interruptions so far. Any thread may call this. */
   InterruptionHistory history() {
     return meter.history();
   }

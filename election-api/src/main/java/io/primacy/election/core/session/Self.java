@@ -3,11 +3,12 @@ package io.primacy.election.core.session;
 import java.util.OptionalLong;
 
 /**
- * This node while its session is open and its lease is valid.
+ * The identity of this node, as the election rules see it. Available only while the node's session
+ * is open and its lease is valid.
  *
  * @param firstIncarnation the first incarnation in its session record, see {@code SessionRecord}
  * @param openedAt when the session was confirmed, on the monotonic clock
- * @param lastSignBefore when the session before it was last renewed, on the wall clock; for display
+ * @param lastSignBefore when the previous session was last renewed, on the wall clock; for display
  *     only
  * @param unbrokenSince the first incarnation of an unbroken series: since then, only this process
  *     has used the node's name, and no operator has fenced it

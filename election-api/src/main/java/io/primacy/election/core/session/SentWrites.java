@@ -23,7 +23,8 @@ final class SentWrites {
   private long latestSequence;
   private long latestLeaseMillis;
   private OptionalLong promisedUntil = OptionalLong.empty(); // The latest lease end of any write.
-  private OptionalLong firstAttemptAt = OptionalLong.empty(); // To replace the current version.
+  // When the first renewal that expects the record's current version was sent.
+  private OptionalLong firstAttemptAt = OptionalLong.empty();
 
   SentWrites(Duration longestLease) {
     this.longestLeaseNanos = longestLease.toNanos();
@@ -51,17 +52,19 @@ final class SentWrites {
     return latestLeaseMillis;
   }
 
-  /** When the last lease that any write has promised ends. Empty before the first write. */
+  /** Returns when the last lease that any write has promised ends. Empty before the first write. */
   OptionalLong promisedUntil() {
     return promisedUntil;
   }
 
-  /** The sequence numbers of the writes that can still be confirmed. */
+  /** Returns the sequence numbers of the writes that can still be confirmed. */
   Set<Long> sequences() {
     return sentAt.keySet();
   }
 
-  /** When the write with this content was sent. It must be one of the {@link #sequences}. */
+  /**
+   * Returns when the write with this content was sent. It must be one of the {@link #sequences}.
+   */
   Moment sentAt(SessionRecord confirmed) {
     return requireNonNull(sentAt.get(confirmed.sequence()));
   }
@@ -82,7 +85,7 @@ final class SentWrites {
     return now.nanos() - firstAttemptAt.getAsLong();
   }
 
-  /** The record has a new version, so the next renewal is a first attempt again. */
+  /** Notes that the record has a new version, so the next renewal is a first attempt again. */
   void versionChanged() {
     firstAttemptAt = OptionalLong.empty();
   }

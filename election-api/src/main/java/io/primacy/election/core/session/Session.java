@@ -52,14 +52,18 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Session implements RecordClient.Listener<SessionRecord> {
 
+  /** Receives the session's lifecycle events on the event loop. */
   public interface Listener {
 
     void opened();
 
-    /** The session is lost, see {@link #whyLost}. A new one follows unless the node is closing. */
+    /**
+     * Called when the session is lost, see {@link Session#lossReason()}. A new session follows
+     * unless the node is closing.
+     */
     void lost();
 
-    /** The session is closed for good, as far as this process can ensure it. */
+    /** Called when the session is closed for good, as far as this process can ensure it. */
     void done();
   }
 
@@ -87,8 +91,8 @@ public final class Session implements RecordClient.Listener<SessionRecord> {
   private long readDue;
 
   private boolean ended;
-  private boolean hasSentOpen; // Until the store confirms the close.
-  private @Nullable LeaseGuard guard; // Of the latest lease.
+  private boolean hasSentOpen; // Reset when the store confirms the close.
+  private @Nullable LeaseGuard guard; // Watches the latest lease.
   private EndReason whyLost = EndReason.LEASE_EXPIRED;
 
   // Written by the event loop, read by all threads.
@@ -96,7 +100,7 @@ public final class Session implements RecordClient.Listener<SessionRecord> {
   private volatile SessionStatus status = SessionStatus.NONE;
 
   /**
-   * Does not access the store yet.
+   * Creates an idle instance, which does not access the store until {@link #ensureOpen}.
    *
    * @param node the name of the node, or of its application if the node takes a free name
    * @param takesFreeName whether the node has no configured name
@@ -134,7 +138,7 @@ public final class Session implements RecordClient.Listener<SessionRecord> {
 
   // ---- For all threads
 
-  /** The name of this node. */
+  /** Returns the name of this node. */
   public String node() {
     return node;
   }
@@ -145,19 +149,19 @@ public final class Session implements RecordClient.Listener<SessionRecord> {
         store.failures().latest(context.timing().lease()), store.failures().refusal());
   }
 
-  /** How long the renewals of this node have been interrupted. */
+  /** Returns how long the renewals of this node have been interrupted. */
   public Interruptions interruptions() {
     return pace.history().interruptions();
   }
 
-  /** This node as other nodes see it. */
+  /** Returns this node as other nodes see it. */
   public NodeView asNode() {
     return process.view(node, status, interruptions(), context);
   }
 
   // ---- For the elections of this node
 
-  /** Opens a session if there is none. */
+  /** Starts to open a session if there is none. */
   public void want() {
     if (goal == Goal.NOTHING) {
       goal = Goal.SESSION;
@@ -170,17 +174,20 @@ public final class Session implements RecordClient.Listener<SessionRecord> {
     advance();
   }
 
-  /** This node, if its session is open and its lease is valid. */
+  /** Returns this node's identity if its session is open and its lease is valid. */
   public Optional<Self> self() {
     return current.self(node);
   }
 
-  /** The lease of the open session. Call this only if {@link #self} is present. */
+  /** Returns the lease of the open session. Call this only if {@link #self} is present. */
   public Lease lease() {
     return requireNonNull(current.lease(), "no session is open");
   }
 
-  /** Whether the store may still show a session of this process as open, even an expired one. */
+  /**
+   * Returns whether the store may still show a session of this process as open, even an expired
+   * one.
+   */
   public boolean mayBeOpenInStore() {
     boolean wasNeverAdmitted =
         current.lease() == null
@@ -193,17 +200,17 @@ public final class Session implements RecordClient.Listener<SessionRecord> {
     return hasSentOpen && !wasNeverAdmitted;
   }
 
-  /** The version of the session record that was seen last. */
+  /** Returns the version of the session record that was seen last. */
   public long recordVersion() {
     return seen.version();
   }
 
-  /** Why the last session was lost. */
+  /** Returns why the last session was lost. */
   public EndReason whyLost() {
     return whyLost;
   }
 
-  /** The guard of {@link #lease}. */
+  /** Returns the guard of {@link #lease}. */
   public LeaseGuard guard() {
     return requireNonNull(guard, "no session is open");
   }
@@ -246,7 +253,10 @@ public final class Session implements RecordClient.Listener<SessionRecord> {
     publish();
   }
 
-  /** Call this before the listener, which reads the status. */
+  /**
+   * Publishes the status to other threads. Call this before notifying the listener, which reads the
+   * status.
+   */
   private void publish() {
     status =
         goal == Goal.END || ended
@@ -364,7 +374,10 @@ public final class Session implements RecordClient.Listener<SessionRecord> {
         });
   }
 
-  /** Reads often until it is clear whether a second process is alive, to report it quickly. */
+  /**
+   * Returns the delay before the next read. It is short until it is clear whether a second process
+   * is alive, so that a duplicate is reported quickly.
+   */
   private long readPause() {
     boolean mayBeAlive = other.filter(found -> !found.renewed()).isPresent();
     return mayBeAlive
@@ -445,7 +458,8 @@ public final class Session implements RecordClient.Listener<SessionRecord> {
 
   @Override
   public void outcomeUnknown(long expectedVersion) {
-    mustRead = true; // Matters only without an open session. An open one retries without a read.
+    // The flag matters only without an open session. An open session retries without a read.
+    mustRead = true;
     renewDue = record.readyAt();
   }
 

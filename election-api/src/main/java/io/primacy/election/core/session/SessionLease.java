@@ -13,8 +13,8 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which session this process has open, and how long it may rely on it. Only a confirmed write
- * starts or extends the {@link Lease}. Confined to the event loop.
+ * Tracks which session this process has open, and how long it may rely on it. Only a confirmed
+ * write starts or extends the {@link Lease}. Confined to the event loop.
  */
 final class SessionLease {
 
@@ -24,7 +24,8 @@ final class SessionLease {
   private @Nullable Lease lease;
   private long openedAt;
   private long lostIncarnation;
-  private long unbrokenSince = Long.MAX_VALUE; // See Self. The next session lowers it.
+  // See Self.unbrokenSince. MAX_VALUE means that the next session starts a new series.
+  private long unbrokenSince = Long.MAX_VALUE;
   private OptionalLong previousLastWrite = OptionalLong.empty();
 
   SessionLease(CoreContext context, SentWrites writes) {
@@ -32,12 +33,14 @@ final class SessionLease {
     this.writes = writes;
   }
 
-  /** The open session. It remains here after its lease has expired, until {@link #abandon}. */
+  /**
+   * Returns the open session. It remains here after its lease has expired, until {@link #abandon}.
+   */
   Optional<OpenSession> openSession() {
     return open;
   }
 
-  /** The lease of the latest session, or null before the first one. */
+  /** Returns the lease of the latest session, or null before the first one. */
   @Nullable Lease lease() {
     return lease;
   }
@@ -46,7 +49,7 @@ final class SessionLease {
     return lease == null ? 0 : lease.remainingNanos();
   }
 
-  /** The incarnation of the open session, otherwise of the last lost one, otherwise 0. */
+  /** Returns the incarnation of the open session, otherwise of the last lost one, otherwise 0. */
   long incarnation() {
     return open.map(OpenSession::incarnation).orElse(lostIncarnation);
   }
@@ -55,12 +58,14 @@ final class SessionLease {
     return lostIncarnation;
   }
 
-  /** The wall-clock time of the last write of the session before this one, if it is known. */
+  /** Returns the wall-clock time of the previous session's last write, if it is known. */
   OptionalLong previousLastWrite() {
     return previousLastWrite;
   }
 
-  /** This node as the election rules see it, if its session is open and its lease is valid. */
+  /**
+   * Returns this node as the election rules see it, if its session is open and its lease is valid.
+   */
   Optional<Self> self(String node) {
     if (lease == null || !lease.holds()) {
       return Optional.empty();
@@ -77,7 +82,7 @@ final class SessionLease {
                 unbrokenSince));
   }
 
-  /** This process is about to replace the given record with a new session. */
+  /** Remembers when the previous session was last written, before a new session replaces it. */
   void opening(Optional<SessionRecord> previous) {
     previousLastWrite = previous.map(SessionRecord::writtenAt).orElse(OptionalLong.empty());
   }
@@ -119,19 +124,23 @@ final class SessionLease {
     endLease();
   }
 
-  /** Allocates no memory, so that it also works after an {@link OutOfMemoryError}. */
+  /**
+   * Ends the lease. Allocates no memory, so that it also works after an {@link OutOfMemoryError}.
+   */
   void endLease() {
     if (lease != null) {
       lease.end();
     }
   }
 
-  /** An operator has fenced this process, or another process has used its name. */
+  /**
+   * Records that an operator has fenced this process, or that another process has used its name.
+   */
   void markBroken() {
     unbrokenSince = Long.MAX_VALUE;
   }
 
-  /** The node has taken another name, so its earlier sessions no longer count. */
+  /** Forgets the earlier sessions, because the node has taken another name. */
   void forgetEarlierSessions() {
     lostIncarnation = 0;
     unbrokenSince = Long.MAX_VALUE;

@@ -25,9 +25,9 @@ final class SessionLog {
 
   private final Logger log;
   private final CoreContext context;
-  private long longestStallNanos; // Of this process, since the last renewal.
+  private long longestStallNanos; // The longest stall since the last renewal.
   private long reportedLeaseMillis;
-  private long nextReportAt; // Of a second process with the name of this node.
+  private long nextReportAt;
 
   SessionLog(Logger log, CoreContext context) {
     this.log = log;
@@ -35,7 +35,10 @@ final class SessionLog {
     this.reportedLeaseMillis = context.leaseMillis();
   }
 
-  /** A timer that fires late shows that this process stalled, which may explain an expiry. */
+  /**
+   * Records how late a timer has fired. A late timer shows that this process stalled, which may
+   * explain an expiry.
+   */
   void timerFired(long lateNanos) {
     longestStallNanos = Math.max(longestStallNanos, lateNanos);
   }

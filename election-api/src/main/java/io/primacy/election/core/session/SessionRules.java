@@ -13,12 +13,12 @@ import java.util.Set;
  * Decides when a process opens, renews and closes the session of its node, and what the session
  * record proves. A pure function: it changes nothing, and its result depends only on its input.
  *
- * @param timing with the longest lease of this process
+ * @param timing the timing settings, which contain the longest lease of this process
  * @param safety the checks that the safety proof relies on
- * @param run identifies this process
+ * @param run the run id of this process
  * @param takesFreeName whether the node has no configured name, so that it can take another one
- * @param outage the time between two reads that proves an outage of the store
- * @param now on the monotonic clock
+ * @param outage a longer gap than this between two reads counts as an outage of the store
+ * @param now the current time on the monotonic clock
  */
 record SessionRules(
     Timing timing, Safety safety, String run, boolean takesFreeName, long outage, long now) {
@@ -33,12 +33,12 @@ record SessionRules(
   record OpenSession(long incarnation, long firstIncarnation) {}
 
   /**
-   * What one decision depends on.
+   * The input of one decision.
    *
    * @param open the open session of this process
    * @param leaseLeft the remaining time of its lease; 0 when it is over
    * @param lostIncarnation the last session of this process that is over; 0 if none
-   * @param seen the session record
+   * @param seen what this process has observed in the session record
    * @param other another process that has written the record
    * @param mustRead whether the record must be read before a session is opened, because the last
    *     one was lost or the outcome of a write is unknown. An open session ignores this, and
@@ -114,6 +114,7 @@ record SessionRules(
     record NoSession(Optional<OtherProcess> other) implements Finding {}
   }
 
+  /** Returns the next step. Store calls respect the back-off, and no wait outlasts the lease. */
   Decision next(State state) {
     if (state.open().isPresent() && state.leaseLeft() <= 0) {
       return new Decision.Expire();
@@ -165,8 +166,9 @@ record SessionRules(
   }
 
   /**
-   * The first attempt gets more than a third of the lease, so that a slow store is not loaded with
-   * retries. After that, the request was probably lost, and retries follow quickly.
+   * Returns the timeout and retry delay of a renewal. The first attempt gets more than a third of
+   * the lease, so that a slow store is not loaded with retries. After that, the request was
+   * probably lost, and retries follow quickly.
    *
    * @param leaseNanos the lease that is at stake, which can be much shorter than the configured one
    * @param sinceFirstAttempt how long ago the first attempt to replace this version was sent
@@ -184,8 +186,8 @@ record SessionRules(
   }
 
   /**
-   * Until when another process may use the record; a time that is not in the future if no other
-   * process uses it.
+   * Returns the time until which another process may use the record. The result is not in the
+   * future if no other process uses it.
    */
   private long usedUntil(State state) {
     Peer record = state.seen();
@@ -221,9 +223,9 @@ record SessionRules(
   }
 
   /**
-   * What the session record proves after a read or a write.
+   * Returns what the session record proves after a read or a write.
    *
-   * @param content of the record now
+   * @param content the current content of the record
    * @param changed whether it has changed since {@code before}
    * @param sent the sequence numbers of this process's writes that can still be confirmed
    */
@@ -248,9 +250,10 @@ record SessionRules(
   }
 
   /**
-   * Whether the record shows that this process has lost its identity, and not just its lease: an
-   * operator has fenced it, or another process has used its name. It cannot miss either, because it
-   * opens each session on the condition of the version that it has seen.
+   * Returns whether the record shows that this process has lost its identity, and not just its
+   * lease: an operator has fenced it, or another process has used its name. This process cannot
+   * miss either event, because the write that opens a session is conditional on the version that it
+   * has seen.
    */
   boolean showsBreak(SessionRecord session) {
     boolean ofOtherProcess =

@@ -59,7 +59,7 @@ public record SessionStatus(
   }
 
   /**
-   * The status for callers.
+   * Converts this status to the public view.
    *
    * @param failure why a record cannot be read at present
    * @param refusal why the store rejects this process
@@ -71,8 +71,8 @@ public record SessionStatus(
             .filter(part -> !part.isEmpty())
             .collect(Collectors.joining(". "));
     Lease valid = state == SessionView.State.OPEN ? lease : null;
-    // Read before the remaining time, so that a concurrent renewal cannot overstate the time since
-    // the last one.
+    // The length is read before the remaining time, so that a concurrent renewal cannot make the
+    // time since the last renewal look too long.
     long length = valid == null ? 0 : valid.last().lengthNanos();
     return new SessionView(
         state,

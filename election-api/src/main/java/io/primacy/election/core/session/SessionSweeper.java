@@ -14,14 +14,16 @@ import java.util.function.Supplier;
 
 /**
  * Closes expired sessions in all namespaces of the store, because each would hold up the next
- * recovery. It scans once per lease, and {@link Sweep} decides. Confined to the event loop.
+ * recovery. It scans once per lease, and {@link Sweep} decides which sessions to close. Confined to
+ * the event loop.
  */
 public final class SessionSweeper {
 
   private static final Logger LOG = System.getLogger(SessionSweeper.class.getName());
 
   /**
-   * The session reports an outage, so a failure is news only if it persists while renewals work.
+   * {@link Session} already reports outages of the store, so a failed sweep deserves a warning only
+   * if it keeps failing while renewals succeed.
    */
   private static final int FAILURES_BEFORE_WARNING = 6;
 
@@ -35,7 +37,8 @@ public final class SessionSweeper {
   private int failures;
 
   /**
-   * @param store can change with a move
+   * @param store supplies the sessions of the current store, which changes if the elections are
+   *     moved
    * @param node the name of this node while it has a valid session
    */
   public SessionSweeper(
@@ -49,7 +52,8 @@ public final class SessionSweeper {
   }
 
   /**
-   * Watching starts afresh: whatever has ended the last session may have kept others from renewing.
+   * Starts sweeping, and discards earlier observations: whatever ended this node's last session may
+   * also have kept other nodes from renewing.
    */
   public void sessionOpened() {
     sweep = Sweep.START;
@@ -60,7 +64,10 @@ public final class SessionSweeper {
     }
   }
 
-  /** Whether other nodes can leave the sessions after this node's to it. */
+  /**
+   * Returns whether the last sweep succeeded, so that other nodes can rely on this node for its
+   * part of the ring (see {@link Sweep}).
+   */
   public boolean isWorking() {
     return isWorking;
   }
@@ -88,7 +95,7 @@ public final class SessionSweeper {
     closeNext(sessions, sweep.expired().iterator());
   }
 
-  /* One at a time, so that a renewal never waits behind hundreds of these writes. */
+  /** Closes the sessions one at a time, so that a renewal never waits behind hundreds of writes. */
   private void closeNext(SharedSessions sessions, Iterator<Sweep.Watched> expired) {
     if (!expired.hasNext() || node.get().isEmpty()) {
       isWorking = true;

@@ -19,7 +19,7 @@ final class SkippedSession {
 
   private static final Logger LOG = System.getLogger(SkippedSession.class.getName());
 
-  /** After that, the session is left to the next process that skips it. */
+  /** After this many checks, the session is left to the next process that skips it. */
   private static final int MOST_LOOKS = 10;
 
   private final RecordKey key;
@@ -43,6 +43,7 @@ final class SkippedSession {
                         key,
                         false,
                         answer -> {
+                          // A null answer means that the read has failed.
                           if (answer == null) {
                             lookAfterALease(context.now());
                           } else {
@@ -66,6 +67,7 @@ final class SkippedSession {
   }
 
   private void found(StoredRecord record) {
+    // This read comes a lease after the version was seen, so an unchanged session has expired.
     if (record.version() == seen.version()) {
       close();
       return;

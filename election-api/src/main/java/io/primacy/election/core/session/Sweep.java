@@ -17,7 +17,7 @@ import java.util.Optional;
  * up to the next node that is alive and does the same. So every session is watched, and the total
  * cost is linear in their number.
  *
- * @param watched by path
+ * @param watched the open sessions of the last scan, by path
  * @param expired the sessions that may be closed now
  * @param limit how many sessions the next scan should read
  */
@@ -26,7 +26,9 @@ record Sweep(Map<String, Watched> watched, List<Watched> expired, int limit) {
   /** Reading a few sessions more than needed saves a round when the next node dies. */
   private static final int SPARE = 3;
 
+  /** The factor by which the limit grows if a scan does not reach the next sweeping node. */
   private static final int GROWTH = 16;
+
   private static final int HIGHEST_LIMIT = 4_096;
 
   static final Sweep START = new Sweep(Map.of(), List.of(), 1 + SPARE);
@@ -46,7 +48,7 @@ record Sweep(Map<String, Watched> watched, List<Watched> expired, int limit) {
   }
 
   /**
-   * The state after a scan.
+   * Returns the state after a scan.
    *
    * @param ring the records by path, in the order of the ring
    * @param now a time after the answer has arrived
@@ -62,7 +64,7 @@ record Sweep(Map<String, Watched> watched, List<Watched> expired, int limit) {
       length++;
       Watched each = seen.get(path);
       if (each == null) {
-        continue; // A damaged record, or the mark of a move.
+        continue; // The record is damaged, or marks a move to another store.
       }
       if (now - safety.expiresAt(each.since, each.session.leaseMillis(), timing) >= 0) {
         due.add(each);
@@ -70,7 +72,8 @@ record Sweep(Map<String, Watched> watched, List<Watched> expired, int limit) {
         return new Sweep(seen, due, Math.min(HIGHEST_LIMIT, length + SPARE));
       }
     }
-    // A first scan cannot show a renewal. If it counted, all nodes would begin with a long scan.
+    // A first scan cannot show a renewal, so it never finds the next sweeping node. It must not
+    // raise the limit, or all nodes would begin with a long scan.
     boolean isFirst = watched.isEmpty() && !seen.isEmpty();
     boolean isTooShort = length >= limit && !isFirst;
     return new Sweep(seen, due, Math.min(HIGHEST_LIMIT, isTooShort ? limit * GROWTH : limit));

@@ -1,5 +1,6 @@
 /**
- * Which nodes are alive: this node's name, session, lease and renewals, and the sessions of others.
+ * Tracks which nodes are alive: this node's name, session, lease and renewals, and the sessions of
+ * other nodes.
  *
  * <p>Start at {@code Session}, which executes {@code SessionRules}. It handles a late renewal:
  * {@code safety.Lease} cannot be extended once it has expired, so the rules end the session, and
