@@ -4,7 +4,10 @@ import io.primacy.election.spi.Registration;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
-/** Runs a task of a group at the earliest of the requested times. Confined to its executor. */
+/**
+ * A timer that runs a task of a shard group at the earliest of the requested times. Confined to the
+ * group's serial executor.
+ */
 final class Alarm {
 
   private final GroupContext context;
@@ -17,6 +20,7 @@ final class Alarm {
     this.task = task;
   }
 
+  /** Schedules the task for a time on the monotonic clock, unless it is already due by then. */
   void atLatest(long nanos) {
     if (pending != null) {
       if (at - nanos <= 0) {

@@ -25,7 +25,7 @@ import java.util.TreeMap;
  *       loaded, the heaviest shard first. Then single shards move from the most to the least loaded
  *       node while this lowers the highest load. No other shard moves.
  *   <li><em>Standbys</em>: the standby is the node that would receive the shard if its owner
- *       failed. A present standby stays while this overloads no node.
+ *       failed. An existing standby is kept as long as this overloads no node.
  * </ul>
  *
  * <p>The load of a node is the sum of the weights of its shards, divided by its capacity. The
@@ -60,8 +60,8 @@ final class Assignment {
   private final Map<String, Integer> weights;
 
   /**
-   * @param members by node name
-   * @param weights by shard name
+   * @param members the nodes that can own shards, by name
+   * @param weights the relative cost of each shard, by name
    */
   Assignment(Map<String, Member> members, Map<String, Integer> weights) {
     this.members = new TreeMap<>(members);
@@ -73,11 +73,12 @@ final class Assignment {
    *
    * @param members the nodes that can own shards, by name; if there is none, nothing is assigned
    * @param weights the shards by name, with their relative cost
-   * @param before the present assignment
-   * @param failed the nodes that have failed: their standbys take over, which they have done
-   *     without a plan. The shards of other nodes that are no longer members are distributed
-   * @param rebalance whether to move shards whose owner can keep them. Only after a quiet period:
-   *     during a rolling restart, each shard would move twice
+   * @param before the current assignment
+   * @param failed the nodes that have failed. Their shards go to the standbys, which take over
+   *     without waiting for a plan. The shards of other nodes that are no longer members are
+   *     distributed
+   * @param rebalance whether to move shards whose owner can keep them. Set this only after a quiet
+   *     period, or a rolling restart would move each shard twice
    */
   static Map<String, Place> assign(
       Map<String, Member> members,
@@ -111,7 +112,7 @@ final class Assignment {
   }
 
   /**
-   * Makes the next owner of each shard its standby, if the load will be balanced soon. It is then
+   * Prepares a rebalance by making the future owner of each shard its standby, so that this node is
    * already a candidate when the shard moves. No shard moves yet.
    */
   static Map<String, Place> prepare(
@@ -197,7 +198,7 @@ final class Assignment {
     }
   }
 
-  /** The higher load of two nodes after a shard has moved from one to the other. */
+  /** Returns the higher load of two nodes after a shard has moved from one to the other. */
   private double loadAfter(String shard, String from, String to, Map<String, Long> loads) {
     return Math.max(load(loads, from, -weight(shard)), load(loads, to, weight(shard)));
   }
@@ -214,7 +215,7 @@ final class Assignment {
     return standbys;
   }
 
-  /** Where the shards of one node go if it fails. */
+  /** Chooses the standbys for the shards of one owner, by simulating that owner's failure. */
   private Map<String, String> standbys(
       String owner,
       List<String> shards,
@@ -232,7 +233,7 @@ final class Assignment {
     Map<String, String> fresh = new HashMap<>();
     place(shards, filled, fresh);
     double limit = Math.max(highest(filled), STANDBY_SLACK * mean);
-    // Keep all present standbys if possible, else those that fit below the limit, else none.
+    // Keep all existing standbys if possible, else those that fit below the limit, else none.
     for (double most : new double[] {Double.POSITIVE_INFINITY, limit}) {
       filled = new TreeMap<>(present);
       Map<String, String> kept = new HashMap<>();

@@ -12,6 +12,7 @@ import java.util.function.Consumer;
  */
 final class CallLimit {
 
+  /** The maximum total weight of the calls in flight. An ordinary call has weight 1. */
   private static final int MAX_WEIGHT = 4;
 
   /**
@@ -41,7 +42,10 @@ final class CallLimit {
     runWaiting();
   }
 
-  /** Call this when the result of {@code takesOver} may have changed. */
+  /**
+   * Starts as many queued calls as fit. Call this when the result of {@code takesOver} may have
+   * changed.
+   */
   void runWaiting() {
     while (!waiting.isEmpty()) {
       int weight = waiting.element().takesOver().getAsBoolean() ? TAKEOVER_WEIGHT : 1;

@@ -15,22 +15,23 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The plan that is in force on this node, and the record that stores it. If the record is deleted,
- * damaged or written for another group, the last valid plan stays in force. Confined to the group's
- * serial executor, except {@link #get} and {@link #places}.
+ * This node's copy of a shard group's {@link Plan}, which names the owner and standby of each
+ * shard, and the record that stores the plan. If the record is deleted, damaged or written for
+ * another group, the last valid plan stays in force. Confined to the group's serial executor,
+ * except {@link #get} and {@link #places}.
  */
 final class CurrentPlan {
 
   private static final Logger LOG = System.getLogger(GroupContext.LOGGER_NAME);
 
-  /** The most shards that a message lists. */
+  /** The maximum number of shards that a message lists. */
   private static final int MAX_NAMED = 10;
 
   private final ShardGroup group;
   private final GroupContext context;
   private volatile Optional<Plan> plan = Optional.empty();
   private @Nullable PlanRecord record;
-  private long version = -1; // Until the store first answers. 0 means that there is no record.
+  private long version = -1; // -1 until the first read; 0 if there is no record.
   private long changedAt;
   private boolean unreadable;
 
@@ -54,7 +55,7 @@ final class CurrentPlan {
     return plan;
   }
 
-  /** The planned owner and standby of each shard. Empty until there is a plan. */
+  /** Returns the planned owner and standby of each shard. Empty until there is a plan. */
   Map<String, Place> places() {
     return plan.map(Plan::places).orElse(Map.of());
   }
@@ -63,7 +64,7 @@ final class CurrentPlan {
     return plan.map(current -> current.places().get(shard));
   }
 
-  /** When this node first saw the current version, on the monotonic clock. */
+  /** Returns when this node first saw the current version, on the monotonic clock. */
   long changedAt() {
     return changedAt;
   }
@@ -76,7 +77,7 @@ final class CurrentPlan {
     return version > 0;
   }
 
-  /** An unreadable record is never overwritten. */
+  /** Returns whether a new plan may be written. An unreadable record is never overwritten. */
   boolean isWritable() {
     return record != null && hasBeenRead() && !unreadable;
   }
@@ -98,7 +99,8 @@ final class CurrentPlan {
   private void decode(byte[] content) {
     try {
       Plan found = Plan.decode(content);
-      // A node that was refused has the wrong number itself, and must not blame the record.
+      // A different shard count is the record's fault only if the previous plan matched this node's
+      // configuration. Otherwise this node is misconfigured, and LocalShards refuses to join.
       if (plan.filter(last -> last.isFor(group)).isPresent() && !found.isFor(group)) {
         reject("it distributes " + Plural.of(found.count(), "shard"));
       } else {
@@ -110,7 +112,10 @@ final class CurrentPlan {
     }
   }
 
-  /** The planner's list still decides, because an older list looks just like a removal. */
+  /**
+   * Warns if the new plan drops shards that this node is configured with. The plan applies anyway,
+   * because a planner with an outdated shard list cannot be told from a deliberate removal.
+   */
   private void warnOfDropped(Plan next) {
     if (group.numbered()) {
       return;

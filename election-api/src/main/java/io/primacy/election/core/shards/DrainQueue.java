@@ -5,8 +5,8 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Limits how many shards this node drains at the same time, and queues the others. Confined to the
- * group's serial executor.
+ * Limits how many shards this node drains (stops and gives up) at the same time, and queues the
+ * rest. Confined to the group's serial executor.
  */
 final class DrainQueue {
 
@@ -30,8 +30,8 @@ final class DrainQueue {
   }
 
   /**
-   * A node that has been leaving for one drain limit drains all remaining shards at once, so that
-   * it finishes within two drain limits.
+   * Returns whether another shard may start to drain. A node that has been leaving for one drain
+   * limit drains all remaining shards at once, so that it finishes within two drain limits.
    */
   boolean hasRoom(long now) {
     long drainLimit = context.timing().drainLimit().toNanos();

@@ -15,42 +15,42 @@ interface GroupContext {
   /** Messages about a group use this logger, whichever class writes them. */
   String LOGGER_NAME = "io.primacy.election.shards.LocalShards";
 
-  /** The name of this node. */
+  /** Returns the name of this node. */
   String node();
 
   Timing timing();
 
   /**
-   * The election whose candidates are the members of a group. While this node is one of them, it
-   * watches the sessions of the others, so it knows which of them can take over a shard.
+   * Returns the election whose candidates are the members of a group. While this node is one of
+   * them, it watches the sessions of the others, so it knows which of them can take over a shard.
    */
   LeaderElection members(String group);
 
-  /** The election of a shard. This node follows its record until {@link #releaseShard}. */
+  /** Returns the election of a shard. This node follows its record until {@link #releaseShard}. */
   LeaderElection followShard(String election);
 
   /**
-   * This node neither owns the shard of this election nor is its standby. Its record is followed
-   * only if the application uses the election itself.
+   * Stops following a shard's election, unless the application uses that election itself. Called
+   * when this node is neither the shard's owner nor its standby.
    */
   void releaseShard(String election);
 
   /** See {@link io.primacy.election.OwnedShard#fail}. Any thread may call this. */
   void failShard(Leadership owned, Throwable cause);
 
-  /** This node has left a group, and can join it again. */
+  /** Records that this node has left a group, so that it can join it again. */
   void hasLeft(String group);
 
   TimeSource time();
 
   /**
-   * Runs the tasks of the group one at a time, on threads for user code. Long calculations
-   * therefore do not delay session renewals.
+   * Returns the executor that runs the tasks of the group one at a time, on threads for user code.
+   * Long calculations therefore do not delay session renewals.
    */
   Executor serial();
 
   /**
-   * Like {@link #serial}, but for listeners, so that a blocked listener delays only other
+   * Returns a separate serial executor for listeners, so that a blocked listener delays only other
    * listeners.
    */
   Executor listeners();
@@ -59,23 +59,23 @@ interface GroupContext {
   Registration schedule(Duration delay, Runnable task);
 
   /**
-   * Leaves a group, and waits for that unless a callback calls this. If the embedded voters are
-   * gone, it waits only until the shards have stopped.
+   * Leaves a group, and blocks until this node has left, unless called from a callback. If the
+   * voters of an embedded store are gone, blocks only until the shards have stopped.
    */
   void leaveAndWait(LocalShards group);
 
-  /** The record of the plan. Calls the listener on {@link #serial}. */
+  /** Starts to follow the record of a group's plan. Calls the listener on {@link #serial}. */
   PlanRecord follow(String group, PlanListener listener);
 
   /** Receives the record of the plan after each read and each write. */
   @FunctionalInterface
   interface PlanListener {
 
-    /** The version is 0 if there is no record. */
+    /** Receives the current record. The version is 0 if there is no record. */
     void found(long version, Optional<byte[]> content);
   }
 
-  /** The record of the plan. */
+  /** A handle on the record that stores a group's {@link Plan}. */
   interface PlanRecord {
 
     /**

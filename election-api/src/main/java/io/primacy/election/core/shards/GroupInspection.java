@@ -57,7 +57,7 @@ public final class GroupInspection {
     return new ShardPlan(key.name(), owners, nodes);
   }
 
-  /** The shards that the record of a plan names, in order; none if it cannot be read. */
+  /** Returns the sorted shard names in an encoded plan, or an empty set if it is unreadable. */
   public static Set<String> shardsIn(byte[] plan) {
     try {
       return new TreeSet<>(Plan.decode(plan).places().keySet());
