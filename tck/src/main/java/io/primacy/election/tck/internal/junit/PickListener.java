@@ -14,8 +14,9 @@ import org.junit.platform.launcher.LauncherDiscoveryListener;
 import org.junit.platform.launcher.LauncherDiscoveryRequest;
 
 /**
- * Notes what a request selects. It ignores filters, because they are how a build skips rules by
- * accident. JUnit finds this class as a service.
+ * Records in {@link Picks} which rules a JUnit discovery request selects by name. Filters are
+ * ignored, because a build's filter can skip rules by accident, whereas a selection is deliberate.
+ * JUnit loads this class through the {@code ServiceLoader}.
  */
 public final class PickListener implements LauncherDiscoveryListener {
 
@@ -25,7 +26,8 @@ public final class PickListener implements LauncherDiscoveryListener {
         request.getSelectorsByType(DiscoverySelector.class).stream()
             .map(PickListener::pick)
             .toList();
-    // Any other selector, such as a package, may include the whole kit.
+    // An unrecognized selector, such as a package, may include the whole kit. In that case no rule
+    // counts as picked.
     Picks.set(
         picks.stream().allMatch(Optional::isPresent)
             ? picks.stream().flatMap(Optional::stream).toList()
@@ -48,6 +50,7 @@ public final class PickListener implements LauncherDiscoveryListener {
     }
     if (selector instanceof UniqueIdSelector unique) {
       UniqueId id = unique.getUniqueId();
+      // Strip the declaring class and the parameter list, leaving the method name.
       String method = segment(id, "method").replaceAll(".*#|\\(.*", "");
       return nested(segment(id, "class"), segment(id, "nested-class"), method);
     }

@@ -3,12 +3,16 @@ package io.primacy.election.tck.internal.junit;
 import java.util.List;
 
 /**
- * The rules and chapters that JUnit was last asked to run by name. Needs no class of JUnit's
- * launcher, which a build may keep in another class loader.
+ * Holds the rules and chapters (groups of rules) that JUnit was last asked to run by name, for
+ * example from an IDE. Unlike {@code PickListener}, this class does not depend on JUnit's launcher,
+ * which a build may keep in another class loader.
  */
 public final class Picks {
 
-  /** An empty chapter or method stands for all of them. */
+  /**
+   * One selection within {@code kit}, the vendor's test class. An empty chapter or method stands
+   * for all of them.
+   */
   record Pick(String kit, String chapter, String method) {}
 
   private static volatile List<Pick> latest = List.of();
@@ -19,7 +23,7 @@ public final class Picks {
     latest = List.copyOf(picks);
   }
 
-  /** Whether a rule was picked, alone, with its chapter or with its whole kit. */
+  /** Returns whether a rule was picked, either alone, with its chapter or with its whole kit. */
   public static boolean contain(Class<?> kit, String chapter, String method) {
     return latest.stream()
         .filter(pick -> pick.kit().equals(kit.getName()))

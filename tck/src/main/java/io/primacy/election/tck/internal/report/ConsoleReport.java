@@ -6,18 +6,21 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
-/** What a vendor sees in the build's output. JUnit itself only says that no rule has failed. */
+/**
+ * Formats the progress and the verdict of the compatibility kit for the build's output. JUnit
+ * itself reports only whether a rule has failed, not whether the store is certified.
+ */
 public final class ConsoleReport {
 
   private ConsoleReport() {}
 
-  /** The line for a rule that has ended. */
+  /** Returns the progress line for a rule that has ended. */
   public static String progress(Result result, int ended, long total) {
     return "[%d/%d] %s %s: %s"
         .formatted(ended, total, result.id(), result.verdict(), result.title());
   }
 
-  /** The last lines of a run. */
+  /** Returns the closing lines of a run, with its verdict and the path of the full report. */
   public static String verdict(TckReport report, Path folder) {
     List<String> lines = new ArrayList<>();
     report.results().stream()

@@ -12,8 +12,9 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The rules in {@code docs/vendors/spec.md}, and the known mutants in the resource {@code
- * mutants.txt}.
+ * Reads the rules from the kit's copy of {@code docs/vendors/spec.md}, and the known mutants from
+ * the resource {@code mutants.txt}. A mutant is an implementation with a deliberate defect, which
+ * tests the kit itself.
  */
 public final class Specification {
 
@@ -22,7 +23,7 @@ public final class Specification {
   private static final String WHY = "Why: ";
   private static final String CHECK = "Check: ";
 
-  /* Read once, because the report is written after every rule. */
+  /* The resources are read only once, because the report is written after every rule. */
   private static final Map<String, RuleText> RULES = rules(lines("spec.md"));
   private static final String VERSION = lines("version.txt").get(0);
   private static final List<KnownMutant> MUTANTS = mutants(lines("mutants.txt"));
@@ -30,7 +31,7 @@ public final class Specification {
   private Specification() {}
 
   /**
-   * A rule as Markdown.
+   * The text of a rule, in Markdown.
    *
    * @param requirement what the backend must do
    * @param reason why Primacy needs this
@@ -39,17 +40,19 @@ public final class Specification {
   public record RuleText(
       String id, String title, String requirement, String reason, String check) {}
 
-  /** A defect that the kit detects. The tests of the kit prove that exactly these rules fail. */
+  /**
+   * A defect that the kit detects. The tests of the kit prove that exactly the listed rules fail.
+   */
   public record KnownMutant(String name, List<String> detectedBy) {}
 
-  /** All rules by id, in the order of the document. */
+  /** Returns all rules by id, in the order of the document. */
   public static Map<String, RuleText> rules() {
     return RULES;
   }
 
-  /*
-   * A reason given under a section's title applies to each of its rules that has no reason of its
-   * own.
+  /**
+   * Parses the specification. A reason given under a section's title applies to each of its rules
+   * that has no reason of its own.
    */
   public static Map<String, RuleText> rules(List<String> lines) {
     Map<String, RuleText> rules = new LinkedHashMap<>();
@@ -70,7 +73,10 @@ public final class Specification {
     return rules;
   }
 
-  /** The version of Primacy and this kit. Not from the manifest, which only a jar has. */
+  /**
+   * Returns the version of Primacy and this kit. It comes from a resource, because the manifest
+   * exists only in a jar.
+   */
   public static String kitVersion() {
     return VERSION;
   }

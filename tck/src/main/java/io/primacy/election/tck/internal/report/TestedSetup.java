@@ -8,11 +8,13 @@ import java.util.OptionalInt;
 import java.util.Set;
 
 /**
- * What a run can and cannot say about a store, in a buyer's words.
+ * The conditions under which the compatibility kit tested a store. Describes the resulting gaps in
+ * plain words, for somebody who is choosing a store.
  *
- * @param servers empty if the harness names none
+ * @param servers the number of the store's servers; empty if the vendor's harness names none
  * @param eventually the longest wait for an expected event
- * @param unclaimed the ids of the rules that this store and harness cannot pass, selected or not
+ * @param unclaimed the ids of the rules that need a capability or a fault that the store or its
+ *     harness lacks, whether or not they were selected for this run
  * @param onTrust what the kit has accepted from the harness without a test
  */
 public record TestedSetup(
@@ -32,7 +34,10 @@ public record TestedSetup(
   private static final String FAILOVER = "CALL-8";
   private static final String LAG = "READ-6";
 
-  /* One rule for each capability and fault, the most important first. */
+  /*
+   * The guarantees to list as not claimed, most important first. Each is keyed by one rule that
+   * represents a capability or a fault.
+   */
   private static final List<Map.Entry<String, String>> GUARANTEES =
       List.of(
           Map.entry("VERSION-3", "Records and fencing tokens survive a restart of the store."),
@@ -60,9 +65,14 @@ public record TestedSetup(
           Map.entry("FAULT-4", "high latency"),
           Map.entry("FAULT-5", "data that arrives in small pieces"));
 
-  /** Whether replication is {@code tested}, {@code partly untested} or {@code untested}. */
+  /**
+   * Returns {@code tested}, {@code partly untested} or {@code untested} for replication.
+   *
+   * @param decidedRules the ids of the rules that have passed or failed
+   */
   String replication(List<String> decidedRules) {
     long decided = decidedRules.stream().filter(List.of(FAILOVER, LAG)::contains).count();
+    // If the number of servers is unknown, only the rules decide.
     if (servers.orElse(2) < 2 || decided == 0) {
       return "untested";
     }

@@ -12,7 +12,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /**
- * The test of one rule in {@code docs/vendors/spec.md}. The method name is the title of the rule.
+ * Marks a method as the test of one rule in {@code docs/vendors/spec.md}. The method name is the
+ * title of the rule.
  */
 @Target(ElementType.METHOD)
 @Retention(RetentionPolicy.RUNTIME)
@@ -20,7 +21,7 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(value = 5, unit = TimeUnit.MINUTES)
 public @interface Rule {
 
-  /** The timeout in minutes of a rule that may take a turn for each of up to nine servers. */
+  /** The timeout in minutes of a rule that repeats its scenario for each of up to nine servers. */
   int MINUTES_FOR_TURNS = 30;
 
   /** The id of the rule, for example {@code WRITE-1}. */
@@ -41,8 +42,8 @@ public @interface Rule {
   boolean alone() default false;
 
   /**
-   * Whether the test checks the faults since the start of the run. It waits until they have lasted
-   * long enough, while other rules run.
+   * Whether the test checks a long-lasting fault that the kit injects at the start of the run. The
+   * test waits until the fault has lasted long enough, while other rules run.
    */
   boolean late() default false;
 

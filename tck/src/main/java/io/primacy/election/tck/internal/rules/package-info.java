@@ -1,6 +1,6 @@
 /**
  * The tests of the rules in {@code docs/vendors/spec.md}: one class per chapter, and one method per
- * rule. Those in {@code store} call the SPI directly, and those in {@code election} run whole
+ * rule. The tests in {@code store} call the SPI directly, and those in {@code election} run whole
  * nodes.
  *
  * <p>Start at {@code Rule}. May use {@code cluster} and {@code timing}.

@@ -18,7 +18,10 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicBoolean;
 
-/** TELL-*: how contenders and observers are notified, and what they may do in a callback. */
+/**
+ * Tests the specification's TELL rules: how contenders and observers are notified, and what they
+ * may do in a callback.
+ */
 public class CallbackRules {
 
   private static final int TURNS = 6;
@@ -82,7 +85,7 @@ public class CallbackRules {
     TestNode b = cluster.startNode("b");
     ExecutorService ended = Executors.newSingleThreadExecutor();
     ended.shutdown();
-    // Throws an exception, like an application that has already stopped its threads.
+    // The callback throws, as it would in an application that has already stopped its threads.
     a.contender().onGranted(leadership -> ended.execute(() -> {}));
 
     a.campaign();
@@ -225,10 +228,12 @@ public class CallbackRules {
 
     cluster.until(
         "the open observer of b sees no leader", () -> last(open).orElseThrow().leader().isEmpty());
-    cluster.settle(); // Each observer has its own thread.
+    // Each observer has its own thread, so a wrong notification could still be on its way.
+    cluster.settle();
     assertEquals(before, closed.size(), "The number of views of the closed observer");
   }
 
+  /** Makes the node's {@code granted} callback block until the returned flag is set. */
   private static AtomicBoolean blockWhenGranted(
       TckCluster cluster, TestNode node, String election) {
     AtomicBoolean release = new AtomicBoolean();

@@ -11,7 +11,7 @@ import io.primacy.election.tck.internal.rules.Rule;
 import java.util.List;
 import java.util.Map;
 
-/** STAND-*: priority, eligibility and withdrawal of candidates. */
+/** Tests the specification's STAND rules: priority, eligibility and withdrawal of candidates. */
 public class CandidateRules {
 
   @Rule("STAND-1")

@@ -23,8 +23,8 @@ import java.util.function.Function;
 import org.junit.jupiter.api.Timeout;
 
 /**
- * HEAL-* and MEND-*: after each fault is repaired, every candidate can become leader. This finds
- * candidates that stopped participating without an error.
+ * Tests the specification's HEAL and MEND rules: after each fault is repaired, every candidate can
+ * become leader. This finds candidates that stopped participating without an error.
  */
 public class HealingRules {
 
@@ -105,6 +105,7 @@ public class HealingRules {
     requireLeaderDuring(cluster, Fault.STOP_ONE_SERVER);
   }
 
+  /** Injects the fault into one server at a time, and requires a leader during each outage. */
   private static void requireLeaderDuring(TckCluster cluster, Fault fault) throws Exception {
     List<TestNode> nodes = cluster.threeCandidates();
     cluster.awaitLeader();
@@ -280,6 +281,7 @@ public class HealingRules {
     cluster.requireEveryCandidateCanLead(nodes);
   }
 
+  /** Injects the fault into all nodes for two leases, then requires that each of them can lead. */
   private static void disturbAll(
       TckCluster cluster, List<TestNode> nodes, Fault fault, Leadership... lasting)
       throws Exception {

@@ -17,7 +17,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
-/** LEAD-*: at most one leader exists, and it remains leader as long as it renews its lease. */
+/**
+ * Tests the specification's LEAD rules: at most one leader exists, and it remains leader as long as
+ * it renews its lease.
+ */
 public class LeadershipRules {
 
   private static final int MANY = 100;

@@ -21,8 +21,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * ORDER-*: directives and requests of operators apply to all nodes. REAP-*: a supervisor closes the
- * session of a process that has ended.
+ * Tests the specification's ORDER rules (directives and requests of operators apply to all nodes)
+ * and REAP rules (a supervisor closes the session of a process that has ended). The node named
+ * "desk" stands for an operator's process, and is never a candidate.
  */
 public class OperatorRules {
 

@@ -14,7 +14,7 @@ import io.primacy.election.tck.internal.cluster.TestNode;
 import io.primacy.election.tck.internal.rules.Rule;
 import java.util.concurrent.atomic.AtomicBoolean;
 
-/** HAND-*: a handover reaches the chosen node or changes nothing. */
+/** Tests the specification's HAND rules: a handover reaches the chosen node or changes nothing. */
 public class PlannedHandoverRules {
 
   @Rule("HAND-1")

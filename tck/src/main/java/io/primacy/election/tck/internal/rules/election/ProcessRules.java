@@ -17,7 +17,10 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 
-/** PROC-*: blocked threads, interrupts, duplicate processes and restarts. */
+/**
+ * Tests the specification's PROC rules: blocked threads, interrupts, duplicate processes and
+ * restarts.
+ */
 public class ProcessRules {
 
   private static final String OTHER = "other";
@@ -103,6 +106,7 @@ public class ProcessRules {
     try {
       twin = cluster.startNode("a");
     } catch (BackendException refusedByTheBackend) {
+      // The specification also allows the backend itself to reject the second process.
       return;
     }
     twin.sendCampaign(TestNode.LEDGER, Candidacy.plain());

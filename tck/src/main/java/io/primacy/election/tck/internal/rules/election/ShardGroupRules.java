@@ -25,8 +25,10 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * SHARD-*: nodes share the shards of a group. Each shard is an election in the history, so the kit
- * also checks that no shard has two owners and that its tokens increase.
+ * Tests the specification's SHARD rules: nodes share the shards of a group. Each shard is an
+ * election whose leaderships the kit records, so the kit also checks that no shard has two owners
+ * and that its tokens increase. The leader of the group, called the planner, writes the plan that
+ * assigns the shards.
  */
 public class ShardGroupRules {
 
@@ -34,14 +36,14 @@ public class ShardGroupRules {
   private static final int SHARDS = 12;
   private static final RecordKey PLAN = new RecordKey("plans", GROUP);
 
-  /** A node and its part in the group. */
+  /** A node and its membership in the group. */
   private record Member(TestNode node, Shards shards) {
 
     int count() {
       return shards.owned().size();
     }
 
-    /** The tokens of all shards that this node owns. */
+    /** Returns the tokens of all shards that this node owns. */
     Map<String, Long> tokens() {
       Map<String, Long> tokens = new HashMap<>();
       for (String shard : shards.owned()) {
@@ -118,6 +120,7 @@ public class ShardGroupRules {
     Member b = join(cluster, "b");
     awaitShares(cluster, a, b);
 
+    // This plan assigns all shards to one node.
     String wrong =
         "primacy/1\nplan epoch=1 shards=%s\nowner %s %s=%s\n"
             .formatted(
@@ -137,6 +140,7 @@ public class ShardGroupRules {
           return written.get() > 0;
         });
 
+    // Wait until the real planner has replaced the wrong plan.
     planner.catchUp(PLAN, written.get() + 1);
     awaitShares(cluster, a, b);
   }

@@ -18,7 +18,10 @@ import io.primacy.election.tck.internal.cluster.TckCluster;
 import io.primacy.election.tck.internal.cluster.TestNode;
 import io.primacy.election.tck.internal.rules.Rule;
 
-/** TOKEN-*: fencing tokens increase, and only one process at a time runs as a node. */
+/**
+ * Tests the specification's TOKEN rules: fencing tokens increase, and only one process at a time
+ * runs as a node.
+ */
 public class TokenRules {
 
   @Rule("TOKEN-1")
@@ -136,7 +139,7 @@ public class TokenRules {
     TestNode a = cluster.startNode("a");
     TestNode b = cluster.startNode("b");
     b.election().observe(view -> {});
-    cluster.pass(cluster.lease()); // Gives a mutant that leads as an observer time to do so.
+    cluster.pass(cluster.lease()); // If a defect lets an observer lead, this gives it time to show.
     a.campaign();
     FencingToken token = cluster.awaitLeader(a).token();
 
@@ -155,6 +158,7 @@ public class TokenRules {
     try {
       twin = cluster.startNode("a");
     } catch (BackendException refusedByTheBackend) {
+      // The specification also allows the backend itself to reject the second process.
       return;
     }
     twin.sendCampaign(TestNode.LEDGER, Candidacy.plain().withEligible(false));
@@ -179,7 +183,7 @@ public class TokenRules {
     TestNode b = cluster.startNode("b");
     a.campaign();
     FencingToken seen = muchLarger(cluster.awaitLeader(a).token());
-    // Like a node that reads the resource's last token before it becomes a candidate.
+    // Node b acts like a node that reads the resource's last token before it becomes a candidate.
     b.raiseAbove(seen);
     b.campaign();
     a.withdraw();
@@ -187,7 +191,7 @@ public class TokenRules {
     requireLarger(first.token(), seen);
 
     FencingToken seenSince = muchLarger(first.token());
-    b.raiseAbove(seenSince); // Like a leader whose token was rejected by the resource.
+    b.raiseAbove(seenSince); // Node b acts like a leader whose token was rejected by the resource.
 
     cluster.until("the leader stops", () -> !first.isHeld());
     FencingToken second = cluster.awaitLeader(b).token();
