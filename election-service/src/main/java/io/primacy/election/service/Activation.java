@@ -19,7 +19,7 @@ public final class Activation {
   private final BiConsumer<Activation, Throwable> onFailure;
   private final CompletableFuture<EndReason> cancelled = new CompletableFuture<>();
   private volatile long cancelledAt; // Nanoseconds. Written before cancelled completes.
-  private boolean hasFailed; // Guarded by cancelled, as the next one.
+  private boolean hasFailed; // This field and the next are guarded by cancelled.
   private @Nullable Throwable unreported;
 
   Activation(Leadership leadership, BiConsumer<Activation, Throwable> onFailure) {
@@ -27,24 +27,24 @@ public final class Activation {
     this.leadership = leadership;
   }
 
-  /** The election that was won. */
+  /** Returns the name of the election that was won. */
   public String election() {
     return leadership.election();
   }
 
-  /** The fencing token of the leadership. */
+  /** Returns the fencing token of the leadership. */
   public FencingToken token() {
     return leadership.token();
   }
 
-  /** The leadership. Check it before every action that only the leader may do. */
+  /** Returns the leadership. Check it before every action that only the leader may do. */
   public Leadership leadership() {
     return leadership;
   }
 
   /**
-   * Whether the components must stop, because this node was asked to hand over or no longer leads.
-   * Once true, it stays true. A component that is still starting must then abort.
+   * Returns whether the components must stop, because this node was asked to hand over or no longer
+   * leads. Once true, it stays true. A component that is still starting must then abort.
    */
   public boolean isCancelled() {
     return cancelled.isDone() || !leadership.isHeld();
@@ -54,17 +54,18 @@ public final class Activation {
    * Reports that a component has died, for example because its thread caught an exception. This has
    * the same effect as an exception from {@link Component#start}: all components that have started
    * are stopped, including the dead one, and another node takes over. If there is none, this node
-   * starts again after a pause.
+   * starts again after a delay.
    *
    * <p>Only the first call counts. After the activation {@linkplain #isCancelled was cancelled},
    * the cause is only logged, so a late call cannot affect a later leadership. The call also counts
-   * if memory has run out, and then takes effect once there is some again.
+   * if memory has run out, and then takes effect once memory is available again.
    *
-   * @param cause is logged; operators also see the first line of its message, and of its root
-   *     cause's
+   * @param cause the failure, which is logged; operators also see the first line of its message,
+   *     and of its root cause's message
    */
   public void fail(Throwable cause) {
-    if (cause == null) { // The argument of requireNonNull needs memory when it is first used.
+    // Avoids requireNonNull, whose message string needs memory when it is first used.
+    if (cause == null) {
       throw new NullPointerException("cause");
     }
     synchronized (cancelled) {
@@ -86,7 +87,9 @@ public final class Activation {
     try {
       onFailure.accept(this, cause);
     } catch (VirtualMachineError e) {
-      swapUnreported(cause); // No waiting here, because the caller may hold the memory.
+      // Leave the retry to the next periodic call. Waiting for memory here might never end, because
+      // the caller may be holding it.
+      swapUnreported(cause);
     }
   }
 
@@ -98,7 +101,7 @@ public final class Activation {
     }
   }
 
-  /** Why the leadership ends, if it does. */
+  /** Returns why this activation was cancelled, or empty if it was not. */
   Optional<EndReason> reason() {
     return Optional.ofNullable(cancelled.getNow(null));
   }
@@ -110,7 +113,7 @@ public final class Activation {
     }
   }
 
-  /** The time since the cancellation; zero if there was none. */
+  /** Returns the time since the cancellation; zero if there was none. */
   Duration sinceCancelled() {
     return cancelled.isDone() ? Duration.ofNanos(System.nanoTime() - cancelledAt) : Duration.ZERO;
   }

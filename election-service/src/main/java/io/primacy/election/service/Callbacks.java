@@ -4,15 +4,18 @@ import io.primacy.election.internal.LogWriter;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 
-/** Calls the listeners and extensions of the application, and contains their failures. */
+/** Calls the listeners and extensions of the application, and isolates their failures. */
 final class Callbacks {
 
-  /* Applications may have configured this logger name. */
+  /* The logger is named after Lifecycle, because applications may have configured that name. */
   private static final Logger LOG = System.getLogger("io.primacy.election.service.Lifecycle");
 
   private Callbacks() {}
 
-  /** An exception in application code must not prevent components from being stopped. */
+  /**
+   * Runs the call and only logs what it throws, because an exception in application code must not
+   * prevent components from being stopped.
+   */
   static void runSafely(LogWriter log, Runnable call) {
     try {
       call.run();

@@ -40,6 +40,7 @@ public final class CandidacySettings {
   private static final List<String> RESERVED_ATTRIBUTES =
       List.of(CandidacyController.BOOST_ATTRIBUTE, CandidacyController.HEALTH_ATTRIBUTE);
 
+  /** A candidacy holds 16 attributes, of which two are reserved. */
   private static final int MAX_ATTRIBUTES = 14;
 
   private CandidacySettings() {}

@@ -11,11 +11,11 @@ import io.primacy.election.EndReason;
  * has returned.
  *
  * <p>{@link #stop} is called once for each {@link #start} that returned. If {@code start} throws,
- * it must clean up itself. If the component dies later, it calls {@link Activation#fail}.
+ * it must clean up after itself. If the component dies later, it calls {@link Activation#fail}.
  */
 public interface Component {
 
-  /** The name for logs and errors: one word, unique within the election. */
+  /** Returns the name for logs and errors: one word, unique within the election. */
   String name();
 
   /**
@@ -24,8 +24,8 @@ public interface Component {
    * interrupted must check {@link Activation#isCancelled}.
    *
    * @param activation the leadership; pass its fencing token to every resource that checks it
-   * @throws Exception ends the leadership: the other components stop, another node can lead, and
-   *     this node becomes a candidate again after a pause
+   * @throws Exception if the component cannot start. This ends the leadership: the other components
+   *     stop, another node can lead, and this node becomes a candidate again after a delay
    */
   void start(Activation activation) throws Exception;
 
@@ -36,7 +36,8 @@ public interface Component {
    * lead: release all resources and abandon unfinished work. If an orderly end has run out of time
    * before this call, the reason is {@link EndReason#LEASE_EXPIRED}.
    *
-   * @throws Exception is logged; the component counts as stopped
+   * @throws Exception if stopping fails. The exception is logged, and the component counts as
+   *     stopped
    */
   void stop(Activation activation, EndReason reason) throws Exception;
 }

@@ -41,9 +41,9 @@ final class ComponentCall {
   }
 
   /**
-   * Waits until the call returns.
+   * Waits uninterruptibly until the call returns or the timeout expires.
    *
-   * @param unless ends the wait as well
+   * @param unless ends the wait early when it completes
    * @return whether the call has returned
    */
   boolean await(Duration limit, CompletableFuture<?> unless) {
@@ -59,7 +59,7 @@ final class ComponentCall {
           interrupted = true; // Keeps waiting. The flag is restored below.
         } catch (TimeoutException | ExecutionException e) {
           return result.isDone();
-        } catch (OutOfMemoryError e) { // Giving up would lose track of the call.
+        } catch (OutOfMemoryError e) { // Retry, because throwing would lose track of the call.
           if (result.isDone() || unless.isDone() || until - System.nanoTime() <= 0) {
             return result.isDone();
           }
@@ -81,7 +81,7 @@ final class ComponentCall {
     thread.interrupt();
   }
 
-  /** The exception of the call, if it has returned with one. */
+  /** Returns what the call has thrown, or empty if it succeeded or is still running. */
   Optional<Throwable> thrown() {
     return Optional.ofNullable(result.getNow(null));
   }
@@ -99,7 +99,7 @@ final class ComponentCall {
     }
   }
 
-  /** The thread's top stack frames outside the JDK, for the log. */
+  /** Returns the thread's top stack frames outside the JDK, for the log. */
   String where() {
     return Arrays.stream(thread.getStackTrace())
         .filter(frame -> !"java.base".equals(frame.getModuleName()))

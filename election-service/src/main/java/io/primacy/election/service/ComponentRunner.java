@@ -21,8 +21,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Starts components in order and stops them in the reverse order, each within a limit. A call that
- * does not return is interrupted, then abandoned and reported; no component starts until it has
- * returned.
+ * does not return is interrupted, then abandoned and reported as stuck; no component starts until
+ * it has returned.
  *
  * <p>If the process halts because of such a call ({@link WhenStuck#HALT}), all components together
  * must stop before the drain limit expires, or before the lease of a lost leadership does.
@@ -40,12 +40,14 @@ final class ComponentRunner implements LeaderWork {
   private final LogWriter log;
   private final ThreadFactory threads;
 
-  // Needs no lock: calls never overlap.
+  // The running components, latest first. Needs no lock, because calls never overlap.
   private final ArrayDeque<Component> started = new ArrayDeque<>();
-  private @Nullable ComponentCall stopping; // Of the first of them, once it has been called.
-  // Logged after the stop, or with a stuck component, because each line can delay a halt.
+  // The call that is stopping the first of these, kept so that a retry does not stop it twice.
+  private @Nullable ComponentCall stopping;
+  // Warnings about interrupted stops. Each log line can delay a halt, so they are logged together
+  // at the end, or with the report of a stuck component.
   private final List<String> interrupts = new ArrayList<>();
-  // Tokens by component name.
+  // For each stuck component, the token of the leadership in which it got stuck.
   private final Map<String, Long> stuck = new ConcurrentSkipListMap<>();
 
   ComponentRunner(
@@ -188,7 +190,7 @@ final class ComponentRunner implements LeaderWork {
             "no thread can be created to stop " + component.name() + " in " + activation,
             timeLeft(activation));
       }
-      // Without a thread, only the drain limit bounds the call.
+      // Stop the component on this thread. Only the drain limit then bounds the call.
       stopHere(component, activation, reason);
       return;
     }
@@ -210,7 +212,7 @@ final class ComponentRunner implements LeaderWork {
     call.thrown().ifPresent(thrown -> warn(component, activation, thrown));
   }
 
-  /** The setting that has ended the time for a stop; see {@link #stopLimit}. */
+  /** Describes the setting that limited the time for a stop; see {@link #stopLimit}. */
   private String stopSetting(Duration limit, boolean leaseEnds, Activation activation) {
     Duration each = settings.get().stopLimit();
     if (leaseEnds) {
@@ -232,7 +234,10 @@ final class ComponentRunner implements LeaderWork {
         .orElseGet(() -> setting("lifecycle." + call + "-limit", value));
   }
 
-  /* The starter's component speaks for the application's own components too. */
+  /*
+   * Returns where the user sets the limits, if a component says so. The Spring Boot starter's
+   * component does, and its answer also applies to the application's own components.
+   */
   private Optional<String> sourceOfLimits() {
     return components.stream()
         .filter(TimeLimited.class::isInstance)
@@ -256,7 +261,10 @@ final class ComponentRunner implements LeaderWork {
     return all;
   }
 
-  /* An orderly reason invites a component to finish its work, for which it may be too late. */
+  /*
+   * Replaces an orderly reason once the leadership is no longer held, because that reason would
+   * tell the component that it may still finish its work.
+   */
   private static EndReason reasonNow(Activation activation, EndReason first) {
     return first.isOrderly() && !activation.leadership().isHeld() ? EndReason.LEASE_EXPIRED : first;
   }
@@ -266,9 +274,9 @@ final class ComponentRunner implements LeaderWork {
   }
 
   /*
-   * With HALT, all components share nine tenths of the drain limit, because another node takes over
-   * when it expires. After a sudden loss of leadership, they share only the safety margin that
-   * other nodes add to the lease.
+   * Returns how long the next component may take to stop. With HALT, all components share nine
+   * tenths of the drain limit, because another node takes over when it expires. After a sudden loss
+   * of leadership, they share only the safety margin that other nodes add to the lease.
    */
   private Duration stopLimit(Activation activation) {
     Duration each = settings.get().stopLimit();
@@ -280,7 +288,7 @@ final class ComponentRunner implements LeaderWork {
     return left.isNegative() ? Duration.ZERO : left.compareTo(each) < 0 ? left : each;
   }
 
-  /* Until the lease or the drain limit expires, and another node may take over. */
+  /* Returns the time until the lease or the drain limit expires, and another node may take over. */
   private Duration timeLeft(Activation activation) {
     Duration lease = activation.leadership().remaining();
     Duration drain = timing.drainLimit().minus(activation.sinceCancelled());
@@ -296,8 +304,8 @@ final class ComponentRunner implements LeaderWork {
   }
 
   /*
-   * Waits for a call. With HALT, the wait also ends just before the lease expires, as it will if
-   * the store is unreachable.
+   * Waits for a call, and returns whether it has returned. With HALT, the wait also ends just
+   * before the lease expires, as it will if the store is unreachable.
    */
   private boolean returns(ComponentCall call, Duration limit, Activation activation) {
     if (!mustHalt() || wasLost(activation)) {
@@ -356,7 +364,7 @@ final class ComponentRunner implements LeaderWork {
       String message = component.name() + " threw an exception while stopping in " + activation;
       log.write(() -> LOG.log(Level.WARNING, message, thrown));
     } catch (OutOfMemoryError e) {
-      // Passing it on would stop the component a second time.
+      // Drop the warning. Throwing would cause a retry, which could stop the component twice.
     }
   }
 

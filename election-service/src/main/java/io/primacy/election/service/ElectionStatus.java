@@ -25,7 +25,7 @@ public record ElectionStatus(
     requireNonNull(view, "view");
   }
 
-  /** Whether this node leads and its components have started for the same fencing token. */
+  /** Returns whether this node leads and its components have started for the same fencing token. */
   public boolean isActive() {
     return state.phase() == LifecycleState.Phase.ACTIVE
         && held.isPresent()

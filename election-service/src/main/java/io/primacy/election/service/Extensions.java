@@ -15,7 +15,7 @@ final class Extensions {
 
   private static final Logger LOG = System.getLogger(Extensions.class.getName());
 
-  /* Callbacks must return quickly. One that hangs must not prevent the shutdown. */
+  /* How long close() waits for running callbacks. One that hangs must not prevent the shutdown. */
   private static final Duration CLOSE_LIMIT = Duration.ofSeconds(5);
 
   private final List<NodeExtension> all;
@@ -38,7 +38,10 @@ final class Extensions {
     return wrapped;
   }
 
-  /** An exception in one extension affects neither the others nor the caller. */
+  /**
+   * Reports a change to each extension. An exception in one extension affects neither the others
+   * nor the caller.
+   */
   void report(Consumer<NodeExtension> change) {
     for (NodeExtension extension : all) {
       if (begin()) {
@@ -68,6 +71,7 @@ final class Extensions {
     all.forEach(extension -> Callbacks.runSafely(log, extension::close));
   }
 
+  /** Blocks new callbacks, and returns whether those on other threads have ended in time. */
   private synchronized boolean stopReporting() {
     closed = true;
     long deadline = System.nanoTime() + CLOSE_LIMIT.toNanos();

@@ -11,10 +11,10 @@ interface Halt {
   /** The exit code if a component does not stop. */
   int EXIT_CODE = 76;
 
-  /** How long the halt waits for its log message, if the leadership is ending. */
+  /** The time allowed for the last log message even if the leadership has no time left. */
   long SHORTEST_WAIT_MILLIS = 100;
 
-  /** How long it waits at most, because the failover is delayed meanwhile. */
+  /** The longest time allowed for the last log message, since waiting delays the failover. */
   long LONGEST_WAIT_MILLIS = 5_000;
 
   /**
@@ -24,7 +24,10 @@ interface Halt {
    */
   void now(String why, Duration timeLeft);
 
-  /** On a busy machine, the log needs time. It gets half of what is left. */
+  /**
+   * Returns how long to wait for the last log message, which can be slow on a busy machine: half of
+   * the time left, within the bounds above.
+   */
   static long waitMillis(Duration timeLeft) {
     return Math.max(SHORTEST_WAIT_MILLIS, Math.min(timeLeft.toMillis() / 2, LONGEST_WAIT_MILLIS));
   }
@@ -46,7 +49,8 @@ interface Halt {
                 System.err.flush();
               });
       report.start();
-      report.join(waitMillis(timeLeft)); // Logging blocks if nobody reads the output.
+      // The wait is bounded, because logging blocks if nobody reads the output.
+      report.join(waitMillis(timeLeft));
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     } finally {

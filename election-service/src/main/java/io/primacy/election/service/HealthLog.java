@@ -12,7 +12,10 @@ final class HealthLog {
 
   private static final Logger LOG = System.getLogger(HealthLog.class.getName());
 
-  /* A standalone node prints events instead of the lines of LOG, but a new reason has no event. */
+  /*
+   * A changed reason has its own logger. A standalone node suppresses LOG and prints events
+   * instead, but there is no event for a changed reason.
+   */
   private static final Logger REASONS = System.getLogger(PublishedReason.class.getName());
 
   private final Supplier<String> node;
@@ -27,7 +30,7 @@ final class HealthLog {
 
   void failed(String check, String reason) {
     if (started.add(check)) {
-      return; // Each check is reported as unhealthy before it first runs.
+      return; // Skip the first report: every check is reported as unhealthy before it has run.
     }
     failing.add(check);
     log(LOG, Level.WARNING, check, "failed, so the node may not lead: " + reason);

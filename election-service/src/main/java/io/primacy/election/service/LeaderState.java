@@ -35,13 +35,13 @@ public enum LeaderState {
     this.leads = leads;
   }
 
-  /** Whether there is a leader, or one is just taking over. */
+  /** Returns whether there is a leader, or one is just taking over. */
   public boolean leads() {
     return leads;
   }
 
   /**
-   * Decides from an election record and the session record of its leader.
+   * Derives the state from an election record and the session record of its leader.
    *
    * @param session the leader's session; if empty, the election record alone decides
    * @param wallMillis the present time, on the clock of {@link NodeView#renewedAt}

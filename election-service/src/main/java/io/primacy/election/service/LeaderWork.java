@@ -3,27 +3,31 @@ package io.primacy.election.service;
 import io.primacy.election.EndReason;
 import io.primacy.election.internal.ReportingContender;
 
-/** The work of a leader. Called by one thread at a time. */
+/**
+ * What a {@link Lifecycle} starts and stops with the leadership: either a list of components or the
+ * application's own contender. Called by one thread at a time.
+ */
 interface LeaderWork {
 
   /** Receives the progress of the work, on any thread. */
   interface Reports {
 
-    /** The current step changed. */
+    /** Reports the step that the work is beginning, for display. */
     void doing(String what);
 
-    /** A component did not return in time. */
+    /** Reports that a component did not return in time. */
     void stuck(String component, String what);
 
-    /** A component that was stuck has returned. */
+    /** Reports that a component that was stuck has returned. */
     void freed(String component);
   }
 
   /**
-   * Starts everything, unless the activation is cancelled before.
+   * Starts everything, unless the activation is cancelled first.
    *
    * @return a description of what was started
-   * @throws Exception if something cannot be started; {@link #stop} still stops the rest
+   * @throws Exception if something cannot be started; {@link #stop} is still called, to stop what
+   *     did start
    */
   String start(Activation activation, Reports reports) throws Exception;
 

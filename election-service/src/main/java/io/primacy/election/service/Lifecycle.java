@@ -41,11 +41,15 @@ final class Lifecycle implements Contender, ElectionObserver {
   private final StateBoard board;
   private final LogWriter log;
 
-  /* Allocated at the start, because memory may have run out by the stop. */
+  /*
+   * What is needed to stop the work of one leadership. It is allocated when the work starts,
+   * because memory may have run out by the time it stops.
+   */
   private record Term(Activation activation, LeaderWork.Reports reports) {}
 
   private volatile @Nullable Term term; // Written by granted.
-  private volatile @Nullable Throwable logged; // Likewise.
+  // The exception from the last start, if it was logged here. Written by granted.
+  private volatile @Nullable Throwable logged;
 
   Lifecycle(Elections elections, String election, LeaderWork work, InstantSource clock) {
     this.elections = requireNonNull(elections, "elections");
@@ -58,9 +62,9 @@ final class Lifecycle implements Contender, ElectionObserver {
   }
 
   /**
-   * The lifecycle of components.
+   * Creates the lifecycle of a list of components.
    *
-   * @param components in the order in which they are started
+   * @param components the components, in the order in which they are started
    * @param settings the limits, read at each call of a component
    * @throws IllegalArgumentException if two components have the same name
    */
@@ -94,25 +98,27 @@ final class Lifecycle implements Contender, ElectionObserver {
     return new Lifecycle(elections, election, work, InstantSource.system());
   }
 
-  /** The lifecycle of a contender that does the work itself. */
+  /** Creates the lifecycle of a contender that does the work itself. */
   static Lifecycle of(Elections elections, String election, Contender contender) {
     return new Lifecycle(elections, election, new ContenderWork(contender), InstantSource.system());
   }
 
   /**
-   * The current state. Checks the lease at the call: if the leadership is over, the phase is {@link
-   * LifecycleState.Phase#PASSIVE} even before any other method reported the end.
+   * Returns the current state. Checks the lease on each call: if the leadership is over, the phase
+   * is {@link LifecycleState.Phase#PASSIVE} even before any other method reported the end.
    */
   LifecycleState state() {
     return board.state();
   }
 
-  /** Reports every later change of state. */
+  /** Adds a listener for all later changes of state. */
   void onChange(LifecycleListener listener) {
     board.onChange(listener);
   }
 
-  /** Catches up on what no view of the election reports: a failure, or the end of the session. */
+  /**
+   * Polls for changes that no view of the election reports: a failure, or the end of the session.
+   */
   void refresh() {
     Term latest = term;
     if (latest != null) {
@@ -159,8 +165,8 @@ final class Lifecycle implements Contender, ElectionObserver {
   }
 
   /**
-   * Lets the election see, through the wrappers of extensions, which failure has been logged here,
-   * and which limits the work has.
+   * Wraps the contender so that the election can ask which failure was logged here, and which
+   * limits the work has. The wrappers that extensions add would otherwise hide this information.
    */
   Contender reporting(Contender wrapped) {
     return new ReportingContender() {
@@ -216,7 +222,8 @@ final class Lifecycle implements Contender, ElectionObserver {
 
   @Override
   public void revoked(Leadership leadership, EndReason reason) throws Exception {
-    Term ends = requireNonNull(term); // Even a message would need memory.
+    // There is no message, because even that would need memory, which may have run out.
+    Term ends = requireNonNull(term);
     try {
       end(ends.activation(), reason);
     } finally {
@@ -243,7 +250,7 @@ final class Lifecycle implements Contender, ElectionObserver {
     ends.cancel(reason);
   }
 
-  /** The reason as text, for example "lease expired". */
+  /** Returns the reason as text, for example "lease expired". */
   private static String words(EndReason reason) {
     return reason.name().toLowerCase(Locale.ROOT).replace('_', ' ');
   }

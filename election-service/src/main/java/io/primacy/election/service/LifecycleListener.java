@@ -1,18 +1,20 @@
 package io.primacy.election.service;
 
-/** Receives the changes of state. */
+/** Receives the state changes of a {@link Lifecycle}. */
 @FunctionalInterface
 interface LifecycleListener {
 
   /**
-   * The state changed. Called in order, one change at a time, on the thread that made the change;
-   * must return quickly and must not throw. An exception is only logged.
+   * Called when the state has changed. Calls are made in order, one change at a time, on the thread
+   * that made the change. They must return quickly and must not throw. An exception is only logged.
    */
   void changed(String election, LifecycleState before, LifecycleState now);
 
-  /** A component did not return in time. Nothing can start before it is {@link #freed}. */
+  /**
+   * Called when a component did not return in time. Nothing can start before it is {@link #freed}.
+   */
   default void stuck(String component, String what) {}
 
-  /** A component that was stuck has returned. */
+  /** Called when a component that was stuck has returned. */
   default void freed(String component) {}
 }

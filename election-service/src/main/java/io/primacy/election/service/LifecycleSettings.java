@@ -18,7 +18,10 @@ public record LifecycleSettings(Duration startLimit, Duration stopLimit, WhenStu
 
   /** What happens if a component does not stop in time. */
   public enum WhenStuck {
-    /** It is reported, and this node does not lead the election again until it has stopped. */
+    /**
+     * The component is reported, and this node does not lead the election again until the component
+     * has stopped.
+     */
     REPORT,
     /**
      * The process halts immediately, without closing anything, before another node can take over.
@@ -70,7 +73,10 @@ public record LifecycleSettings(Duration startLimit, Duration stopLimit, WhenStu
     }
   }
 
-  /** One minute to start, the drain limit to stop, and {@link WhenStuck#REPORT}. */
+  /**
+   * Returns the defaults: one minute to start, the drain limit to stop, and {@link
+   * WhenStuck#REPORT}.
+   */
   public static LifecycleSettings defaults(Duration drainLimit) {
     return new LifecycleSettings(Duration.ofMinutes(1), drainLimit, WhenStuck.REPORT);
   }

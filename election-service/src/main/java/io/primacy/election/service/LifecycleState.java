@@ -44,7 +44,7 @@ public record LifecycleState(Phase phase, OptionalLong token, Instant since, Str
     /** A component did not start, has died, or does not stop. */
     FAILED;
 
-    /** The name in JSON and in metrics. */
+    /** Returns the name of this phase in JSON and in metrics. */
     public String word() {
       return name().toLowerCase(Locale.ROOT);
     }

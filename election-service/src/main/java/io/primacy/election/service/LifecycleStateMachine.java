@@ -81,12 +81,13 @@ record LifecycleStateMachine(
     if (input instanceof Input.Started) {
       return with(true, true, false, false);
     }
+    // The input is Asked or StartFailed. In both cases the components begin to stop.
     return with(true, started, true, input instanceof Input.StartFailed);
   }
 
   /*
-   * The FAILED phase lasts until the store has shown first that this node is backing off, and then
-   * that it may lead again.
+   * Applies a view of the election, unless it predates the last leadership. The FAILED phase lasts
+   * until the store has shown first that this node is backing off, and then that it may lead again.
    */
   private LifecycleStateMachine seen(Input.Seen seen) {
     if (seen.token() < token) {
@@ -151,7 +152,8 @@ record LifecycleStateMachine(
     /**
      * The store returned a new view of the election.
      *
-     * @param token the fencing token in that view
+     * @param token the fencing token in that view, or {@code Long.MAX_VALUE} if there is none, so
+     *     that the input is never ignored as outdated
      */
     record Seen(long token, Outlook outlook, String reason) implements Input {}
 

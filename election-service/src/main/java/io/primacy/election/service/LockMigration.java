@@ -33,10 +33,11 @@ import org.jspecify.annotations.Nullable;
  * Migrates from another lock to Primacy without a split brain. Use it for one release of the
  * application, between the last release with the old lock and the first with Primacy alone.
  *
- * <p>This release works only while it holds the old lock and also leads in Primacy. So it never
- * works at the same time as the release before or after it, and you can roll all three forward and
- * back node by node. It is a candidate only while it holds the old lock. Otherwise one node could
- * hold the old lock while another one leads, and neither would work.
+ * <p>That intermediate release does its work only while it holds the old lock and also leads in
+ * Primacy. So it never works at the same time as the release before or after it, and you can roll
+ * all three releases forward and back node by node. A node is a candidate only while it holds the
+ * old lock. Otherwise one node could hold the old lock while another one leads, and neither would
+ * work.
  *
  * <p>To stop a node, close this object before the old lock is released. The guide is
  * docs/develop/migration.md.
@@ -103,10 +104,10 @@ public final class LockMigration implements AutoCloseable {
   /**
    * Makes this node a candidate whenever it holds the old lock.
    *
-   * @param contender works while this node holds both. If the old lock is lost, {@link
-   *     Leadership#isHeld} is false, and {@code revoked} follows with {@link EndReason#WITHDRAWN}
-   *     after the next check of the old lock, which is due within 100 ms
-   * @param oldLock as above
+   * @param contender works while this node holds both the old lock and the leadership. If the old
+   *     lock is lost, {@link Leadership#isHeld} is false, and {@code revoked} follows with {@link
+   *     EndReason#WITHDRAWN} after the next check of the old lock, which is due within 100 ms
+   * @param oldLock as for {@link #start(Elections, String, Candidacy, BooleanSupplier)}
    */
   public static LockMigration start(
       Elections elections,
@@ -130,7 +131,7 @@ public final class LockMigration implements AutoCloseable {
     return migration;
   }
 
-  /** Whether this node holds the old lock and leads. Check this before each action. */
+  /** Returns whether this node holds the old lock and leads. Check this before each action. */
   public boolean isHeld() {
     BothLocks current = leadership;
     return current != null && current.isHeld();
@@ -176,7 +177,8 @@ public final class LockMigration implements AutoCloseable {
   }
 
   /**
-   * The contender may still be stopping after the elections were closed or the session was lost.
+   * Runs the action on the loop once the contender has stopped. It may still be stopping after the
+   * elections were closed or the session was lost.
    */
   private void whenWorkStopped(Runnable then) {
     BothLocks last = leadership;
@@ -209,7 +211,8 @@ public final class LockMigration implements AutoCloseable {
 
   private void campaignOrWithdraw() {
     BothLocks current = leadership;
-    boolean lost = current != null && current.lost; // The old lock may have been reacquired since.
+    // A leadership that has lost the old lock must end, even if the lock was reacquired since.
+    boolean lost = current != null && current.lost;
     boolean wanted = oldLockHeld && !lost && !isClosing;
     if (isCandidate && !wanted) {
       withdraw();
@@ -223,8 +226,8 @@ public final class LockMigration implements AutoCloseable {
       election.campaign(candidacy, work);
       isCandidate = true;
       isRefused = false;
-      // The election has another contender, which this class must not withdraw.
     } catch (IllegalStateException e) {
+      // The election has another contender, which this class must not withdraw.
       if (!isRefused) {
         isRefused = true;
         LOG.log(Level.ERROR, "This node holds the old lock, but does not work. " + e.getMessage());

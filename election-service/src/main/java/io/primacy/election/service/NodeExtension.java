@@ -3,7 +3,8 @@ package io.primacy.election.service;
 import io.primacy.election.Contender;
 
 /**
- * Observes an {@link ElectionService}, for example metrics, an event log or an HTTP port.
+ * Observes an {@link ElectionService}, for example to provide metrics, an event log or an HTTP
+ * port.
  *
  * <p>The methods that report a change must return quickly and must not throw: they run on the
  * threads that react to the change.
@@ -14,7 +15,7 @@ public interface NodeExtension extends AutoCloseable {
    * Opens what the extension needs. Called before this node becomes a candidate. If it throws, the
    * service does not start.
    *
-   * @param node the state of this node from now on
+   * @param node a live view of the state of this node
    */
   default void open(NodeStatus node) {}
 
@@ -27,19 +28,22 @@ public interface NodeExtension extends AutoCloseable {
     return contender;
   }
 
-  /** The lifecycle of an election reached another phase. Called in order for each election. */
+  /**
+   * Reports that the lifecycle of an election has reached another phase. Called in order for each
+   * election.
+   */
   default void phaseChanged(String election, LifecycleState before, LifecycleState now) {}
 
   /**
-   * A health check or the database changed whether this node may lead. Each is first reported as
-   * unhealthy at startup, before it has a result.
+   * Reports that a health check or the database has changed whether this node may lead. Each is
+   * first reported as unhealthy at startup, before it has a result.
    *
    * @param reason why the check failed; empty if it passed
    */
   default void healthChanged(String check, boolean healthy, String reason) {}
 
   /**
-   * The writable database server became local to this node, or stopped being so.
+   * Reports that the writable database server became local to this node, or stopped being so.
    *
    * @param boost what is added to the priority of this node now
    */

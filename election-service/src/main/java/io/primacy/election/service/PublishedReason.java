@@ -5,25 +5,32 @@ import java.util.Optional;
 
 /**
  * The reason that the store and the log show for a failing check, and when another may replace it.
- * Each replacement costs a write in every election, so the pause between them doubles up to a
- * limit.
+ * Each replacement costs a write in every election, so the minimum interval between replacements
+ * doubles up to a limit.
  *
- * @param at when it was published, in monotonic nanoseconds
- * @param pause how long it stays at least, if only its numbers change
+ * @param at when the text was published, in monotonic nanoseconds
+ * @param pause how long the text stays at least if only the numbers in it change; a change of
+ *     wording can replace it sooner
  */
 record PublishedReason(String text, long at, Duration pause) {
 
   private static final Duration FIRST_PAUSE = Duration.ofSeconds(5);
   private static final Duration MAX_PAUSE_FOR_WORDS = Duration.ofMinutes(1);
 
-  /* Durations and sizes differ in every result. But a number can also be news, such as an HTTP status. */
+  /*
+   * A change in numbers alone waits longer, because durations and sizes differ in every result. It
+   * is still published eventually, because a number such as an HTTP status can matter.
+   */
   private static final Duration MAX_PAUSE_FOR_NUMBERS = Duration.ofMinutes(5);
 
   static PublishedReason first(String text, long now) {
     return new PublishedReason(text, now, FIRST_PAUSE);
   }
 
-  /** What to publish after another failure; empty if the reason is the same, or it is too early. */
+  /**
+   * Returns what to publish after another failure; empty if the reason is the same, or it is too
+   * early.
+   */
   Optional<PublishedReason> next(String current, long now) {
     boolean hasSameWords = withoutNumbers(current).equals(withoutNumbers(text));
     Duration wait = hasSameWords ? pause : min(pause, MAX_PAUSE_FOR_WORDS);

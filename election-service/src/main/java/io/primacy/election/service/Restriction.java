@@ -24,7 +24,7 @@ final class Restriction {
                     + " --reason maintenance-done'");
   }
 
-  /** A drain, or a pause that keeps this node from taking over. */
+  /** Describes the node's drain, or else a pause that keeps the node from taking over. */
   static Optional<String> of(ElectionView view, String node, long wallMillis) {
     boolean leads = view.leader().filter(leader -> leader.node().equals(node)).isPresent();
     Optional<Directive> pause = new Succession(view, Map.of(), wallMillis).pause(node);

@@ -51,7 +51,9 @@ public final class ServiceConfig {
   private static final Logger LOG = System.getLogger(ServiceConfig.class.getName());
 
   private final ServiceConfigReader.Result read;
-  private final Map<String, Candidacy> withHidden; // Also those behind a byte-order mark.
+
+  /** The candidacies, including any whose key is hidden by a byte-order mark at its start. */
+  private final Map<String, Candidacy> withHidden;
 
   private ServiceConfig(Map<?, ?> settings, @Nullable ElectionProvider store) {
     ByteOrderMark given = new ByteOrderMark(settings);
@@ -87,8 +89,8 @@ public final class ServiceConfig {
 
   /**
    * Reads the settings as {@link #parse(Map)} does, with a store that replaces the configured one.
-   * The kit's simulated store also replaces {@code move-from}, so that a test contacts no real
-   * store.
+   * The compatibility kit's simulated store also replaces {@code move-from}, so that a test
+   * contacts no real store.
    */
   public static ServiceConfig parse(Map<?, ?> settings, ElectionProvider store) {
     return new ServiceConfig(settings, requireNonNull(store, "store"));
@@ -114,8 +116,9 @@ public final class ServiceConfig {
   }
 
   /**
-   * The valid names in {@code primacy.elections}, without checking the other settings. A dependency
-   * injector can bind these, so that a wrong priority does not also look like a missing election.
+   * Returns the valid names in {@code primacy.elections}, without checking the other settings. A
+   * dependency injector can bind these, so that a wrong priority does not also look like a missing
+   * election.
    *
    * @throws ConfigurationException if a value is null, or is set twice
    */
@@ -124,18 +127,21 @@ public final class ServiceConfig {
         new ServiceConfigReader(new ByteOrderMark(settings).all()).uncheckedCandidacies().keySet());
   }
 
-  /** The node, namespace, store and timing, for {@link Elections#open}. */
+  /** Returns the node, namespace, store and timing, for {@link Elections#open}. */
   public ElectionsConfig elections() {
     return read.elections();
   }
 
-  /** The candidacies by election, in the configured order. A witness or an observer has none. */
+  /**
+   * Returns the candidacies by election, in the configured order. A witness or an observer has
+   * none.
+   */
   public Map<String, Candidacy> candidacies() {
     return read.candidacies();
   }
 
   /**
-   * The candidacy in one election.
+   * Returns the candidacy in one election.
    *
    * @throws ConfigurationException if {@code primacy.elections} does not list it
    */
@@ -150,7 +156,10 @@ public final class ServiceConfig {
     return candidacy;
   }
 
-  /** The candidacy in an election without which the application cannot start. */
+  /**
+   * Returns the candidacy in an election without which the application cannot start, even if a
+   * byte-order mark hides its key. Returns null if there is none.
+   */
   @Nullable Candidacy needed(String election) {
     return candidacies().getOrDefault(election, withHidden.get(election));
   }
@@ -163,7 +172,10 @@ public final class ServiceConfig {
     return read.database();
   }
 
-  /** The configured limits. A stop limit that was the drain limit follows a change of that. */
+  /**
+   * Returns the configured limits. A stop limit that equals the configured drain limit is replaced
+   * by the given drain limit, which the application may have changed in code.
+   */
   Optional<LifecycleSettings> lifecycle(Duration drainLimit) {
     return read.lifecycle()
         .map(

@@ -19,7 +19,7 @@ public enum SessionState {
   ENDED;
 
   /**
-   * Decides from a session record.
+   * Derives the state from a session record.
    *
    * @param incarnation the session that the election names
    * @param wallMillis the present time, on the clock of {@link NodeView#renewedAt}

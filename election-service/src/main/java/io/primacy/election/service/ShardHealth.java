@@ -8,8 +8,9 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * Publishes the failed checks that cover all elections in this node's shard groups, whose planners
- * then prefer other members. The node stays eligible there. Thread-safe; no method blocks.
+ * Tells this node's shard groups about failed health checks, so that the planner of each group
+ * assigns shards to other members if it can. Only checks that cover all elections count. The node
+ * stays eligible in the groups. Thread-safe; no method blocks.
  */
 final class ShardHealth {
 

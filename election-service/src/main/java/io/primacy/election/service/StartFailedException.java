@@ -3,7 +3,10 @@ package io.primacy.election.service;
 import java.io.Serial;
 import org.jspecify.annotations.Nullable;
 
-/** A component did not start, so this node cannot lead now. The message names it and the reason. */
+/**
+ * Thrown if a component did not start, so that this node cannot lead at present. The message names
+ * the component and the reason.
+ */
 final class StartFailedException extends Exception {
 
   @Serial private static final long serialVersionUID = 1;

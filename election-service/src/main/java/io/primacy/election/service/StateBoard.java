@@ -12,8 +12,9 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Holds the state for all readers. Any thread may change it. Listeners are called outside the lock,
- * one change at a time and in order.
+ * Runs the {@link LifecycleStateMachine} of one election and publishes the resulting state. Any
+ * thread may read the state or post an input. Listeners are called outside the lock, one change at
+ * a time and in order.
  */
 final class StateBoard {
 
@@ -50,8 +51,8 @@ final class StateBoard {
   }
 
   /*
-   * After a process pause, the state may be read before any thread has noticed that the lease
-   * expired.
+   * Returns the current state. Checks the lease too, because after a freeze the state may be read
+   * before any thread has noticed that the lease expired.
    */
   LifecycleState state() {
     Shown now = shown;
@@ -87,7 +88,7 @@ final class StateBoard {
     post(input, null);
   }
 
-  /* Returns whether the phase has become FAILED. */
+  /* Applies the input, and returns whether the phase has become FAILED. */
   private boolean post(LifecycleStateMachine.Input input, @Nullable Throwable cause) {
     boolean hasFailed;
     synchronized (lock) {
@@ -103,7 +104,7 @@ final class StateBoard {
       } else if (resting && next.phase() != LifecycleState.Phase.FAILED) {
         show(withDetail(before, advice.complete(input.reason())));
       }
-      machine = next; // Last, so that the input can be repeated if memory runs out.
+      machine = next; // Assigned last, so that the input can be repeated if memory runs out.
       if (notifying) {
         return hasFailed;
       }
@@ -113,14 +114,14 @@ final class StateBoard {
       notifyListeners();
     } catch (Error e) {
       synchronized (lock) {
-        notifying = false; // The next input delivers the rest.
+        notifying = false; // The next input delivers the remaining changes.
       }
       throw e;
     }
     return hasFailed;
   }
 
-  /** Receives the reports of the work of one leadership. */
+  /** Returns the receiver for progress reports from the work of one leadership. */
   LeaderWork.Reports reports(long token) {
     return new LeaderWork.Reports() {
       @Override

@@ -14,7 +14,7 @@ import java.util.Optional;
 /**
  * Who leads an election and who would take over, according to the stored records.
  *
- * @param sessions by node; a candidate without one counts as dead
+ * @param sessions the sessions by node; a candidate without one counts as dead
  * @param wallMillis the present time, on the clock of {@link NodeView#renewedAt}
  */
 public record Succession(ElectionView view, Map<String, NodeView> sessions, long wallMillis) {
@@ -24,7 +24,7 @@ public record Succession(ElectionView view, Map<String, NodeView> sessions, long
     sessions = Map.copyOf(sessions);
   }
 
-  /** Whether the recorded leader leads. */
+  /** Returns the state of the recorded leader, which says whether it really leads. */
   public LeaderState leader() {
     return LeaderState.of(
         view,
@@ -32,7 +32,7 @@ public record Succession(ElectionView view, Map<String, NodeView> sessions, long
         wallMillis);
   }
 
-  /** Whether a candidate renews its session. */
+  /** Returns whether a candidate renews its session. */
   public boolean isAlive(Candidate candidate) {
     NodeView session = sessions.get(candidate.node());
     return session != null
@@ -40,7 +40,8 @@ public record Succession(ElectionView view, Map<String, NodeView> sessions, long
   }
 
   /**
-   * An active pause that prevents this node from taking over, and others from taking over from it.
+   * Returns an active pause that prevents the given node from taking over, and others from taking
+   * over from it.
    */
   public Optional<Directive> pause(String node) {
     return view.directives().pausesOf(node).stream()
@@ -48,7 +49,7 @@ public record Succession(ElectionView view, Map<String, NodeView> sessions, long
         .findFirst();
   }
 
-  /** The present leader, or the last one if there is none. */
+  /** Returns the current leader, or the last one if there is none. */
   public Optional<String> lastLeader() {
     return view.leader()
         .map(Holder::node)
@@ -60,8 +61,8 @@ public record Succession(ElectionView view, Map<String, NodeView> sessions, long
   }
 
   /**
-   * The candidates that can take over if a node stops, the best one first. Does not consider a
-   * pause of that node.
+   * Returns the candidates that can take over if a node stops, the best one first. Does not
+   * consider a pause of that node.
    */
   public List<Candidate> successorsOf(String node) {
     return view.candidates().stream()
@@ -72,8 +73,9 @@ public record Succession(ElectionView view, Map<String, NodeView> sessions, long
         .toList();
   }
 
-  /** The candidates that can take over from the leader now: none during a pause. */
+  /** Returns the candidates that can take over from the leader now: none during a pause. */
   public List<Candidate> successors() {
+    // The empty name matches no node, so it excludes no candidate.
     String leader = lastLeader().orElse("");
     return pause(leader).isPresent()
         ? List.of()

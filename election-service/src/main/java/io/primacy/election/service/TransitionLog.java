@@ -21,7 +21,7 @@ final class TransitionLog {
   private final LogWriter writer;
   private final Logger log = System.getLogger(NAME);
 
-  /** A log for a node, whose name can change. */
+  /** Creates the log. The node's name comes from a supplier, because it can change. */
   public TransitionLog(Supplier<String> node, LogWriter writer) {
     this.writer = writer;
     this.node = node;

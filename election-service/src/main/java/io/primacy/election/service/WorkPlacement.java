@@ -19,13 +19,13 @@ import java.util.function.Consumer;
  *
  * <p>A node without work lowers its priority and hands over, but stays eligible. Otherwise nobody
  * would take over from a crashed leader, which stays a candidate until the next leader removes it.
- * It does not use failback, whose hourly limit could leave the work undone for an hour.
+ * The handover does not use failback, whose hourly limit could leave the work undone for an hour.
  */
 final class WorkPlacement {
 
   private static final Logger LOG = System.getLogger(WorkPlacement.class.getName());
 
-  /** During a rolling deployment, it is normal that candidates have different work. */
+  /** How long candidates may have different work without a warning, as in a rolling deployment. */
   static final Duration LONGEST_DEPLOYMENT = Duration.ofMinutes(30);
 
   private static final Duration WARN_EVERY = Duration.ofHours(1);
@@ -78,7 +78,10 @@ final class WorkPlacement {
     warnIfLasting(rules.differing(view, self));
   }
 
-  /* The handover is retried, because a pause or a dead successor makes it fail. */
+  /*
+   * Requests a handover at most once per renewal interval. Retries are needed because a pause or a
+   * dead successor makes the handover fail.
+   */
   private void handOver(Leadership leadership, String successor) {
     long now = time.nanoTime();
     if (!handover.isDone() || now - nextHandover < 0) {

@@ -28,34 +28,38 @@ record WorkRules(Set<String> work) {
     work = Set.copyOf(work);
   }
 
-  /** The names in a stable order. */
+  /** Returns the names in a stable order. */
   List<String> names() {
     return List.copyOf(new TreeSet<>(work));
   }
 
-  /** A count and a checksum, because the names themselves may not fit into an attribute. */
+  /**
+   * Returns a count and a checksum of the names, because the names themselves may not fit into an
+   * attribute.
+   */
   String summary() {
     return work.isEmpty() ? NONE : work.size() + ":" + Integer.toHexString(names().hashCode());
   }
 
   /**
-   * The lowest priority of the candidates to which this node gives way; empty if there are none.
+   * Returns the priority that this node must stay below if it has no work: the lowest among the
+   * candidates that have work and may lead. Empty if this node has work, or there are none.
    */
   OptionalInt givesWayTo(ElectionView view, String self) {
     return better(view, self).mapToInt(Candidate::priority).min();
   }
 
   /**
-   * The priority of a node that gives way. It is shifted, so that the configured priorities still
-   * order the nodes without work among themselves.
+   * Returns the lowered priority of a node without work. It is shifted down rather than fixed, so
+   * that the configured priorities still order the nodes without work among themselves.
    */
   static int lowered(int priority, int lowestWithWork) {
     return Math.max(Candidacy.LOWEST, Math.min(priority - Candidacy.HIGHEST, lowestWithWork - 1));
   }
 
   /**
-   * The node to hand over to if this node leads without work. Empty if an operator has ranked this
-   * node higher.
+   * Returns the node to hand over to if this node leads without work. Empty if an operator has
+   * ranked this node higher.
    */
   Optional<String> successor(ElectionView view, String self) {
     int own = view.directives().rank(self, Candidacy.LOWEST);
@@ -66,8 +70,8 @@ record WorkRules(Set<String> work) {
   }
 
   /**
-   * The nodes whose work differs from this node's. Nodes without work do not count, because they
-   * have no jobs that could be left undone.
+   * Returns the nodes whose work differs from this node's. Nodes without work do not count, because
+   * they have no jobs that could be left undone.
    */
   List<String> differing(ElectionView view, String self) {
     return work.isEmpty()

@@ -3,7 +3,7 @@
  *
  * <p>{@link io.primacy.election.service.ElectionService} starts the components of the application
  * when this node is elected and stops them before another node can lead. Health checks and the
- * position of the database decide whether this node may lead. A complete example:
+ * location of the writable database server decide whether this node may lead. A complete example:
  *
  * <pre>{@code
  * Elections elections = Elections.open(config);
