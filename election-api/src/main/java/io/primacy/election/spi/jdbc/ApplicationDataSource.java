@@ -25,7 +25,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Reads the URL and credentials from the application's data source, without taking a connection
- * from it. Unwraps data sources that only wrap another one.
+ * from it. Unwraps data sources that only wrap another one. Connection pools have no common
+ * interface for their settings, so this class calls their getters by reflection.
  */
 public final class ApplicationDataSource {
 
@@ -57,8 +58,9 @@ public final class ApplicationDataSource {
   };
 
   /*
-   * The types to try with unwrap if a wrapper has no such getter. The routing data source comes
-   * first: asked for a pool, it would return whichever one it picks for the current thread.
+   * The types to try with unwrap if a wrapper has none of the DELEGATE_GETTERS. The routing data
+   * source comes first: asked for a pool, it would return whichever one it picks for the current
+   * thread.
    */
   private static final List<String> KNOWN_TYPES =
       List.of(
@@ -81,10 +83,11 @@ public final class ApplicationDataSource {
   /**
    * The databases that a store can use, and their drivers.
    *
-   * @param title for messages: "a PostgreSQL database"
+   * @param title the kind of database, for messages: "a PostgreSQL database"
    * @param setting the setting that contains the URL instead of a data source
    * @param accepts whether a driver can open such a database with this URL
-   * @param dataSources the names of the data sources of the drivers, or of their common classes
+   * @param dataSources the class names of the drivers' data sources, or of their common
+   *     superclasses
    * @param create returns a new data source of the driver for a pool that only names its class
    */
   public record Kind(
@@ -109,7 +112,10 @@ public final class ApplicationDataSource {
     requireUrl(levels());
   }
 
-  /** Reads everything again, because the application may change its password. */
+  /**
+   * Returns the current URL, credentials and options. Each call reads them again, because the
+   * application may change its password.
+   */
   public JdbcLogin login() {
     List<DataSource> levels = levels();
     JdbcLogin login = new JdbcLogin(requireUrl(levels), options(levels.get(levels.size() - 1)));
@@ -129,8 +135,8 @@ public final class ApplicationDataSource {
   }
 
   /*
-   * The object that has the settings of a data source. Agroal keeps them in its configuration, and
-   * Tomcat's pool itself returns a placeholder text instead of its password.
+   * Returns the object that holds the settings of a data source. Agroal keeps them in its
+   * configuration, and Tomcat's pool itself returns a placeholder text instead of its password.
    */
   private static Object settings(Object source) {
     Object tomcat = property(Object.class, source, "getPoolProperties");
@@ -152,8 +158,8 @@ public final class ApplicationDataSource {
   }
 
   /*
-   * DBCP has no public getter for its options, and without them a connection might silently skip
-   * TLS.
+   * Calls DBCP's non-public getter for its options, because without them a connection might
+   * silently skip TLS.
    */
   private static Properties optionsOfDbcp(DataSource source) {
     for (Class<?> type = source.getClass(); type != null; type = type.getSuperclass()) {
@@ -171,7 +177,7 @@ public final class ApplicationDataSource {
     return new Properties();
   }
 
-  /** The user and the password, as options of the driver. */
+  /** Returns the user and the password, as options of the driver. */
   private static Properties credentials(Object settings) {
     Collection<?> providers = property(Collection.class, settings, "securityProviders");
     if (providers != null) {
@@ -186,7 +192,10 @@ public final class ApplicationDataSource {
     return found;
   }
 
-  /* The first provider that knows a credential converts it, for example by asking a vault. */
+  /*
+   * Converts each of Agroal's credentials to driver options, with the first security provider that
+   * supports it. A provider may query a vault, for example.
+   */
   private static Properties credentialsOfAgroal(Object settings, Collection<?> providers) {
     List<Object> credentials = new ArrayList<>();
     Optional.ofNullable(property(Object.class, settings, "principal")).ifPresent(credentials::add);
@@ -205,7 +214,10 @@ public final class ApplicationDataSource {
     return found;
   }
 
-  /* HikariCP asks for the credentials at each login, for example for a token that expires. */
+  /*
+   * Returns the object that holds the user and the password. HikariCP can get them from a provider
+   * at each login, for example because the password is a token that expires.
+   */
   private static Object withCredentials(Object level) {
     Object provider = property(Object.class, level, "getCredentialsProvider");
     if (provider == null && Boolean.getBoolean(HIKARI_WITHOUT_CREDENTIALS)) {
@@ -236,7 +248,10 @@ public final class ApplicationDataSource {
     return url == null || url.isEmpty() ? null : url;
   }
 
-  /** The data source, what it wraps, and so on, up to the one that has a URL. */
+  /**
+   * Returns the chain of wrapped data sources, from the application's data source down to the one
+   * that has a URL.
+   */
   public List<DataSource> levels() {
     List<DataSource> levels = new ArrayList<>();
     DataSource level = source;
@@ -266,8 +281,9 @@ public final class ApplicationDataSource {
   }
 
   /*
-   * The last resort, for a wrapper without a getter around Tomcat's pool (see PoolsTest.tomcat). That
-   * pool answers every unwrap with null, so the wrapper's field is the only way to reach it.
+   * Returns the wrapper's only DataSource field. This is the last resort, for a wrapper without a
+   * getter around Tomcat's pool (see PoolsTest.tomcat). That pool answers every unwrap with null,
+   * so the wrapper's field is the only way to reach it.
    */
   private static @Nullable DataSource onlyFieldOf(DataSource outer) {
     Set<DataSource> found = Collections.newSetFromMap(new IdentityHashMap<>());
@@ -342,7 +358,7 @@ public final class ApplicationDataSource {
           ? found
           : null;
     } catch (ClassNotFoundException | LinkageError | SQLException | RuntimeException e) {
-      return null; // It wraps something else.
+      return null; // The data source wraps something else.
     }
   }
 

@@ -6,14 +6,15 @@ import io.primacy.election.spi.BackendContext;
  * The name under which Primacy's connections appear in a database. Administrators use it to find
  * them, and a node uses it to find what its earlier connections left behind.
  *
- * @param node equal for all runs of a node, and for all operator commands; at most 37 characters
- * @param run identifies this process
+ * @param node the part that identifies the node. It stays the same across restarts, and all
+ *     operator commands share one value. At most 37 characters
+ * @param run the part that identifies this process
  */
 public record ConnectionName(String node, String run) {
 
-  private static final int READABLE = 20; // Characters of the node's name.
+  private static final int READABLE = 20;
 
-  /** The names for the connections of a backend. Each call returns a new run id. */
+  /** Returns the name for the connections of a backend. Each call returns a new run id. */
   public static ConnectionName of(BackendContext context) {
     String node = context.node();
     String who =

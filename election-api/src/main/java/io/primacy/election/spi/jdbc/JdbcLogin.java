@@ -28,14 +28,17 @@ public final class JdbcLogin {
   private String url;
 
   /**
-   * @param options for the driver, for example those for TLS
+   * @param options the options for the driver, for example those for TLS
    */
   public JdbcLogin(String url, Properties options) {
     this.url = url;
     this.options = asText(options);
   }
 
-  /** A copy in which all values are strings, including those such as {@code ssl = Boolean.TRUE}. */
+  /**
+   * Returns a copy in which all values are strings, including those such as {@code ssl =
+   * Boolean.TRUE}.
+   */
   static Properties asText(Properties options) {
     Properties copy = new Properties();
     options.stringPropertyNames().forEach(key -> copy.setProperty(key, options.getProperty(key)));
@@ -51,20 +54,20 @@ public final class JdbcLogin {
     return this;
   }
 
-  /** The URL without the parameters that {@link #with} has replaced. */
+  /** Returns the URL without the parameters that {@link #with} has replaced. */
   public String url() {
     return url;
   }
 
-  /** The options that are passed to the driver along with the URL. */
+  /** Returns the options that are passed to the driver along with the URL. */
   public Properties options() {
     return options;
   }
 
   /**
-   * One login for each server that the URL names, in random order. Given the whole list, a driver
-   * would report only why the last server is unsuitable, and could silently fail over to another
-   * one. Empty if the URL does not contain the names of servers.
+   * Returns one login for each server that the URL names, in random order. Given the whole list, a
+   * driver would report only why the last server is unsuitable, and could silently fail over to
+   * another one. Empty if the URL does not contain the names of servers.
    */
   public List<JdbcLogin> servers() {
     Matcher names = SERVERS.matcher(url);
@@ -96,7 +99,7 @@ public final class JdbcLogin {
    * Connects to the first suitable server. Use {@link ServerChoice} unless at most one of them can
    * accept writes.
    *
-   * @param servers not empty
+   * @param servers the servers to try, at least one
    * @throws SQLException if none is suitable. An error that a server returned takes precedence over
    *     a server that is unreachable or is not the primary
    */
@@ -116,6 +119,9 @@ public final class JdbcLogin {
     return Collections.max(refusals, Comparator.comparing(JdbcLogin::importance));
   }
 
+  /*
+   * Ranks a replica lowest, then a connection failure (SQL state class 08), then any other error.
+   */
   private static int importance(SQLException refusal) {
     String state = String.valueOf(refusal.getSQLState());
     boolean isReplica = state.equals(NO_PRIMARY) && refusal.getCause() == null;

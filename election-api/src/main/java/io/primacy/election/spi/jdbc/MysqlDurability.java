@@ -7,15 +7,15 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * What makes the commits of a MySQL or MariaDB server survive its failure. The store and the fence
- * both judge a server by this rule.
+ * What makes the commits of a MySQL or MariaDB server survive its failure. Both the MySQL store and
+ * the fence use this to decide whether a server can lose commits.
  */
 public enum MysqlDurability {
   /** {@link #MANAGED} on Amazon Aurora, and {@link #REPLICATION} on all other servers. */
   AUTO,
-  /** The disk of the server, and its replicas if it has any. */
+  /** Commits are kept by the disk of the server, and by its replicas if it has any. */
   REPLICATION,
-  /** The storage below the database, whatever the settings of the server are. */
+  /** Commits are kept by the underlying storage, whatever the settings of the server are. */
   MANAGED;
 
   /** The setting {@code election.mysql.durability}. */
@@ -27,13 +27,16 @@ public enum MysqlDurability {
               MysqlDurability::named)
           .withDefault(AUTO);
 
-  /* Only MariaDB has 3, which syncs even more often than 1. */
+  /*
+   * The safe values of innodb_flush_log_at_trx_commit. Only MariaDB has 3, which syncs even more
+   * often than 1.
+   */
   private static final Set<String> SYNCS_EACH_COMMIT = Set.of("1", "3");
 
   private static final Set<String> OFF = Set.of("OFF", "0");
 
   /**
-   * Whether the storage below a server is trusted to keep its commits.
+   * Returns whether a server's underlying storage is trusted to keep its commits.
    *
    * @param variables the system variables of the server, by their names in lower case
    */
@@ -42,8 +45,8 @@ public enum MysqlDurability {
   }
 
   /**
-   * The variable that must be set to 1, if the server can lose confirmed commits in a power
-   * failure.
+   * Returns the system variable that must be set to 1, if the server can lose confirmed commits in
+   * a power failure.
    *
    * @param variables the system variables of the server, by their names in lower case
    */

@@ -20,19 +20,25 @@ public final class ServerChoice {
    */
   public interface Candidate<C> extends AutoCloseable {
 
-    /** Its host and port, for messages. Must not contain credentials. */
+    /** Returns the server's host and port, for messages. Must not contain credentials. */
     String address();
 
-    /** Equal for two addresses of one server, and for the members of one synchronous cluster. */
+    /**
+     * Returns an identifier that is equal for two addresses of one server, and for the members of
+     * one synchronous cluster.
+     */
     String identity();
 
     /**
-     * Whether nodes may be holding elections here: the server has Primacy's tables, and they are
-     * not known to be a copy of another server's.
+     * Returns whether nodes may be holding elections here: the server has Primacy's tables, and
+     * they are not known to be a copy of another server's.
      */
     boolean ownsTables();
 
-    /** Whether the other server was promoted in its place, and this one can no longer commit. */
+    /**
+     * Returns whether the other server was promoted in place of this one, which can no longer
+     * commit.
+     */
     default boolean isReplacedBy(C other) {
       return false;
     }
@@ -46,7 +52,7 @@ public final class ServerChoice {
   private final Duration callTimeout;
 
   /**
-   * @param database its name for messages: "PostgreSQL"
+   * @param database the product name for messages: "PostgreSQL"
    * @param remedy what to do if several servers could be the primary
    * @param callTimeout the longest wait for other servers once one accepts writes
    */
@@ -60,7 +66,7 @@ public final class ServerChoice {
    * Connects to all servers at once, and closes every connection but the chosen one. A server that
    * fails or does not answer is ignored.
    *
-   * @param servers not empty
+   * @param servers the servers to choose from, at least one
    * @param opener called on several threads; must not write anything, and must use timeouts
    * @throws SQLException if no server is suitable
    * @throws BackendException if several servers could be the primary
@@ -72,7 +78,11 @@ public final class ServerChoice {
     }
   }
 
-  /** The result does not depend on the order of the list. */
+  /**
+   * Returns the primary among the writable servers, or throws if that is ambiguous. Ignores
+   * replaced servers, and prefers those that own Primacy's tables. The identity of the result does
+   * not depend on the order of the list.
+   */
   <C extends Candidate<C>> C choose(List<C> writable) {
     List<C> current =
         writable.stream().filter(each -> writable.stream().noneMatch(each::isReplacedBy)).toList();

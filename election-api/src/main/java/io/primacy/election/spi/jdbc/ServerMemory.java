@@ -7,9 +7,9 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * The versions of records that this process has seen. A server with lower ones was restored from a
- * backup, or promoted without the last commits, and could grant a token twice. Confined to one
- * thread.
+ * Remembers the record versions that this process has seen, to detect lost commits. A server with
+ * lower versions was restored from a backup, or promoted without the last commits, and could grant
+ * a token twice. Confined to one thread.
  */
 public final class ServerMemory {
 
@@ -19,12 +19,13 @@ public final class ServerMemory {
   private long highest;
 
   /**
-   * @param database its name for messages: "PostgreSQL"
+   * @param database the product name for messages: "PostgreSQL"
    * @param lease how long a node can lead after the old server has stopped
    */
   public ServerMemory(String database, Duration lease) {
     this.database = database;
-    this.secondsToWait = 1 + lease.toMillis() * 5 / 4000; // A margin for clock drift.
+    // Wait 1.25 leases, rounded up to seconds, to leave a margin for clock drift.
+    this.secondsToWait = 1 + lease.toMillis() * 5 / 4000;
   }
 
   private ServerMemory(ServerMemory original) {
@@ -34,25 +35,25 @@ public final class ServerMemory {
     this.highest = original.highest;
   }
 
-  /** A copy, for another thread. */
+  /** Returns a copy for use on another thread. */
   public ServerMemory copy() {
     return new ServerMemory(this);
   }
 
-  /** The highest version of all records. */
+  /** Returns the highest version of all records. */
   public long highest() {
     return highest;
   }
 
   /**
-   * How long an administrator must wait until nodes that cannot reach the new server have stopped
-   * leading.
+   * Returns how long an administrator must wait until nodes that cannot reach the new server have
+   * stopped leading.
    */
   public long secondsToWait() {
     return secondsToWait;
   }
 
-  /** Whether all these versions were seen before, by the paths of their records. */
+  /** Returns whether all these versions, given by record path, are already remembered. */
   public boolean knows(Map<String, Long> versions) {
     return known.entrySet().containsAll(versions.entrySet());
   }
@@ -70,7 +71,7 @@ public final class ServerMemory {
   }
 
   /**
-   * The remembered versions, by path, of the records that are now older or missing.
+   * Returns the remembered versions, by path, of the records that are now older or missing.
    *
    * @param all the versions of all records in the store
    */
@@ -84,17 +85,17 @@ public final class ServerMemory {
     return Map.copyOf(known);
   }
 
-  /** Adds versions. */
+  /** Remembers these versions, given by record path. */
   public void remember(Map<String, Long> versions) {
     known.putAll(versions);
     versions.values().forEach(version -> highest = Math.max(highest, version));
   }
 
   /**
-   * Refuses a server until an administrator accepts it.
+   * Returns the exception that refuses a server until an administrator accepts it.
    *
-   * @param found what shows that the server is another one, or lacks commits
-   * @param acceptance the SQL that accepts it; waits for {@link #secondsToWait} first
+   * @param found the evidence that the server has been replaced, or lacks commits
+   * @param acceptance the SQL that accepts the server, and waits for {@link #secondsToWait} first
    */
   public BackendException refusal(String found, String acceptance) {
     return BackendException.refused(

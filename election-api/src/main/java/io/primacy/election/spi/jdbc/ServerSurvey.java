@@ -11,8 +11,9 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Connects to several servers at once, so that an unresponsive one cannot hold up the others. Owns
- * the connections, including those that open after it was closed.
+ * Finds the writable servers for {@link ServerChoice}. Connects to all servers at once, so that an
+ * unresponsive one cannot hold up the others. Owns the connections, including those that open after
+ * it was closed.
  */
 final class ServerSurvey<C extends Candidate<C>> implements AutoCloseable {
 
@@ -39,7 +40,8 @@ final class ServerSurvey<C extends Candidate<C>> implements AutoCloseable {
       try {
         Threads.start(ThreadNames.connect(Thread.currentThread()), () -> ask(server));
       } catch (OutOfMemoryError noThread) {
-        ask(server); // Slower, but the error would fail the node.
+        // Connecting on this thread is slower, but rethrowing the error would fail the node.
+        ask(server);
       }
     }
     try {
@@ -56,8 +58,9 @@ final class ServerSurvey<C extends Candidate<C>> implements AutoCloseable {
     }
     long firstAnswer = System.nanoTime();
     while (isPending()) {
-      // A server without tables of its own can be a replica that merely answered first. Once the
-      // owner has answered, the wait only looks for a rival, and must not cost a leader its lease.
+      // A server that does not own Primacy's tables may be a replica that merely responded first,
+      // so the other servers get the full timeout. Once an owner has responded, waiting only serves
+      // to detect a second owner, and is cut short so that a leader does not lose its lease.
       boolean hasOwner = writable.stream().anyMatch(Candidate::ownsTables);
       long left = (hasOwner ? callTimeout / 4 : callTimeout) - (System.nanoTime() - firstAnswer);
       if (left <= 0) {
@@ -70,7 +73,7 @@ final class ServerSurvey<C extends Candidate<C>> implements AutoCloseable {
       throwIfAny(RuntimeException.class);
       throw JdbcLogin.mostInformative(failures.stream().map(SQLException.class::cast).toList());
     }
-    // Always taking the fastest member of a cluster would never get past a faulty one.
+    // Shuffle, because otherwise a fast but faulty cluster member would be chosen every time.
     List<C> found = new ArrayList<>(writable);
     Collections.shuffle(found);
     return found;
@@ -111,7 +114,7 @@ final class ServerSurvey<C extends Candidate<C>> implements AutoCloseable {
     return !closed && writable.add(candidate);
   }
 
-  /** Hands this connection over to the caller. */
+  /** Hands a connection over to the caller, so that {@link #close} leaves it open. */
   synchronized C keep(C chosen) {
     writable.remove(chosen);
     return chosen;

@@ -10,8 +10,10 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * The decisions about raising all versions on a new server that should have every commit. It is
- * public only for Primacy's own SQL stores, which execute them before they use such a server.
+ * Plans a <i>raise</i>, which moves the versions of all records above a floor. Primacy's SQL stores
+ * execute one before they use a new server that should have every commit, such as a promoted
+ * synchronous standby, so that no version is reused if a commit is missing after all. Each raise
+ * leaves a <i>note</i> in the store that describes it. This class is public only for those stores.
  *
  * @hidden Internal: not for applications.
  */
@@ -25,7 +27,7 @@ public final class VersionRaises {
   private final RaiseRules rules;
 
   /**
-   * @param note of the last raise; empty if there was none
+   * @param note the stored note of the last raise; empty if there was none
    * @param recoveries a number that changes with each recovery of the store
    * @param isRecovering whether a recovery is under way
    */
@@ -33,33 +35,36 @@ public final class VersionRaises {
     this.rules = RaiseRules.of(RecoverySafety.CHECKS, note, recoveries, isRecovering);
   }
 
-  /** Whether a promoted server may be used without an operator if commits waited for a standby. */
+  /**
+   * Returns whether a promoted server may be used without an operator if commits waited for a
+   * standby.
+   */
   public static boolean trustsPromotion(Policy policy) {
     return RecoverySafety.CHECKS.trustsPromotion(policy);
   }
 
-  /** Whether {@link #next} uses the content of a record, and not only its version. */
+  /** Returns whether {@link #next} uses the content of a record, and not only its version. */
   public static boolean needsContent(String path) {
     return RaiseRules.needsContent(path);
   }
 
-  /** The time of the last raise, on the clock of the server. */
+  /** Returns the time of the last raise, on the clock of the server. */
   public Optional<Instant> raisedAt() {
     return rules.raisedAt();
   }
 
-  /** Whether the versions have been raised on this server. */
+  /** Returns whether the versions have been raised on this server. */
   public boolean isRaisedOn(String server) {
     return rules.isRaisedOn(server);
   }
 
-  /** The remembered versions, by path, that the store lacked when it was raised. */
+  /** Returns the remembered versions, by path, that the store lacked when it was raised. */
   public Map<String, Long> hiddenLosses(ServerMemory memory) {
     return rules.hiddenLosses(memory.versions());
   }
 
   /**
-   * The raise for a server that contains these records.
+   * Returns the raise to execute on a server that contains these records.
    *
    * @return empty if tokens would reach 2^53
    */
