@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Where a voter is on the network at the moment.
+ * The current IP addresses of the local voter.
  *
  * @param listening the address that it binds its ports to
  * @param advertised the address at which it tells the other voters to reach it
@@ -24,22 +24,24 @@ public record OwnAddress(InetAddress listening, InetAddress advertised) {
     /** The resolver and the routes of this machine. */
     Network SYSTEM = new SystemNetwork();
 
-    /** Empty if the name does not resolve at the moment. */
+    /** Returns the addresses of a host; empty if its name does not resolve at the moment. */
     List<InetAddress> resolve(String host);
 
-    /** The address of this machine from which it would connect to another. */
+    /** Returns the local address from which this machine would connect to the destination. */
     Optional<InetAddress> sourceFor(InetAddress destination);
 
-    /** Whether this machine can listen at an address. */
+    /** Returns whether this machine can listen at an address. */
     boolean isLocal(InetAddress address);
   }
 
   /**
    * Finds a voter's address.
    *
-   * @param bind the setting of that name
-   * @param previous is kept while a name does not resolve, or still includes it
-   * @throws UnknownHostException if a name does not lead to this machine, which may be temporary
+   * @param bind the value of {@link VoterSettings#BIND}
+   * @param previous the previous result, whose addresses are kept while a host name does not
+   *     resolve, or still resolves to them
+   * @throws UnknownHostException if a host name does not resolve to this machine, which may be
+   *     temporary
    */
   public static OwnAddress find(
       VoterAddress self,
@@ -56,6 +58,8 @@ public record OwnAddress(InetAddress listening, InetAddress advertised) {
             : Optional.of(resolve(listeningHost, previous.map(OwnAddress::listening), network));
     if (advertised.isLoopbackAddress() && isMachineName(self.host())) {
       // Debian and Ubuntu map a machine's own name to 127.0.1.1, which no other machine can reach.
+      // If another voter is remote, advertise a specific bind address, or else the local address on
+      // the route to that voter.
       advertised =
           towardsOthers(members, network)
               .map(route -> bound.filter(chosen -> !chosen.isAnyLocalAddress()).orElse(route))
@@ -76,7 +80,10 @@ public record OwnAddress(InetAddress listening, InetAddress advertised) {
     return new OwnAddress(listening, advertised);
   }
 
-  /** False for IP addresses and localhost, whose meaning never changes. */
+  /**
+   * Returns whether the host is the name of a machine. Returns false for IP addresses and
+   * localhost, whose meaning never changes.
+   */
   public static boolean isMachineName(String host) {
     return !host.contains(":") && !host.matches("[\\d.]+") && !host.equalsIgnoreCase("localhost");
   }

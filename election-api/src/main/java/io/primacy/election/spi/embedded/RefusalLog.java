@@ -18,7 +18,7 @@ public final class RefusalLog {
 
   private static final Logger LOG = System.getLogger(RefusalLog.class.getName());
   private static final int MAX_ADDRESSES = 100;
-  private static final int MAX_REASONS = 5; // For one address.
+  private static final int MAX_REASONS = 5;
   private static final long MINUTE = TimeUnit.MINUTES.toNanos(1);
 
   private final Map<InetAddress, Set<String>> logged = new HashMap<>(); // Guarded by this.

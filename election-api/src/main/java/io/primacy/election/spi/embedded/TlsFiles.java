@@ -34,7 +34,7 @@ import javax.net.ssl.TrustManagerFactory;
  * The key store and the trust store of a process. Changed files are read again, so certificates can
  * be renewed without a restart. Thread-safe.
  *
- * @param <T> what the store's TLS library creates from them
+ * @param <T> the type of TLS context that the store's library creates from the two files
  */
 public final class TlsFiles<T> {
 
@@ -105,7 +105,7 @@ public final class TlsFiles<T> {
   /**
    * Reads the files that the settings name; empty if they name none.
    *
-   * @param prefix of the settings, for messages: {@code election.raft.}
+   * @param prefix the prefix of the settings, for messages: {@code election.raft.}
    * @param check throws a {@link BackendException} if this process must not use the certificate,
    *     now or after a change of the file
    * @throws BackendException if a file is missing or cannot be used
@@ -139,17 +139,17 @@ public final class TlsFiles<T> {
     }
   }
 
-  /** The TLS context for a new connection. Reads the files again if they have changed. */
+  /** Returns the TLS context for a new connection. Reads the files again if they have changed. */
   public T context() {
     return current().context();
   }
 
-  /** When the first of this process' own certificates expires. */
+  /** Returns the earliest expiry time of this process's own certificates. */
   public Instant expiry() {
     return current().expiry();
   }
 
-  /** A warning if a certificate of this process expires within 30 days; otherwise empty. */
+  /** Returns a warning if a certificate of this process expires within 30 days; otherwise empty. */
   public Optional<String> expiryWarning() {
     return expiryWarning(keys, expiry(), Instant.now());
   }
@@ -203,7 +203,7 @@ public final class TlsFiles<T> {
   }
 
   /**
-   * When the first certificate with a private key in a key store expires.
+   * Returns the earliest expiry time of the certificates that have a private key in a key store.
    *
    * @return {@link Instant#MAX} if there is none
    */

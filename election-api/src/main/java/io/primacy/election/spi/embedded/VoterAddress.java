@@ -5,21 +5,21 @@ import io.primacy.election.spi.Excerpt;
 import java.util.regex.Pattern;
 
 /**
- * A voter as it is configured.
+ * The configured id and address of a voter.
  *
- * @param host without brackets if it is an IPv6 address
- * @param port where it listens to the other voters
+ * @param host the host name or IP address, without brackets if it is an IPv6 address
+ * @param port the port on which it listens for the other voters
  */
 public record VoterAddress(String id, String host, int port) {
 
   private static final int LAST_PORT = 65535;
 
-  /* A name, an IPv4 address, or an IPv6 address with a zone. Not http://host, for example. */
+  /* Matches a host name, an IPv4 address, or an IPv6 address with an optional zone, but no URL. */
   private static final Pattern HOST =
       Pattern.compile("[\\p{L}\\p{N}._-]+|[0-9A-Fa-f]*:[0-9A-Fa-f]*:[0-9A-Fa-f:.]*(?:%[\\w.-]+)?");
 
   /**
-   * Reads {@code id=host:port}, where the host can be {@code [::1]}.
+   * Parses {@code id=host:port}, where the host can be {@code [::1]}.
    *
    * @throws IllegalArgumentException if the text has another form
    */
@@ -34,7 +34,7 @@ public record VoterAddress(String id, String host, int port) {
   }
 
   /**
-   * Reads {@code host:port}.
+   * Parses {@code host:port}.
    *
    * @throws IllegalArgumentException if the text has another form
    */
@@ -56,7 +56,7 @@ public record VoterAddress(String id, String host, int port) {
     return new VoterAddress(id, host, port);
   }
 
-  /** The address as {@code host:port}. */
+  /** Returns the address as {@code host:port}. */
   public String where() {
     return (host.indexOf(':') >= 0 ? "[" + host + "]" : host) + ":" + port;
   }

@@ -45,7 +45,7 @@ public final class VoterSettings {
           .checked(name -> Names.requireValid("cluster", name))
           .withDefault("primacy");
 
-  /** The local address. */
+  /** The local address to listen on. */
   public static final Setting<String> BIND =
       Setting.text(
               "bind", "the local address to listen on; by default the voter's address in members")
@@ -81,7 +81,7 @@ public final class VoterSettings {
   }
 
   /**
-   * The voter that this process is; empty if it is a client.
+   * Returns this process's entry in {@link #MEMBERS}; empty if the process is a client.
    *
    * @param provider the store's name, for messages: {@code raft}
    * @param directory the setting with the directory of the log
@@ -98,8 +98,8 @@ public final class VoterSettings {
     Role role =
         chosen.orElse(self.isPresent() || settings.find(ID).isPresent() ? Role.VOTER : Role.CLIENT);
     if (role == Role.CLIENT) {
-      // This is more likely a misspelt name than a client, and the missing vote would go unnoticed
-      // until it is needed.
+      // A node that has a log directory but is not a member is more likely a misspelt voter than a
+      // client. Reject it, because the missing vote would go unnoticed until it is needed.
       if (chosen.isEmpty() && settings.find(directory).isPresent()) {
         throw new BackendException(
             notAMember(id, prefix, members)
@@ -147,7 +147,7 @@ public final class VoterSettings {
     return "The node " + id + " is not in " + prefix + "members = " + members;
   }
 
-  /** A duration between 100 ms and 5 minutes. */
+  /** Declares a setting for a duration between 100 ms and 5 minutes. */
   public static Setting<Duration> timeout(String name, String meaning) {
     return Setting.duration(name, meaning)
         .checked(
