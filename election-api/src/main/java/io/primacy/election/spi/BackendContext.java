@@ -9,13 +9,13 @@ import java.time.Duration;
  * The arguments for opening a backend.
  *
  * @param namespace separates the records of one installation from others in the same store
- * @param node the configured name of the node. If only the name of its application is configured,
- *     it is that name, which other processes share
- * @param settings the checked values below {@code election.<provider>.}
+ * @param node the configured name of the node. If only an application name is configured, this is
+ *     the application name, which other processes share
+ * @param settings the validated settings under {@code election.<provider>.}
  * @param callTimeout the time limit for each call and for closing. It is somewhat longer than the
  *     configured call timeout, so that a slow store can still answer
- * @param lease how long a session lasts without renewal; the failure detection of a store must be
- *     faster
+ * @param lease how long a session lasts without renewal; a store must detect failures in less time
+ *     than this
  * @param environment the clock and the timers to use. An {@link Error} in a task of one of its
  *     loops ends all leaderships of the node, so a backend can throw unrecoverable errors there
  * @param clientOnly true for a process other than the node, for example an operator command or the
@@ -40,7 +40,7 @@ public record BackendContext(
     requireNonNull(environment, "environment");
   }
 
-  /** The context of the node itself. */
+  /** Creates a context for the node itself, with {@code clientOnly} set to false. */
   public BackendContext(
       String namespace,
       String node,

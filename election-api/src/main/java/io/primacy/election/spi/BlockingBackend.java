@@ -24,18 +24,18 @@ import java.util.function.Supplier;
  * A complete backend for a client library whose calls block, for example JDBC. The vendor only
  * implements {@link RecordConnection}.
  *
- * <p>One thread opens the connection and uses it. It executes up to 100 waiting calls together, and
- * compares the versions of watched records regularly to find changes. After any exception, the
- * waiting calls fail, and the thread opens a new connection: first after 0.1 s, then after longer
- * pauses of at most 4 s, but always after 0.1 s while the node may have a valid lease. A call that
- * times out in the queue is never executed: a write that was reported as unknown must not take
- * effect much later.
+ * <p>One thread opens the connection and uses it. It executes queued calls in batches of up to 100,
+ * and polls the versions of watched records to detect changes. After any exception, the waiting
+ * calls fail, and the thread opens a new connection: first after 0.1 s, then after longer pauses of
+ * at most 4 s, but always after 0.1 s while the node may have a valid lease. A call that times out
+ * in the queue is never executed: a write that was reported as unknown must not take effect much
+ * later.
  *
  * <p>If a method of the connection does not return within the call timeout, or twice that if the
  * lease is at least four times as long, another thread with a new connection replaces the first
  * one, whose results are then ignored. This happens if a firewall silently drops a connection and
- * the client library has no timeout. At most 20 threads wait like this; then the store is
- * unavailable until one of them returns.
+ * the client library has no timeout. At most 20 threads are left stuck in this way. After that, the
+ * store is unavailable until one of them returns.
  */
 public final class BlockingBackend implements ElectionBackend {
 
@@ -45,7 +45,7 @@ public final class BlockingBackend implements ElectionBackend {
    * library.
    *
    * <p>Used by one thread. If a method does not return in time, another thread calls {@link #close}
-   * meanwhile, which should end this method.
+   * concurrently, which should abort the blocked method.
    *
    * <p>The path of a record is {@code NAMESPACE/KIND/NAME}, with at most 362 ASCII characters.
    */
@@ -58,13 +58,14 @@ public final class BlockingBackend implements ElectionBackend {
     /**
      * Executes conditional writes: each of them in one atomic step, and preferably all of them in
      * one transaction. Must not repeat a write. May skip the write of a record that another
-     * transaction has locked: it is passed again if the record still has the expected version.
+     * transaction has locked: a skipped write is submitted again if the record still has the
+     * expected version.
      *
      * @param writes at most 100 writes of different records, sorted by path, so that transactions
      *     of several nodes lock them in the same order
      * @return the new versions of the records that had the expected version, by path
      * @throws BackendException made by {@link BackendException#refused} if the store refuses a
-     *     write; operators learn the reason if it was the only one
+     *     write; operators learn the reason if that was the only write in the batch
      * @throws Exception if the outcome of the writes is not known
      */
     Map<String, Long> write(Collection<Write> writes) throws Exception;
@@ -79,19 +80,21 @@ public final class BlockingBackend implements ElectionBackend {
       return write(writes);
     }
 
-    /** Problems with the configuration of the store, see {@link ElectionBackend#warnings}. */
+    /**
+     * Returns problems with the configuration of the store, see {@link ElectionBackend#warnings}.
+     */
     default List<String> warnings() throws Exception {
       return List.of();
     }
 
-    /** Optional: the paths of all records, see {@link ElectionBackend#listRecords}. */
+    /** Optional: returns the paths of all records, see {@link ElectionBackend#listRecords}. */
     default Optional<Set<String>> list(int limit) throws Exception {
       return Optional.empty();
     }
 
     /**
-     * Optional, for a store with a recovery: the open sessions that follow this path, see {@link
-     * SharedSessions#after}.
+     * Optional, for a store with a {@link StoreRecovery}: returns the open sessions that follow
+     * this path, see {@link SharedSessions#after}.
      */
     default Map<String, StoredRecord> openSessionsAfter(String path, int limit) throws Exception {
       return Map.of();
@@ -120,7 +123,8 @@ public final class BlockingBackend implements ElectionBackend {
   public record Write(String path, long expectedVersion, byte[] value) {}
 
   private final BackendContext context;
-  private final Optional<Supplier<String>> vendorState; // Present if workers are never replaced.
+  /* Present only in a backend created by patient(), whose worker is never replaced. */
+  private final Optional<Supplier<String>> vendorState;
   private final CallQueue queue = new CallQueue(this::state);
   private final Watchers watchers = new Watchers();
   private final BlockingStore store;
@@ -129,10 +133,11 @@ public final class BlockingBackend implements ElectionBackend {
   private volatile Optional<StoreRecovery> recovery = Optional.empty();
 
   /**
-   * Returns at once. The connection is opened in the background.
+   * Creates a backend without blocking. The connection is opened in the background.
    *
    * @param store names the store in messages: "MariaDB at db1:3306"
-   * @param poll the time between two comparisons of versions; a change is noticed this much later
+   * @param poll the interval at which the versions of watched records are polled; a change is
+   *     noticed this much later
    * @param connector opens a connection, and creates tables if they are missing. Throws an
    *     exception made by {@link BackendException#refused} if a person must change something first
    */
@@ -145,10 +150,10 @@ public final class BlockingBackend implements ElectionBackend {
   }
 
   /**
-   * A backend that never replaces a connection because it is slow, however long a call takes. This
-   * is for a store in which giving up does harm, such as a commit that waits for a standby. Callers
-   * still get a result within the call timeout. The vendor must end each call that will never be
-   * answered, including when the backend closes.
+   * Creates a backend that never replaces a connection because it is slow, however long a call
+   * takes. This is for a store in which giving up does harm, such as a commit that waits for a
+   * standby. Callers still get a result within the call timeout. The vendor must end each call that
+   * will never be answered, including when the backend closes.
    *
    * @param state says why a call may have no answer, for messages; must not block
    */
@@ -233,8 +238,8 @@ public final class BlockingBackend implements ElectionBackend {
   }
 
   /**
-   * Lets nodes recover this store. The pause between two connections ends with the recovery. Call
-   * it before the backend is used.
+   * Lets nodes recover this store. When a recovery completes, the backend cuts its reconnect delay
+   * short. Call this method before the backend is used.
    *
    * @return this backend
    */

@@ -17,7 +17,10 @@ record BlockingSessions(BlockingBackend backend) implements SharedSessions {
     return backend.openSessionsAfter(node, limit);
   }
 
-  /* A scan can show a version that a failover loses and reuses. An ordinary read cannot. */
+  /*
+   * Reads the session again before closing it. The scan in after() can return a version that a
+   * database failover loses and then reuses, whereas an ordinary read cannot.
+   */
   @Override
   public CompletionStage<Boolean> close(String path, StoredRecord seen, byte[] closed) {
     QueuedWrite write = new QueuedWrite(path, seen.version(), closed, WritePurpose.SWEEP_SESSION);

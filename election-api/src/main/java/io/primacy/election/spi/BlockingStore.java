@@ -6,10 +6,11 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 
 /**
- * What the successive workers of one {@link BlockingBackend} share.
+ * The configuration and state that a {@link BlockingBackend} shares with its {@link
+ * BlockingWorker}, and with any worker that replaces it.
  *
- * @param name names the store in messages
- * @param leaseEnd on the monotonic clock; the node has no valid lease after that
+ * @param name the name of the store in messages
+ * @param leaseEnd the {@link System#nanoTime} after which the node cannot have a valid lease
  */
 record BlockingStore(
     BackendContext context,
@@ -22,7 +23,7 @@ record BlockingStore(
     BooleanSupplier needsRecovery,
     AtomicLong leaseEnd) {
 
-  /** Adds the store's name, unless the message is a refusal that already starts with it. */
+  /** Prefixes a message with the store's name, unless it already starts with that name. */
   String named(String problem) {
     return problem.startsWith(name) ? problem : name + ": " + problem;
   }

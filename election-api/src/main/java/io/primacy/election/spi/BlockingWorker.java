@@ -25,7 +25,11 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
-/** The thread that executes the calls of a {@link BlockingBackend}, and its connection. */
+/**
+ * The thread that executes the queued calls of a {@link BlockingBackend}. It owns the connection to
+ * the store, reconnects after a failure, and polls watched records for changes. {@link
+ * WorkerSupervisor} replaces a worker that hangs.
+ */
 final class BlockingWorker implements CallQueue.Consumer {
 
   private static final Logger LOG = System.getLogger(BlockingBackend.class.getName());
@@ -38,27 +42,27 @@ final class BlockingWorker implements CallQueue.Consumer {
   private final CallQueue queue;
   private final Thread thread;
 
-  /** Holds the thread back until the calls of its predecessor have failed. */
+  /** Keeps the thread from starting work until the previous worker's calls have been failed. */
   private final Semaphore turn = new Semaphore(0);
 
-  /** Holds at most one signal, which means that there is a new call or the backend closes. */
+  /** Holds at most one signal, which means that there is a new call or the backend is closing. */
   private final BlockingQueue<Boolean> wakeUps = new ArrayBlockingQueue<>(1);
 
   private volatile String problem = "no connection yet";
 
-  /* Why this worker replaced another one. Empty after the first answer. */
+  /* Why this worker replaced its predecessor. Cleared once the store has responded. */
   private volatile String reason;
 
   /*
-   * Whether the thread is inside the client library, and how many checks have seen the current
-   * call.
+   * Whether the thread is inside the client library, and how many of the supervisor's hang checks
+   * have seen the current call.
    */
   private volatile boolean isCalling;
   private final AtomicInteger checksDuringCall = new AtomicInteger();
 
   private @Nullable RecordConnection open; // Guarded by this.
 
-  /* The latest known versions, and when to compare them next. Both confined to the thread. */
+  /* The latest known versions, and the time of the next poll. Confined to the worker thread. */
   private final Map<String, Long> seen = new HashMap<>();
   private long nextComparison = System.nanoTime();
 
@@ -80,7 +84,7 @@ final class BlockingWorker implements CallQueue.Consumer {
   /**
    * Starts a thread that waits for {@link #proceed}.
    *
-   * @param reason why it replaces another worker, or empty
+   * @param reason why the new worker replaces another one; empty for the first worker
    */
   static BlockingWorker start(BlockingStore store, String reason) {
     BlockingWorker worker = new BlockingWorker(store, reason);
@@ -108,12 +112,18 @@ final class BlockingWorker implements CallQueue.Consumer {
     return reason;
   }
 
-  /** Returns how many checks, including this one, have seen the current call; 0 without a call. */
+  /**
+   * Counts a hang check by the supervisor, and returns how many checks have seen the current call
+   * into the client library. Returns 0 if no call is in progress.
+   */
   int countCheck() {
     return isCalling ? checksDuringCall.incrementAndGet() : 0;
   }
 
-  /* An error such as running out of memory must not kill the worker silently. */
+  /*
+   * Runs on the event loop, where an Error ends all of the node's leaderships. Otherwise, an
+   * OutOfMemoryError could kill the worker unnoticed.
+   */
   private void failNode(Throwable error) {
     throw new AssertionError("The thread that uses " + store.name() + " has ended", error);
   }
@@ -196,6 +206,7 @@ final class BlockingWorker implements CallQueue.Consumer {
     }
   }
 
+  /* On a slow store, briefly holds back other writes until the next session renewal is queued. */
   private void awaitRenewal() {
     while (isNeeded()) {
       long now = System.nanoTime();
@@ -246,7 +257,7 @@ final class BlockingWorker implements CallQueue.Consumer {
     if (!conflicts.isEmpty()) {
       begin(conflicts.values());
       Map<String, StoredRecord> current = connection.read(conflicts.keySet());
-      // A write that was skipped had no effect, so it keeps waiting and others go ahead.
+      // The connection may skip a locked record. Such a write had no effect, so it stays queued.
       boolean hasSkipped = conflicts.keySet().removeAll(skipped(batch.values(), current));
       conflicts.forEach(
           (path, result) ->
@@ -329,8 +340,9 @@ final class BlockingWorker implements CallQueue.Consumer {
   }
 
   /*
-   * The reads that hints cause would otherwise wait behind the next write. A node that learns of
-   * renewals two slow writes late takes its peers for dead.
+   * On a slow store, waits briefly for the reads that the hints trigger, and executes them ahead of
+   * the next write. Otherwise, the node would see its peers' renewals two slow writes late, and
+   * consider those peers dead.
    */
   private void readChangesBeforeASlowWrite(RecordConnection connection) throws Exception {
     if (slow.isSlow()) {
@@ -343,7 +355,8 @@ final class BlockingWorker implements CallQueue.Consumer {
   }
 
   /*
-   * Also called for the results of calls, so that the deletion of a short-lived record is
+   * Notifies the watchers of a record if its version has changed. The results of reads and writes
+   * pass through here too, so that a record that is created and deleted between two polls is
    * noticed.
    */
   private void notice(String path, long version) {
@@ -381,7 +394,7 @@ final class BlockingWorker implements CallQueue.Consumer {
     while (isNeeded()
         && System.nanoTime() - end < 0
         && (!awaitsRecovery || store.needsRecovery().getAsBoolean())) {
-      // New calls wake the thread, too. The end of a recovery does not.
+      // New calls wake the thread, but the end of a recovery does not, so it has to be polled.
       long soon = System.nanoTime() + RECOVERY_POLL.toNanos();
       awaitWakeUp(awaitsRecovery && soon - end < 0 ? soon : end);
     }
@@ -397,8 +410,7 @@ final class BlockingWorker implements CallQueue.Consumer {
     try {
       wakeUps.poll(end - System.nanoTime(), TimeUnit.NANOSECONDS);
     } catch (InterruptedException e) {
-      // Only abort() interrupts this thread, and the callers then see that it is no longer
-      // needed.
+      // Only abort() interrupts this thread, and the caller then finds that isActive() is false.
     }
   }
 }

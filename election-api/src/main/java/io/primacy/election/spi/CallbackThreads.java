@@ -17,8 +17,8 @@ import org.jspecify.annotations.Nullable;
  * A thread pool for user code. It stays small, and adds a thread only when tasks block.
  *
  * <p>Two workers serve any number of elections. When no task was taken from the queue for {@link
- * #BLOCKED_AFTER_NANOS}, every worker is stuck in user code and the watcher starts one more, up to
- * {@link #MAX_WORKERS}.
+ * #BLOCKED_AFTER_NANOS}, every worker is stuck in user code and a separate <i>watcher</i> thread
+ * starts another worker, up to {@link #MAX_WORKERS}.
  *
  * <p>A leader must be told that its leadership has ended, even if the process cannot create any
  * more threads. Therefore the watcher exists from the beginning, the first two workers stay until
@@ -40,7 +40,7 @@ final class CallbackThreads implements Executor, AutoCloseable {
   private final TimeSource time;
   private final ThreadFactory factory;
 
-  // Allocated up front, because a thread can start when memory has run out.
+  // These are allocated up front, because memory may have run out by the time a thread starts.
   private final Supplier<@Nullable Runnable> workerTasks = this::next;
   private final Supplier<@Nullable Runnable> watcherTasks = this::overdue;
 
@@ -192,13 +192,14 @@ final class CallbackThreads implements Executor, AutoCloseable {
           }
         }
       }
-      // Waiting on the lock would steal notifications from the workers, and a latch needs memory.
+      // The watcher parks, because waiting on the lock would steal notifications from the workers,
+      // and a latch needs memory.
       LockSupport.parkNanos(this, isIdle ? FOREVER : BLOCKED_AFTER_NANOS);
       Thread.interrupted();
     }
   }
 
-  /* Ignores interrupts. */
+  /* Waits until the lock is notified, and swallows an interrupt. */
   private void await() {
     try {
       TimeUnit.NANOSECONDS.timedWait(lock, FOREVER);

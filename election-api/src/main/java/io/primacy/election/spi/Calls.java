@@ -13,8 +13,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tracks the pending calls of a backend. Each call ends within the call timeout, and when the
- * backend closes, even if the client library never answers. Thread-safe.
+ * Tracks the pending calls of a backend. Each call completes within the call timeout, or sooner if
+ * the backend closes, even if the client library never answers. Thread-safe.
  */
 public final class Calls {
 
@@ -52,8 +52,8 @@ public final class Calls {
 
   /**
    * Starts a call that takes its result from another future. It completes on the loop, so that
-   * dependent actions never run on the library's threads. The other future is cancelled when the
-   * call ends without it. If it fails, its exception is the cause of the call's failure.
+   * dependent actions never run on the library's threads. The source future is cancelled if the
+   * call ends first. If the source fails, its exception is the cause of the call's failure.
    *
    * @param request what is requested, for messages: "write elections/ledger"
    * @param result converts the result, on the loop; a {@link BackendException} that it throws fails

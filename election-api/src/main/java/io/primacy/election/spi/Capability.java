@@ -1,8 +1,8 @@
 package io.primacy.election.spi;
 
 /**
- * A property that a store can have in addition to the rules for every store. The compatibility kit
- * tests each property that a provider names.
+ * An optional guarantee that a store can give beyond those required of every store. The
+ * compatibility kit tests each capability that a provider declares.
  */
 public enum Capability {
 

@@ -20,7 +20,7 @@ public final class DaemonThreads {
     return create(logger, Threads.PLATFORM, name, task);
   }
 
-  /** Uses the given factory, so that a test can simulate a limit on threads. */
+  /** Creates the thread with the given factory, so that a test can simulate a limit on threads. */
   public static Thread create(String logger, ThreadFactory factory, String name, Runnable task) {
     Thread thread = Threads.newDaemon(factory, name, task);
     thread.setUncaughtExceptionHandler((failed, failure) -> report(logger, failed, failure));

@@ -21,15 +21,15 @@ import java.util.concurrent.CompletionStage;
  * <p>All methods can be called on any thread, return at once, and do not throw when the store
  * fails. Every stage completes within the context's {@linkplain BackendContext#callTimeout() call
  * timeout} even if the store never answers. Stages can complete on any thread; the caller does not
- * block it.
+ * block that thread.
  *
  * <p>A backend must guarantee the following. {@code docs/vendors/spec.md} contains the complete
  * rules, and the compatibility kit tests them.
  *
  * <ul>
  *   <li>writes to one key are linearizable and conditional on the version;
- *   <li>versions of a key only increase; even after a restart of all servers, or a deletion by an
- *       operator, if the provider declares the {@link Capability};
+ *   <li>versions of a key only increase. This also holds across a restart of all servers, or a
+ *       deletion by an operator, if the provider declares the {@link Capability};
  *   <li>a read can return an old record, but never one that is older than an earlier answer of the
  *       same backend instance to a read or a write;
  *   <li>a record exists until it is replaced, even after its writer has exited;
@@ -79,13 +79,14 @@ public interface ElectionBackend extends AutoCloseable {
   Registration watch(RecordKey key, Hint hint);
 
   /**
-   * Problems with the configuration of the store that do not stop it from working: records that
-   * every client can write, a certificate that expires soon, acknowledged writes that a server can
-   * lose. Each message states what was found and what to do. Fails as {@link #read} does.
+   * Returns problems with the configuration of the store that do not stop it from working: records
+   * that every client can write, a certificate that expires soon, acknowledged writes that a server
+   * can lose. Each message states what was found and what to do. Fails as {@link #read} does.
    *
-   * <p>A node asks when its first session is open, and then once a day. It logs the messages that
-   * the previous answer did not contain. {@code doctor} reports all of them. If the settings
-   * restrict access to records, a backend can first apply that to existing records.
+   * <p>A node calls this method when its first session is open, and then once a day. It logs the
+   * messages that the previous answer did not contain. The {@code doctor} command reports all of
+   * them. If the settings restrict access to records, a backend can first apply that restriction to
+   * existing records.
    *
    * @param node the present name of this node; {@code sessions/NODE} is its session record
    */
@@ -93,7 +94,10 @@ public interface ElectionBackend extends AutoCloseable {
     return CompletableFuture.completedFuture(List.of());
   }
 
-  /** What this process knows about its part of the store. Must not wait: metrics read it often. */
+  /**
+   * Returns what this process knows about its part of the store. Must not block, because metrics
+   * call it often.
+   */
   default StoreStatus status() {
     return StoreStatus.UNKNOWN;
   }
@@ -103,8 +107,9 @@ public interface ElectionBackend extends AutoCloseable {
    * on the result. It writes nothing, and should also work without a majority. A voter that does
    * not answer is part of the result, so the backend must give up on it before the call timeout.
    *
-   * <p>{@code doctor} asks every store. {@code status} and {@code stop-check} ask an {@link
-   * EmbeddedBackend}, and so does each of its nodes, about once per lease.
+   * <p>The {@code doctor} command calls this method on every backend. The {@code status} and {@code
+   * stop-check} commands call it on an {@link EmbeddedBackend}, and so does each of its nodes,
+   * about once per lease.
    *
    * @return all voters, including the dead ones; empty if the store has none or cannot name them
    */
@@ -113,26 +118,29 @@ public interface ElectionBackend extends AutoCloseable {
   }
 
   /**
-   * The database schema of the application, or all possible ones; empty if it is not known yet.
-   * Distinguishes applications with the same name, see {@link io.primacy.election.Application}.
-   * Must not wait: a node asks with each renewal.
+   * Returns the database schema of the application, or all possible ones; empty if it is not known
+   * yet. Distinguishes applications with the same name, see {@link
+   * io.primacy.election.Application}. Must not block, because a node calls it with each renewal.
    */
   default Set<String> applicationSchemas() {
     return Set.of();
   }
 
   /**
-   * The authors of lines in a record, if the store verifies them by certificates. The store may
-   * forget authors, beginning with those of the oldest lines.
+   * Returns who wrote each line of a record, if the store identifies writers by their certificates.
+   * The store may forget authors, beginning with those of the oldest lines.
    *
-   * @return the names in the certificates for each line; the empty line stands for all forgotten
-   *     lines
+   * @return a map from each line to the names in its authors' certificates; the empty key stands
+   *     for all forgotten lines
    */
   default CompletionStage<Map<String, Set<String>>> authors(RecordKey key) {
     return CompletableFuture.completedFuture(Map.of());
   }
 
-  /** How nodes recover this store if it can lose confirmed writes. Always the same object. */
+  /**
+   * Returns the means to recover this store, if it can lose confirmed writes. Always returns the
+   * same object.
+   */
   default Optional<StoreRecovery> recovery() {
     return Optional.empty();
   }
@@ -177,7 +185,7 @@ public interface ElectionBackend extends AutoCloseable {
       Names.requireValid("record", requireNonNull(name, "name"));
     }
 
-    /** The key as {@code kind/name}. */
+    /** Returns the key as {@code kind/name}. */
     @Override
     public String toString() {
       return kind + "/" + name;
@@ -250,8 +258,8 @@ public interface ElectionBackend extends AutoCloseable {
     }
 
     /**
-     * The write had an effect, or had none, or will have one later. Only a read of the record can
-     * show it, unless the cause {@linkplain BackendException#isRefusal is a refusal}.
+     * The write may or may not have taken effect, and may still do so later. Only a read of the
+     * record can tell, unless the cause {@linkplain BackendException#isRefusal is a refusal}.
      */
     record Unknown(Throwable cause) implements WriteOutcome {
       public Unknown {
@@ -269,11 +277,12 @@ public interface ElectionBackend extends AutoCloseable {
   @FunctionalInterface
   interface Hint {
 
-    /** No version. The record can have any content, or can be deleted. */
+    /** Means that the version is unknown. The record can have any content, or can be deleted. */
     long UNKNOWN = 0;
 
     /**
-     * The record may have changed. Called on any thread. Must return at once and must not throw.
+     * Signals that the record may have changed. Called on any thread. Must return at once and must
+     * not throw.
      *
      * @param version the new version, or a later one, or {@link #UNKNOWN}; after a deletion always
      *     {@link #UNKNOWN}

@@ -7,30 +7,32 @@ import java.util.Set;
 /**
  * The entry point of a store for elections. Found by {@link java.util.ServiceLoader}.
  *
- * <p>The constructor must be cheap and have no effect; everything that can fail belongs in {@link
- * #open}. A configuration selects a provider by its {@link #name} only.
+ * <p>The constructor must be cheap and have no side effects; everything that can fail belongs in
+ * {@link #open}. A configuration selects a provider by its {@link #name} only.
  */
 public interface ElectionProvider {
 
-  /** The name in the configuration, in lower case: for example {@code raft}. */
+  /**
+   * Returns the name of the store in the configuration, in lower case: for example {@code raft}.
+   */
   String name();
 
   /**
-   * The settings below {@code election.<name>.}. Other keys are refused before {@link #open} is
-   * called.
+   * Returns the settings under {@code election.<name>.}. Other keys are refused before {@link
+   * #open} is called.
    */
   List<Setting<?>> settings();
 
   /**
-   * The addresses of the store's servers or voters that the settings name, each once, as {@code
-   * host:port}. {@code doctor} derives from their number how many may fail. Empty if the store has
-   * no servers or the settings do not name them.
+   * Returns the addresses of the store's servers or voters that the settings name, each once, as
+   * {@code host:port}. The {@code doctor} command counts them to tell how many servers may fail.
+   * Empty if the store has no servers or the settings do not name them.
    */
   default Set<String> servers(Settings settings) {
     return Set.of();
   }
 
-  /** The properties that this store has in addition to the rules for every store. */
+  /** Returns the optional guarantees that this store gives. */
   Set<Capability> capabilities();
 
   /**

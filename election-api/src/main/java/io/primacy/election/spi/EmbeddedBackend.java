@@ -4,8 +4,8 @@ package io.primacy.election.spi;
 public interface EmbeddedBackend extends ElectionBackend {
 
   /**
-   * Whether this process is one of the voters, which keep the records. {@code ./primacy witness}
-   * requires that.
+   * Returns whether this process is one of the voters, which keep the records. The command {@code
+   * ./primacy witness} requires its process to be a voter.
    */
   boolean isVoter();
 }

@@ -10,7 +10,7 @@ import java.util.concurrent.Executor;
  */
 public interface Environment {
 
-  /** The clocks. Called often, on any thread. */
+  /** Returns the clocks. Called often, on any thread. */
   TimeSource time();
 
   /**
@@ -29,7 +29,7 @@ public interface Environment {
    */
   Executor newCallbacks(String name);
 
-  /** A new random number for each call. It identifies processes and requests. */
+  /** Returns a new random number, which is used to identify a process or a request. */
   long nonce();
 
   /**
@@ -45,13 +45,16 @@ public interface Environment {
    * Runs a task when the process shuts down. The shutdown waits for the task. A simulated process
    * does not shut down.
    *
-   * @return cancels the task
+   * @return a registration that cancels the task when it is closed
    */
   default Registration atShutdown(Runnable task) {
     return () -> {};
   }
 
-  /** The real clocks and threads, and a secure source of random numbers. */
+  /**
+   * Returns the environment with the real clocks and threads, and a secure source of random
+   * numbers.
+   */
   static Environment system() {
     return SystemEnvironment.INSTANCE;
   }

@@ -14,9 +14,9 @@ public final class Excerpt {
   private Excerpt() {}
 
   /**
-   * The text itself, or the beginning of a long one and its length: {@code "abc... (1000
-   * characters)"}. Passwords are {@linkplain Secrets redacted} first, because a truncated URL is no
-   * longer recognizable.
+   * Returns a short text in full, and a long text as its beginning and its length: {@code "abc...
+   * (1000 characters)"}. Passwords are {@linkplain Secrets redacted} first, because a truncated URL
+   * is no longer recognizable.
    */
   public static String of(String text) {
     return shortened(Secrets.redactAny(text));

@@ -7,8 +7,9 @@ import java.net.URI;
 import java.util.List;
 
 /**
- * Names the proxy that the JVM chooses for a connection. It can come from JAVA_TOOL_OPTIONS or the
- * operating system, and a client's error then blames a server that it never tried to reach.
+ * Describes the proxy that the JVM chooses for a connection, for error messages. The user may not
+ * know about a proxy that comes from JAVA_TOOL_OPTIONS or the operating system, and the client
+ * library's own error blames the server even if only the proxy is unreachable.
  *
  * @hidden Internal: it is in this package because a store's class loader sees only the API and the
  *     SPI.
@@ -19,7 +20,7 @@ public final class JvmProxy {
   private JvmProxy() {}
 
   /**
-   * A phrase to append to the address in an error message; empty for a direct connection.
+   * Returns a phrase to append to the address in an error message; empty for a direct connection.
    *
    * @param target an HTTP URL, or {@code socket://HOST:PORT} for a plain socket
    */

@@ -6,7 +6,7 @@ import java.util.Locale;
 import java.util.Optional;
 
 /**
- * Finds the name somebody probably meant.
+ * Suggests the closest known name for a misspelt one.
  *
  * @hidden Internal: public only because other Primacy packages use it.
  */
@@ -16,9 +16,9 @@ public final class Nearest {
   private Nearest() {}
 
   /**
-   * The candidate that is most similar to {@code asked}: the one with the smallest number of
-   * characters to insert, delete or replace (Levenshtein distance); case is ignored. A tie goes to
-   * the first in alphabetical order. Empty if each candidate differs in more than a third of its
+   * Returns the candidate that is most similar to {@code asked}: the one with the smallest number
+   * of characters to insert, delete or replace (Levenshtein distance); case is ignored. A tie goes
+   * to the first in alphabetical order. Empty if each candidate differs in more than a third of its
    * characters, and in more than one.
    */
   public static Optional<String> to(String asked, Collection<String> candidates) {

@@ -9,8 +9,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Finds the machine that a Kubernetes pod runs on. The token of its service account names it, since
- * Kubernetes 1.30; no permission and no variable is needed.
+ * Finds the machine that a Kubernetes pod runs on. Since Kubernetes 1.30, the pod's service account
+ * token, a JWT, names that machine, so no permission or environment variable is needed.
  */
 final class PodToken {
 
@@ -22,7 +22,9 @@ final class PodToken {
 
   private PodToken() {}
 
-  /** The name of the machine; empty outside Kubernetes, or if the token does not name it. */
+  /**
+   * Returns the name of the machine; empty outside Kubernetes, or if the token does not name it.
+   */
   static Optional<String> machine(Path file) {
     try {
       String token = new String(ShortFile.read(file, MAX_BYTES), StandardCharsets.US_ASCII);

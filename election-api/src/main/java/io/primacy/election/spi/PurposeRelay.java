@@ -6,8 +6,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Carries the purpose of a write through a backend that wraps a {@link BlockingBackend} and
- * forwards only the method with three arguments. Without this, such a backend would silently lose
- * the priority of renewals.
+ * forwards only the overload of {@code write} that has no purpose. The purpose travels in a
+ * thread-local. Without this, such a backend would silently lose the priority of renewals.
  */
 final class PurposeRelay {
 
@@ -27,7 +27,7 @@ final class PurposeRelay {
     }
   }
 
-  /** The purpose for which the calling thread is writing this record. */
+  /** Returns the purpose for which the calling thread is writing this record. */
   static WritePurpose of(RecordKey key) {
     Relayed current = CURRENT.get();
     return current != null && current.key.equals(key) ? current.purpose : WritePurpose.OTHER;

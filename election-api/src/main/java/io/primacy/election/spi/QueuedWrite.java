@@ -9,6 +9,7 @@ import java.util.stream.Collectors;
 @SuppressWarnings("ArrayRecordComponent") // Opaque bytes; writes are not compared.
 record QueuedWrite(String path, long expectedVersion, byte[] value, WritePurpose purpose) {
 
+  /** Executes a batch, and returns the new versions of the written records by path. */
   static Map<String, Long> execute(Collection<QueuedWrite> batch, RecordConnection connection)
       throws Exception {
     return connection.write(
@@ -18,11 +19,12 @@ record QueuedWrite(String path, long expectedVersion, byte[] value, WritePurpose
         batch.stream().collect(Collectors.toMap(QueuedWrite::path, QueuedWrite::purpose)));
   }
 
-  /** Whether this write starts or extends this node's lease. */
+  /** Returns whether this write starts or extends this node's lease. */
   boolean grantsLease() {
     return purpose == WritePurpose.OPEN_SESSION || purpose == WritePurpose.RENEW_SESSION;
   }
 
+  /** Returns whether this write has priority, because a lease or a takeover depends on it. */
   boolean isUrgent() {
     return grantsLease() || purpose == WritePurpose.CLOSE_SESSION;
   }

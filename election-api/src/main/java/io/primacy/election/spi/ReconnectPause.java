@@ -11,16 +11,16 @@ import java.util.concurrent.ThreadLocalRandom;
  */
 public final class ReconnectPause {
 
-  /** No pause is longer, unless the first one is. */
+  /** The maximum pause including jitter, unless the first pause is already longer. */
   static final Duration LONGEST = Duration.ofSeconds(4);
 
   private static final int MAX_DOUBLINGS = 16;
 
-  /* A connection that fails sooner belongs to the same series of failures. */
+  /* The backoff starts over once this much time has passed after a pause without a failure. */
   private static final long LASTING_NANOS = Duration.ofSeconds(5).toNanos();
 
   private final Duration first;
-  private int failures; // In the current series.
+  private int failures;
   private long end;
 
   /**
@@ -45,7 +45,9 @@ public final class ReconnectPause {
     return pause;
   }
 
-  /* Adds up to 25 % of jitter. The parameter random is between 0 and 1. */
+  /*
+   * Doubles the first pause per failure, and adds up to 25 % of jitter as random goes from 0 to 1.
+   */
   static Duration after(Duration first, int failures, double random) {
     long most = Math.max(first.toNanos(), LONGEST.toNanos() * 4 / 5);
     long pause = Math.min(first.toNanos() << Math.min(failures, MAX_DOUBLINGS), most);

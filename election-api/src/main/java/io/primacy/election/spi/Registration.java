@@ -5,7 +5,8 @@ package io.primacy.election.spi;
 public interface Registration extends AutoCloseable {
 
   /**
-   * Cancels it. Returns immediately; a call that has already started can still arrive. Idempotent.
+   * Cancels the watch, listener or timer. Returns immediately; a callback that has already started
+   * can still arrive. Idempotent.
    */
   @Override
   void close();

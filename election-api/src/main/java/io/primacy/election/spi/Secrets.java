@@ -15,12 +15,14 @@ public final class Secrets {
   private static final String KEY = "((?:password\\d?|passwd|pwd|secret|\\bauth)=)";
   private static final String HIDDEN = "$1***";
 
-  // A URL that was taken for a path has only one slash. The limits keep the searches linear.
+  // The next two patterns find passwords inside a message. They accept ":/" because a URL that was
+  // mistaken for a file path has only one slash. Bounded repetition keeps the search linear.
   private static final Pattern LOGIN_IN_TEXT =
       Pattern.compile("(:/{1,2}[^\\s:/]{0,256}+:)\\S{1,4096}(?=@)");
   private static final Pattern SETTING_IN_TEXT =
       Pattern.compile("(?i)" + KEY + "\\S+?(?=['\"]?[.,:]?(?:\\s|$))");
 
+  // The next two patterns find the password in a single URL or argument.
   private static final Pattern LOGIN =
       Pattern.compile(
           "(?s)^(\\s*+(?:[\\w:+=\"'-]*://?)?+[^\\s:/\\[]*+:)"
@@ -33,7 +35,7 @@ public final class Secrets {
 
   /** Redacts a message, in which a URL ends at the next space. */
   public static String redact(String message) {
-    // Calls that fail together each have a message of their own, and few of those can match.
+    // This fast path matters when many calls fail at once, each with its own message.
     if (message.indexOf('=') < 0 && message.indexOf('@') < 0) {
       return message;
     }
@@ -48,7 +50,7 @@ public final class Secrets {
     return LOGIN.matcher(SETTING.matcher(value).replaceFirst(HIDDEN)).replaceFirst(HIDDEN);
   }
 
-  /** Redacts a text that could be either. */
+  /** Redacts a text that may be either a single URL or a message. */
   static String redactAny(String text) {
     return URL.matcher(text).lookingAt() ? redactValue(text) : redact(text);
   }

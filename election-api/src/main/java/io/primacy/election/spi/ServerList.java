@@ -13,7 +13,8 @@ public final class ServerList {
    * Returns the text if only commas separate the servers in it. Most libraries would take {@code
    * db1:2181;db2:2181} for one server with a strange name.
    *
-   * @throws IllegalArgumentException with what to write instead
+   * @throws IllegalArgumentException if another separator is used; the message says what to write
+   *     instead
    */
   public static String requireCommas(String servers) {
     if (OTHER_SEPARATOR.matcher(servers).find()) {

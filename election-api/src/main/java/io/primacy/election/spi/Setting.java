@@ -48,7 +48,7 @@ public final class Setting<T> {
    */
   private record Parser<T>(Function<String, T> ofText, Function<List<String>, T> ofList) {
 
-    /** For types that treat a list like a comma-separated string. */
+    /** Returns a parser that treats a list like a comma-separated string. */
     static <T> Parser<T> joining(Function<String, T> parser) {
       return new Parser<>(parser, values -> parser.apply(String.join(",", values).strip()));
     }
@@ -83,36 +83,39 @@ public final class Setting<T> {
     this.kind = kind;
   }
 
-  /** A string that is not blank. */
+  /** Declares a string that is not blank. */
   public static Setting<String> text(String name, String meaning) {
     Parser<String> parser = Parser.joining(SettingForms::text);
     return new Setting<>(
         name, meaning, "write a text that is not empty", parser, null, true, false, Kind.TEXT);
   }
 
-  /** A duration, written as a number and a unit: {@code 500ms}, {@code 2m}, {@code 30 seconds}. */
+  /**
+   * Declares a duration, written as a number and a unit: {@code 500ms}, {@code 2m}, {@code 30
+   * seconds}.
+   */
   public static Setting<Duration> duration(String name, String meaning) {
     return of(name, meaning, SettingForms.DURATION, SettingForms::duration);
   }
 
-  /** A whole number. */
+  /** Declares a whole number. */
   public static Setting<Integer> integer(String name, String meaning) {
     return of(name, meaning, "write a whole number", SettingForms::integer);
   }
 
-  /** {@code true} or {@code false}. */
+  /** Declares a flag, written as {@code true} or {@code false}. */
   public static Setting<Boolean> flag(String name, String meaning) {
     return of(name, meaning, "write true or false", SettingForms::flag);
   }
 
-  /** A comma-separated list of strings. */
+  /** Declares a comma-separated list of strings. */
   public static Setting<List<String>> list(String name, String meaning) {
     return of(name, meaning, "write values separated by commas", SettingForms::list);
   }
 
   /**
-   * A program and its arguments. The values of a list are used as they are, including empty ones
-   * and those with commas. A single string is split at its commas.
+   * Declares a program and its arguments. The values of a list are used as they are, including
+   * empty ones and those with commas. A single string is split at its commas.
    */
   public static Setting<List<String>> command(String name, String meaning) {
     Parser<List<String>> parser = new Parser<>(SettingForms::list, SettingForms::command);
@@ -121,9 +124,10 @@ public final class Setting<T> {
   }
 
   /**
-   * A value of a custom type.
+   * Declares a value of a custom type.
    *
-   * @param form what to write, as the end of an error: {@code "write host:port,host:port"}
+   * @param form the expected format, worded as the end of an error message: {@code "write
+   *     host:port,host:port"}
    * @param parser parses the value, or throws {@link IllegalArgumentException}. If the exception
    *     has a message, it replaces {@code form}, and should not end with a full stop
    */
@@ -134,8 +138,8 @@ public final class Setting<T> {
   }
 
   /**
-   * Everything below {@code name.}, passed to the service's own library unchanged; read with {@link
-   * Settings#below}.
+   * Declares that all keys under {@code name.} are passed unchanged to the store's own library.
+   * Read them with {@link Settings#below}.
    */
   public static Setting<String> passThrough(String name, String meaning) {
     return new Setting<>(
@@ -149,30 +153,31 @@ public final class Setting<T> {
         Kind.PASS_THROUGH);
   }
 
-  /** A copy of this setting, with a default value. */
+  /** Returns a copy of this setting with a default value. */
   public Setting<T> withDefault(T value) {
     return new Setting<>(name, meaning, form, parser, value, false, secret, kind);
   }
 
-  /** A copy of this setting, which may be left out. */
+  /** Returns a copy of this setting that may be left out. */
   public Setting<T> optional() {
     return new Setting<>(name, meaning, form, parser, null, false, secret, kind);
   }
 
   /**
-   * A copy of this setting, marked as secret. Neither its value nor its parser's exceptions are
-   * ever printed.
+   * Returns a copy of this setting, marked as secret. Neither its value nor its parser's exceptions
+   * are ever printed.
    */
   public Setting<T> secret() {
     return new Setting<>(name, meaning, form, parser, defaultValue, required, true, kind);
   }
 
   /**
-   * A copy of this setting for a text that keeps every character: spaces around it, and the digits
-   * of a number that a file contains without quotes, for example {@code 0815} as the name of a
-   * user. Secret texts are always read like this. Do not use it for what identifies a node, an
-   * election or the records of a store: that must mean the same for all nodes, including older
-   * ones.
+   * Returns a copy of this setting that keeps every character of its text. That includes
+   * surrounding spaces, and all digits of an unquoted number in a file, such as the user name
+   * {@code 0815}. Secret texts are always read like this.
+   *
+   * <p>Do not use this for a value that identifies a node, an election or the records of a store.
+   * Such a value must mean the same to all nodes, including those of older releases.
    */
   public Setting<T> verbatim() {
     return new Setting<>(
@@ -180,7 +185,7 @@ public final class Setting<T> {
   }
 
   /**
-   * A copy of this setting with one more condition.
+   * Returns a copy of this setting with an additional validation.
    *
    * @param check throws {@link IllegalArgumentException} if the value is not allowed. Its message
    *     states what to write instead, without a full stop, for example {@code "write at most 100
@@ -191,37 +196,37 @@ public final class Setting<T> {
         name, meaning, form, parser.checked(check), defaultValue, required, secret, kind);
   }
 
-  /** The key below {@code election.<provider>.}. */
+  /** Returns the key under {@code election.<provider>.}. */
   public String name() {
     return name;
   }
 
-  /** A short description for messages, including the unit. */
+  /** Returns a short description for messages, including the unit. */
   public String meaning() {
     return meaning;
   }
 
-  /** The value used when none is given. */
+  /** Returns the value used when none is given. */
   public Optional<T> defaultValue() {
     return Optional.ofNullable(defaultValue);
   }
 
-  /** Whether a value must be given. */
+  /** Returns whether a value must be given. */
   public boolean isRequired() {
     return required;
   }
 
-  /** Whether values must never be printed. */
+  /** Returns whether values must never be printed. */
   public boolean isSecret() {
     return secret;
   }
 
-  /** Whether this stands for all keys below {@code name.}. */
+  /** Returns whether this setting stands for all keys below {@code name.}. */
   public boolean isPassThrough() {
     return kind == Kind.PASS_THROUGH;
   }
 
-  /** Whether every character of the text counts, see {@link #verbatim}. */
+  /** Returns whether every character of the text is kept, see {@link #verbatim}. */
   public boolean isVerbatim() {
     return kind == Kind.VERBATIM || kind == Kind.PASS_THROUGH || (kind == Kind.TEXT && secret);
   }
@@ -229,7 +234,8 @@ public final class Setting<T> {
   /**
    * Parses a value.
    *
-   * @throws IllegalArgumentException with what to write instead
+   * @throws IllegalArgumentException if the value is invalid; the message says what to write
+   *     instead
    */
   public T parse(String raw) {
     return parse(() -> parser.ofText().apply(isVerbatim() ? withoutLineEnd(raw) : raw.strip()));
@@ -238,7 +244,8 @@ public final class Setting<T> {
   /**
    * Parses a value from the elements of a list.
    *
-   * @throws IllegalArgumentException with what to write instead
+   * @throws IllegalArgumentException if the value is invalid; the message says what to write
+   *     instead
    */
   public T parse(List<String> values) {
     if (kind == Kind.VALUE) {

@@ -8,7 +8,10 @@ import java.util.Locale;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Parsers for the common types of setting. */
+/**
+ * Parsers for the common types of {@link Setting}. Each rejects an invalid value with an {@link
+ * IllegalArgumentException}.
+ */
 final class SettingForms {
 
   static final String DURATION = "write a number followed by ms, s, m or h, for example 500ms";

@@ -12,8 +12,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Values for the settings a provider declares, all checked: an instance guarantees that all
- * required values are there and of the right form.
+ * The validated values of the settings that a provider declares. An instance guarantees that all
+ * required values are present and well-formed.
  *
  * <p>Immutable. {@link #toString} hides secrets.
  */
@@ -89,20 +89,20 @@ public final class Settings {
     return new Settings(declared, values, passedThrough);
   }
 
-  /** The value of a setting that is required or has a default. */
+  /** Returns the value of a setting that is required or has a default. */
   public <T> T get(Setting<T> setting) {
     return find(setting)
         .orElseThrow(() -> new IllegalArgumentException(setting.name() + " has no value"));
   }
 
-  /** The value of a setting, its default, or empty. */
+  /** Returns the value of a setting, its default, or empty. */
   @SuppressWarnings("unchecked") // The parser of the setting with this name created the value.
   public <T> Optional<T> find(Setting<T> setting) {
     Object value = values.get(setting.name());
     return value != null ? Optional.of((T) value) : setting.defaultValue();
   }
 
-  /** What was given below a pass-through setting, by the rest of the key. */
+  /** Returns the values under a pass-through setting, with its name removed from the keys. */
   public Map<String, String> below(Setting<String> passThrough) {
     String start = passThrough.name() + ".";
     Map<String, String> found = new LinkedHashMap<>();
@@ -115,7 +115,7 @@ public final class Settings {
     return found;
   }
 
-  /** The values in effect, one per line as {@code name = value}; secrets as {@code ***}. */
+  /** Returns the values in effect, one per line as {@code name = value}; secrets as {@code ***}. */
   @Override
   public String toString() {
     List<String> lines = new ArrayList<>();

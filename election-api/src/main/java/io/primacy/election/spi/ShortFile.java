@@ -26,7 +26,7 @@ public final class ShortFile {
     require(file, most);
     try (InputStream in = Files.newInputStream(file)) {
       byte[] content = in.readNBytes(most + 1);
-      if (content.length > most) { // It has grown, or it is a device.
+      if (content.length > most) { // The file has grown, or is a device.
         throw tooLong(file, "more than " + most, most);
       }
       return content;
@@ -34,10 +34,10 @@ public final class ShortFile {
   }
 
   /**
-   * Checks a file that a library will read. One that does not exist is accepted, so that the
+   * Checks the size of a file that a library will read. A missing file is accepted, so that the
    * library reports it.
    *
-   * @throws IOException if the file is larger
+   * @throws IOException if the file is larger than {@code most} bytes
    */
   public static void require(Path file, int most) throws IOException {
     long size = Files.isRegularFile(file) ? Files.size(file) : 0;

@@ -11,16 +11,18 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Chooses the batches of a connection so that other writes do not delay the renewals of the
- * session, even if the store is slow. Confined to the thread that writes.
+ * Groups the queued writes of a {@link BlockingWorker} into batches, so that other writes do not
+ * delay session renewals even if the store is slow. A store counts as slow if a batch takes more
+ * than an eighth of the lease. Confined to the worker thread.
  *
  * <p>On a slow store, the next renewal is due as soon as the last one is confirmed. If another
- * write slips in between, two renewals span three batches, which is the whole lease if a batch
- * takes a third. So other writes wait a moment, and share the batch of the renewal.
+ * write slips in between, two renewals span three batches, which is the whole lease if each batch
+ * takes a third of it. Other writes therefore wait briefly, and share the renewal's batch.
  *
- * <p>Sharing does not help if each row is slow, for example because of a trigger. A batch of two
- * rows reveals that. Writes then go one at a time, with two renewals after every other write: the
- * first has waited behind that write, and only the second leaves time for another one.
+ * <p>Sharing does not help if each row is slow, for example because of a trigger. This class
+ * detects that by timing a batch of two rows against a batch of one. Writes then go one at a time,
+ * and each ordinary write is followed by two renewals: the first renewal was delayed by that write,
+ * so only the second leaves enough of the lease for another write.
  */
 final class SlowWrites {
 
@@ -41,19 +43,23 @@ final class SlowWrites {
   private final long leaseNanos;
 
   /*
-   * The last slow rows, oldest first. Waiting writes time out and queue again, so without this a
-   * busy record would get every turn.
+   * The records that were last written one at a time, oldest first, so that records take turns. The
+   * queue's order is not enough: waiting writes time out and queue again, so a busy record would
+   * get every turn.
    */
   private final List<String> served = new ArrayList<>();
 
-  private long sessionVersion; // Of this node's session; 0 until this connection has written it.
+  // The version of this node's session; 0 until this worker has written it.
+  private long sessionVersion;
   private long tookNanos; // The duration of the last batch that changed a record.
-  private int tookRows; // How many it changed.
+  private int tookRows; // The number of records that the same batch changed.
   private long oneRowNanos; // The duration of the last batch that changed a single record.
   private long sharedRows = 2; // The size limit of a batch while the cost is per batch.
   private long renewalExpectedBy;
   private Cost cost = Cost.UNKNOWN;
-  private int doubts; // How much more often two rows were slower than one than they were not.
+  // Rises each time that two rows are much slower than one, and falls each time they are not.
+  private int doubts;
+  // How many renewals must precede the next ordinary write while the cost is per row.
   private int renewalsOwed;
   private boolean hasSharedBatchFailed;
 
@@ -61,7 +67,7 @@ final class SlowWrites {
     this.leaseNanos = lease.toNanos();
   }
 
-  /** The writes to execute now, at most one of each record. Those of sessions come first. */
+  /** Returns the writes to execute next, at most one per record. Session writes come first. */
   List<QueuedWrite> nextBatch(Collection<QueuedWrite> waiting, int limit) {
     Set<String> paths = new HashSet<>();
     List<QueuedWrite> all =
@@ -82,8 +88,9 @@ final class SlowWrites {
           .stream()
           .toList();
     }
-    // After a batch that has used up half the lease, there is no time for another one like it.
-    // And the write that made a batch fail, for example of a locked row, must not do so again.
+    // Session writes go alone in two cases. After a batch that took half the lease, there is no
+    // time for another like it. After a shared batch has failed, for example on a locked row, the
+    // write at fault must not make the renewal fail again.
     boolean onlySessions =
         (tookHalfALease() || hasSharedBatchFailed) && all.stream().anyMatch(QueuedWrite::isUrgent);
     return all.stream()
@@ -92,10 +99,13 @@ final class SlowWrites {
         .toList();
   }
 
-  /* A renewal, and other rows for a quarter of the lease if each costs its share of the last batch. */
+  /*
+   * Returns the batch size to use while the cost is unknown. On a fast store, that is a renewal
+   * plus as many rows as fit into a quarter of the lease at the speed of the last batch.
+   */
   private long affordableRows(List<QueuedWrite> waiting) {
     if (isSlow()) {
-      return tookRows == 1 ? 2 : 1; // Two rows tell something only in comparison with one.
+      return tookRows == 1 ? 2 : 1; // Alternate, to time two rows against one.
     }
     int renewal = waiting.stream().anyMatch(QueuedWrite::grantsLease) ? 1 : 0;
     return sessionVersion == 0
@@ -103,7 +113,10 @@ final class SlowWrites {
         : renewal + tookRows * (leaseNanos / 4) / Math.max(1, tookNanos);
   }
 
-  /** How much longer these writes wait for the next renewal; not positive if they can start now. */
+  /**
+   * Returns how much longer these writes wait for the next renewal; not positive if they can start
+   * now.
+   */
   long delayNanos(Collection<QueuedWrite> waiting, long now) {
     boolean awaitsRenewal =
         (cost == Cost.PER_ROW ? renewalsOwed > 0 : isSlow())
@@ -112,7 +125,10 @@ final class SlowWrites {
   }
 
   /**
-   * @param committed the new versions by path; a batch of conflicts says nothing about the speed
+   * Updates the estimate of the store's speed after a batch has returned.
+   *
+   * @param committed the new versions by path; empty if all writes conflicted, which says nothing
+   *     about the speed
    */
   void batchEnded(
       Collection<QueuedWrite> batch, Map<String, Long> committed, long began, long now) {
@@ -124,10 +140,11 @@ final class SlowWrites {
             .findAny()
             .map(write -> committed.get(write.path()));
     if (committed.isEmpty() && isLong(now - began)) {
-      // A write that lost a race at its end has delayed the renewal all the same.
+      // A slow write delays the renewal even if it ends in a conflict.
       renewalsOwed = RENEWALS_BETWEEN_SLOW_ROWS;
     }
-    // Only a renewal shows that the store is fast again: a trigger may spare inserts, for example.
+    // Only a renewal shows that the store is fast again: a slow trigger may not fire on inserts,
+    // for example.
     if (committed.isEmpty() || (isSlow() && renewed.isEmpty() && !isLong(now - began))) {
       return;
     }
@@ -161,8 +178,9 @@ final class SlowWrites {
   }
 
   /*
-   * Commits vary, and single rows would never correct a wrong conclusion. So the comparison is
-   * repeated for as long as the lease can afford two rows.
+   * Decides from a batch of two rows whether the cost is per batch or per row. Commit times vary,
+   * and once rows go one at a time, nothing would correct a wrong PER_ROW. So that verdict is put
+   * off for as long as two rows take no more than maxBatchNanos().
    */
   private void compareWithOneRow(long twoRowsNanos) {
     boolean isSlower = twoRowsNanos > tookNanos / 2 * 3;
@@ -175,10 +193,10 @@ final class SlowWrites {
   }
 
   /*
-   * Rows that cost little beside the commit still add up, and one fast commit makes them look free.
-   * So batches grow in steps, by what the longer of the last two has to spare. They shrink only if
-   * they are far too long, because commits vary. The second commit that a new record can take is
-   * not the fault of the rows.
+   * Adapts the size of shared batches. Cheap rows still add up, and one fast commit makes them look
+   * free, so the size grows in steps, based on the slower of the last two batches. Because commit
+   * times vary, it shrinks only after a batch that took far too long. That test excludes
+   * secondCommitNanos, the time for the extra commit that creating a record can need.
    */
   private void resizeSharedBatches(long previousNanos, long secondCommitNanos) {
     long nanos = Math.max(previousNanos, tookNanos);
@@ -189,14 +207,15 @@ final class SlowWrites {
     sharedRows = Math.max(isFarTooLong ? 2 : sharedRows, rows);
   }
 
-  /* After this time, the node gives up waiting for a renewal and sends it again. */
+  /* Returns the time after which the node gives up waiting for a renewal and sends it again. */
   private long longestBatchNanos() {
     return leaseNanos / 8 * 3;
   }
 
   void batchFailed(Collection<QueuedWrite> batch, long began, long now) {
     hasSharedBatchFailed |= batch.size() > 1;
-    // A client library gives up a batch of slow rows before its duration is known.
+    // A batch of slow rows can time out in the client library, so a late failure counts as a slow
+    // batch.
     boolean tookLonger = now - began > tookNanos;
     if (cost == Cost.PER_BATCH && tookLonger) {
       sharedRows = Math.max(2, batch.size() / 2);
@@ -228,9 +247,9 @@ final class SlowWrites {
   }
 
   /*
-   * A repeated attempt that expects an older version will only conflict. But if the first attempt
-   * has timed out, the node needs that conflict to learn that its lease is extended. Alone, it
-   * needs no commit.
+   * Returns whether the write retries a renewal that has already been committed. The retry can only
+   * conflict, but a node whose first attempt timed out needs that conflict to learn that its lease
+   * was extended. In a batch of its own, the retry does not wait for a slow commit.
    */
   private boolean repeatsStoredRenewal(QueuedWrite write) {
     return write.grantsLease() && write.expectedVersion() < sessionVersion;

@@ -15,8 +15,8 @@ import java.util.concurrent.CompletionStage;
  * an asynchronous replica or a restore. A store that cannot lose them does not need this.
  *
  * <p>The backend notices the loss, and from then on refuses its ordinary calls. It decides nothing
- * else: the core {@linkplain #inspect inspects} the store, takes one step, and inspects it again.
- * Any number of processes do that at once, and each can die at any point. {@code
+ * else: Primacy's election core {@linkplain #inspect inspects} the store, takes one step, and
+ * inspects it again. Any number of processes do that at once, and each can die at any point. {@code
  * docs/internals/architecture.md} has the safety argument.
  *
  * <p>No method blocks. Every stage completes within a few call timeouts, on any thread.
@@ -54,23 +54,25 @@ public interface StoreRecovery {
     }
   }
 
+  /** Returns when nodes recover this store without an operator. */
   Policy policy();
 
-  /** Whether the backend refuses ordinary calls until the store is recovered. */
+  /** Returns whether the backend refuses ordinary calls until the store is recovered. */
   boolean isNeeded();
 
   /**
    * Runs the action, on any thread, each time that {@link #isNeeded} becomes true, and immediately
-   * if it is already true. Without that, a recovery begins only when the next ordinary call has
-   * failed.
+   * if it is already true. If a backend does not override this method, a recovery begins only when
+   * the next ordinary call has failed.
    *
    * @param action does not block
    */
   default void whenNeeded(Runnable action) {}
 
   /**
-   * Reads everything that the next step depends on, and changes nothing. It reads the progress of
-   * the recovery first. If it finds no cause, the backend resumes its ordinary calls without delay.
+   * Reads everything that the next step depends on, and changes nothing. It reads the {@linkplain
+   * Findings#progress progress} of the recovery first. If it finds no {@linkplain Findings#cause
+   * sign of lost writes}, the backend resumes its ordinary calls without delay.
    */
   CompletionStage<Inspection> inspect();
 
@@ -82,27 +84,28 @@ public interface StoreRecovery {
 
   /**
    * What one inspection found, and the steps that can follow it. Each step takes effect only on the
-   * server that was inspected, and only if what it replaces has not changed since. Its stage does
-   * not say whether it did: the next inspection shows that.
+   * server that was inspected, and only if what it replaces has not changed since. The returned
+   * stage does not say whether the step took effect: the next inspection shows that.
    */
   interface Inspection {
 
     Findings findings();
 
     /**
-     * The writes that this process has seen and the store lacks, as versions by path. That includes
-     * records that are missing altogether. If no process misses a write, scheduled jobs continue as
-     * they do after a restart of the store.
+     * Returns the writes that this process has seen and the store lacks, as versions by path. That
+     * includes records that are missing altogether. If no process reports a lost write, scheduled
+     * jobs continue as they do after a restart of the store.
      *
-     * @return no map if the backend cannot tell
+     * @return an empty {@code Optional} if the backend cannot tell
      */
     default Optional<Map<String, Long>> lostWrites() {
       return Optional.empty();
     }
 
     /**
-     * When the store last raised its versions without a recovery, on the clock of the server. The
-     * times in the records do not show that, so the versions would seem to be ahead of the clock.
+     * Returns when the store last raised its versions without a recovery, on the clock of the
+     * server. The timestamps in the records do not reflect such a raise, so without this time the
+     * versions would seem to be ahead of the clock.
      */
     default Optional<Instant> raisedAt() {
       return Optional.empty();
@@ -124,9 +127,9 @@ public interface StoreRecovery {
     CompletionStage<Void> raise(long floor, List<Rewrite> records);
 
     /**
-     * The most records that one call of {@link #raise} can rewrite in time; at least 1. If there
-     * are more, the core calls it again for each further batch, in order, before the next
-     * inspection.
+     * Returns the maximum number of records that one call of {@link #raise} can rewrite in time; at
+     * least 1. If there are more, the core calls it again for each further batch, in order, before
+     * the next inspection.
      */
     default int recordsPerRaise() {
       return Integer.MAX_VALUE;
@@ -144,7 +147,7 @@ public interface StoreRecovery {
    * A conditional write during a recovery.
    *
    * @param path {@code NAMESPACE/KIND/NAME}
-   * @param version that the record must have; 0 if it must not exist
+   * @param version the version that the record must have; 0 if it must not exist
    * @param value the new content; empty to keep the present one
    */
   record Rewrite(String path, long version, Optional<byte[]> value) {}
@@ -152,16 +155,17 @@ public interface StoreRecovery {
   /**
    * The state of a store.
    *
-   * @param title its name in messages: "PostgreSQL"
+   * @param title the store's name in messages: "PostgreSQL"
    * @param cause the sign that the store may have lost writes, as part of a sentence. Present while
-   *     there is progress, and empty if the store can be trusted
+   *     {@code progress} is present, and empty if the store can be trusted
    * @param progress what {@link Inspection#save} wrote last; empty if no recovery is under way
-   * @param records by path: all that a recovery must raise, which can span several namespaces
+   * @param records all records whose versions a recovery must raise, by path; they can span several
+   *     namespaces
    * @param remembered the highest version that this process has seen, on any server
    * @param missingPermission what an administrator must do before this process can finish a
    *     recovery, as complete sentences
    * @param keepsOutOldNodes whether releases without this interface also refuse the store while
-   *     there is progress
+   *     {@code progress} is present
    */
   record Findings(
       String title,
@@ -177,15 +181,16 @@ public interface StoreRecovery {
   /**
    * The inspected server, and what is known about others.
    *
-   * @param id differs between a server and its copies, and changes with each promotion
-   * @param name identifies it in the sets below, once it has been replaced
+   * @param id an identifier that differs between a server and its copies, and changes with each
+   *     promotion
+   * @param name identifies the server in the sets below, once it has been replaced
    * @param previous the other servers on which the records were last used, as far as the records
    *     and this process know; empty if that was this server. The empty string stands for a server
    *     whose name is unknown
    * @param readOnly the other servers that were just seen to accept no writes
    * @param writable the addresses of other servers that were just seen to accept writes
-   * @param mayBeReplica whether it also accepted writes while the previous server was the primary,
-   *     or is a former primary itself, so that nothing shows that it was promoted
+   * @param mayBeReplica whether this server also accepted writes while the previous server was the
+   *     primary, or is a former primary itself, so that nothing shows that it was promoted
    */
   record Servers(
       String id,
@@ -203,7 +208,7 @@ public interface StoreRecovery {
    */
   record VersionClock(Instant now, Instant zero, long versionsPerMilli) {
 
-    /** The version for a time in milliseconds since 1970. */
+    /** Returns the version for a time in milliseconds since 1970. */
     public long versionAt(long wallMillis) {
       return (wallMillis - zero.toEpochMilli()) * versionsPerMilli;
     }

@@ -84,7 +84,7 @@ enum SystemEnvironment implements Environment {
     return ProcessHandle.current().pid() + "@" + host() + machine;
   }
 
-  /** Avoids a DNS lookup, which could be slow. */
+  /** Returns the host name without a DNS lookup, which could be slow. */
   private static String host() {
     try {
       return Files.readString(Path.of("/proc/sys/kernel/hostname")).strip();

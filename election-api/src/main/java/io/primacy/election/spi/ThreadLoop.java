@@ -23,6 +23,7 @@ final class ThreadLoop implements EventLoop {
 
   private static final Logger LOG = System.getLogger(ThreadLoop.class.getName());
 
+  /* Half the range, so that the difference between two due times cannot overflow. */
   private static final long FOREVER = Long.MAX_VALUE / 2;
 
   private record Entry(long at, long order, Runnable task) {}
@@ -75,10 +76,10 @@ final class ThreadLoop implements EventLoop {
         return () -> {};
       }
       Entry entry = new Entry(System.nanoTime() + nanos, submitted++, task);
-      timer = () -> cancel(entry); // First, so that a call that runs out of memory sets no timer.
+      // Allocate the registration first, so that running out of memory leaves no timer behind.
+      timer = () -> cancel(entry);
       delayed.add(entry);
-      // Wake the thread only if needed: every store call sets a timer, and few of them are due
-      // next.
+      // Every store call sets a timer, so wake the thread only if this timer is the earliest.
       sleepsTooLong = sleeps && entry.at - wakesAt < 0;
     }
     if (sleepsTooLong) {
@@ -101,7 +102,7 @@ final class ThreadLoop implements EventLoop {
       delayed.clear();
     }
     if (Thread.currentThread() != thread) {
-      thread.interrupt(); // It may be blocked in a task.
+      thread.interrupt(); // The thread may be blocked in a task.
     }
     LockSupport.unpark(thread);
   }
@@ -135,8 +136,9 @@ final class ThreadLoop implements EventLoop {
         sleeps = true;
         wakesAt = now + wait;
       }
-      // A Condition would allocate memory, and Object.wait rounds up to milliseconds. A task that
-      // was submitted in the meantime has unparked the thread, so this returns immediately.
+      // The thread parks, because a Condition would allocate memory, and Object.wait rounds up to
+      // milliseconds. A task that was submitted in the meantime has unparked the thread, so this
+      // returns immediately.
       LockSupport.parkNanos(this, wait);
       Thread.interrupted();
     }

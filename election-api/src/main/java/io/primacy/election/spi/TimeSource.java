@@ -8,18 +8,20 @@ import java.util.OptionalLong;
  * <p>The monotonic clock can stand still while a machine is suspended, and the wall clock shows the
  * right time afterwards. So if the wall clock has advanced more than the monotonic one, either the
  * machine was suspended, or somebody has set the clock. {@link #uptimeNanos} tells the two cases
- * apart. Where it is not known, a lease ends when either clock shows that it has expired.
+ * apart. Where the uptime is not known, a lease ends when either clock shows that it has expired.
  */
 public interface TimeSource {
 
-  /** The monotonic clock, in nanoseconds from an arbitrary origin. Allocation free. */
+  /** Returns the monotonic time, in nanoseconds from an arbitrary origin. Allocation free. */
   long nanoTime();
 
-  /** The wall clock, in milliseconds since 1970-01-01 UTC. May step. Allocation free. */
+  /**
+   * Returns the wall-clock time, in milliseconds since 1970-01-01 UTC. May step. Allocation free.
+   */
   long wallMillis();
 
   /**
-   * The time since the machine was started, including the time while it was suspended, in
+   * Returns the time since the machine was started, including the time while it was suspended, in
    * nanoseconds; up to 10 ms too low. Empty if the operating system does not know it. May read a
    * file, so it is only called when a session is renewed and when the other two clocks disagree.
    */

@@ -27,27 +27,27 @@ public final class Watchers {
     return () -> remove(path, watcher);
   }
 
-  /** Whether the record is watched. */
+  /** Returns whether the record is watched. */
   public boolean has(String path) {
     return watchers.containsKey(path);
   }
 
-  /** The watched records. */
+  /** Returns the paths of the watched records. */
   public List<String> paths() {
     return List.copyOf(watchers.keySet());
   }
 
-  /** Calls the hints of a record without a version. */
+  /** Notifies the watchers of a record with {@link Hint#UNKNOWN} as the version. */
   public void hint(String path) {
     hint(path, Hint.UNKNOWN);
   }
 
-  /** Calls the hints of a record, see {@link Hint#mayHaveChanged}. */
+  /** Notifies the watchers of a record, see {@link Hint#mayHaveChanged}. */
   public void hint(String path, long version) {
     watchers.getOrDefault(path, Set.of()).forEach(watcher -> watcher.tell(version));
   }
 
-  /** Calls the hints of all records. */
+  /** Notifies the watchers of all records. */
   public void hintAll() {
     paths().forEach(this::hint);
   }

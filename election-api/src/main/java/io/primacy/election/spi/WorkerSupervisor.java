@@ -31,20 +31,20 @@ final class WorkerSupervisor {
     worker.proceed();
   }
 
-  /** Why a call may have no answer. */
+  /** Describes the state of the connection, for the message of a call that gets no response. */
   String state() {
     return worker.problem() + worker.reason();
   }
 
-  /** Unless this is called, the first worker is never replaced. */
+  /** Schedules the next periodic hang check. Without a first call, the worker is never replaced. */
   void watchForHangs() {
     store.loop().schedule(context.callTimeout().dividedBy(CHECKS_PER_TIMEOUT), this::checkWorker);
   }
 
   /*
-   * A client library without a timeout can wait forever for a server that has disappeared. Checks
-   * are counted instead of measuring time, so that a pause of this process does not look like a
-   * hang.
+   * Replaces the worker if it hangs. A client library without a timeout can wait forever for a
+   * server that has disappeared. Checks are counted instead of measuring time, so that a pause of
+   * this process does not look like a hang.
    */
   private void checkWorker() {
     if (!store.queue().needs(worker)) { // The backend has closed.
@@ -59,7 +59,10 @@ final class WorkerSupervisor {
     }
   }
 
-  /* A new connection must come early enough to renew the session before the lease is over. */
+  /*
+   * Returns whether a call may hang for two call timeouts rather than one, and still leave time to
+   * renew the session on a new connection.
+   */
   private boolean allowsTwoTimeouts() {
     return context.callTimeout().multipliedBy(4).compareTo(context.lease()) <= 0;
   }
@@ -81,7 +84,7 @@ final class WorkerSupervisor {
     }
     worker = next;
     List<CompletableFuture<?>> unanswered = store.queue().handOverTo(next);
-    // Fail them before the new worker starts, because no write may be executed twice.
+    // Fail these calls before the new worker starts, because no write may be executed twice.
     BackendException failure = new BackendException(store.named(old.problem() + reason));
     unanswered.forEach(result -> result.completeExceptionally(failure));
     next.proceed();
@@ -109,6 +112,7 @@ final class WorkerSupervisor {
     }
   }
 
+  /** Waits up to the call timeout for the worker to exit, and aborts it if it does not. */
   void awaitWorker() {
     try {
       worker.thread().join(Math.max(1, context.callTimeout().toMillis()));

@@ -17,7 +17,7 @@ public enum WritePurpose {
 
   /**
    * Closes an expired session for which no node is waiting. A store with a {@link StoreRecovery}
-   * must first check that it needs none.
+   * must first check that it needs no recovery.
    */
   SWEEP_SESSION,
 

@@ -25,7 +25,7 @@
  * io.primacy.election.spi.Registration} for each watch, and reports problems as a {@link
  * io.primacy.election.spi.BackendException}.
  *
- * <h2>What helps</h2>
+ * <h2>Helper classes</h2>
  *
  * <ul>
  *   <li>{@link io.primacy.election.spi.Calls} ends every call within its timeout. Give it an {@link
