@@ -34,7 +34,7 @@ public final class Threads {
     return newDaemon(PLATFORM, name, body);
   }
 
-  /** Uses the given factory, so that a test can simulate a limit on threads. */
+  /** Creates the thread with the given factory, so that a test can simulate a limit on threads. */
   public static Thread newDaemon(ThreadFactory factory, String name, Runnable body) {
     Thread thread = factory.newThread(body);
     thread.setName(name);
