@@ -17,20 +17,25 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
 
-/** The locks of one ownership of a shard. */
+/**
+ * The in-memory {@link ShardLocks} of a shard. A node gets a new, empty table each time it gains
+ * the shard. A <em>flow</em> is the unit of the application's work that holds keys. Thread-safe.
+ */
 final class LockTable implements ShardLocks {
 
   private final String shard;
   private final Function<String, String> shardOf;
   private final Leadership leadership;
   private final Duration longestWait;
-  private final Map<Key, String> flows = new HashMap<>(); // Guarded by itself, as the next one.
+  private final Map<Key, String> flows = new HashMap<>(); // Both maps are guarded by flowsByKey.
   private final Map<String, Set<Key>> keysByFlow = new HashMap<>();
   private final CompletableFuture<Void> ready = new CompletableFuture<>();
 
   /**
-   * @param shardOf the shard of an id
-   * @param longestWait for {@link #ready}
+   * Creates an empty table that is not ready yet.
+   *
+   * @param shardOf maps the id of a key to the name of its shard
+   * @param readyTimeout how long {@link #tryHold} waits for the worker to call {@link #ready()}
    */
   LockTable(
       String shard, Function<String, String> shardOf, Leadership leadership, Duration longestWait) {
@@ -69,6 +74,7 @@ final class LockTable implements ShardLocks {
     }
   }
 
+  /** Gives the flow all the keys, or returns false and gives it none if another flow holds any. */
   private boolean hold(String flow, List<Key> keys) {
     if (!keys.stream().allMatch(key -> flows.getOrDefault(key, flow).equals(flow))) {
       return false;

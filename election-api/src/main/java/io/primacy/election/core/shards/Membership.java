@@ -89,7 +89,7 @@ final class Membership {
         });
   }
 
-  /** The result fails if the application itself is already a candidate in this election. */
+  /** Joins an election. The result fails if the application itself is already a candidate there. */
   static CompletionStage<Void> campaign(
       LeaderElection election, Candidacy candidacy, Contender contender) {
     try {
@@ -100,7 +100,7 @@ final class Membership {
   }
 
   /**
-   * Fails {@link #joined}, because this node does not fit into the group.
+   * Fails {@link #joined}, because this node's configuration does not match the group.
    *
    * @param leave runs if this node has already joined
    */
@@ -113,7 +113,7 @@ final class Membership {
     }
   }
 
-  /** Whether this node may take on shards: it was not refused and is not leaving. */
+  /** Returns whether this node may take on shards: it was not refused and is not leaving. */
   boolean isActive() {
     return !refused && !isLeaving();
   }
@@ -140,7 +140,7 @@ final class Membership {
     return withdrawn;
   }
 
-  /** The last step of leaving, once this node has given up all its shards. */
+  /** Leaves the group's election. Call this last, once this node has given up all its shards. */
   void withdraw() {
     withdrawn = true;
     if (!refused) {
@@ -153,7 +153,7 @@ final class Membership {
 
   // ---- The other members
 
-  /** Call this after each change of the members. */
+  /** Records since when each member's session is watched. Call this whenever the members change. */
   void updateWatched() {
     List<Candidate> candidates = view().map(ElectionView::candidates).orElse(List.of());
     boolean watches =
@@ -173,14 +173,17 @@ final class Membership {
     }
   }
 
-  /** Since when this node has watched this incarnation of a member. Empty if it does not. */
+  /**
+   * Returns when this node began to watch this incarnation of a member, or empty if it is not
+   * watched.
+   */
   Optional<Long> watchedSince(Candidate member) {
     return Optional.ofNullable(watched.get(member.node()))
         .filter(found -> found.incarnation() == member.incarnation())
         .map(WatchedMember::since);
   }
 
-  /** Whether another member can own shards. */
+  /** Returns whether another member can own shards. */
   boolean hasSuccessors() {
     String self = context.node();
     return view()
@@ -191,7 +194,7 @@ final class Membership {
         .isPresent();
   }
 
-  /** Whether a node is a member that is not leaving. */
+  /** Returns whether a node is a member that is not leaving. */
   boolean isStaying(String node) {
     return view().flatMap(view -> view.candidate(node)).filter(Candidate::eligible).isPresent();
   }

@@ -44,17 +44,19 @@ final class OwnedShards {
     notifyListeners();
   }
 
-  /** Whether the shard was granted and not revoked yet, even if the lease has just expired. */
+  /**
+   * Returns whether the shard was granted and not revoked yet, even if the lease has just expired.
+   */
   boolean contains(String shard) {
     return byName.containsKey(shard);
   }
 
-  /** The shard, if this node holds it at this moment. */
+  /** Returns the shard, if this node holds it at this moment. */
   Optional<HeldShard> held(String shard) {
     return Optional.ofNullable(byName.get(shard)).filter(Leadership::isHeld);
   }
 
-  /** The names of the shards that this node holds at this moment. */
+  /** Returns the names of the shards that this node holds at this moment. */
   Set<String> heldNames() {
     Set<String> names = new TreeSet<>();
     byName.forEach(
@@ -72,7 +74,7 @@ final class OwnedShards {
     return () -> listeners.remove(listener);
   }
 
-  /** Changes in quick succession share one notification. */
+  /** Queues a call of all listeners. Changes in quick succession share one notification. */
   private void notifyListeners() {
     if (!notificationQueued.getAndSet(true)) {
       listenerExecutor.execute(

@@ -13,8 +13,8 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * The plan of a group: which node should own each shard, and which one is its standby. The record
- * {@code plans/NAME} contains it:
+ * The plan of a shard group: which node should own each shard, and which node should be its
+ * standby. The record {@code plans/NAME} contains it:
  *
  * <pre>
  * primacy/1
@@ -25,8 +25,9 @@ import java.util.TreeMap;
  * <p>Here, {@code n1} owns the shards 0, 17 and 33 with the standby {@code n2}, and 4 with {@code
  * n3}. A shard without a standby has {@code -} in its place.
  *
- * @param epoch of the planner that wrote it
- * @param count of shards if they are numbered; 0 if they have names
+ * @param epoch the epoch of the {@link Planner} that wrote the plan
+ * @param count the number of shards if they are numbered; 0 if they have names
+ * @param places the planned owner and standby, by shard name
  * @param others lines from a newer release, which are preserved
  */
 record Plan(long epoch, int count, Map<String, Place> places, List<String> others) {
@@ -36,7 +37,7 @@ record Plan(long epoch, int count, Map<String, Place> places, List<String> other
   private static final String OWNER = "owner ";
   private static final String NONE = "-";
 
-  /** The record contains no plan that this version can read. */
+  /** Thrown if the record contains no plan that this version can read. */
   static final class UnreadablePlanException extends Exception {
 
     private static final long serialVersionUID = 1L;
@@ -48,12 +49,15 @@ record Plan(long epoch, int count, Map<String, Place> places, List<String> other
 
   Plan {
     places =
-        // Unlike Map.copyOf, it iterates in the same order in every run.
+        // Unlike Map.copyOf, a HashMap iterates in the same order in every run.
         Collections.unmodifiableMap(new HashMap<>(places));
     others = List.copyOf(others);
   }
 
-  /** Whether a group has the number of shards that this plan distributes. It can never change. */
+  /**
+   * Returns whether the group is configured with the number of shards that this plan distributes.
+   * That number can never change for numbered shards. Named shards always match.
+   */
   boolean isFor(ShardGroup group) {
     return !group.numbered() || count == 0 || count == group.weights().size();
   }
@@ -149,7 +153,7 @@ record Plan(long epoch, int count, Map<String, Place> places, List<String> other
         return value;
       }
     } catch (NumberFormatException e) {
-      // The message below says what was found.
+      // Falls through to the exception below, which quotes the text.
     }
     throw new UnreadablePlanException("'" + text + "' is not a number from 0");
   }

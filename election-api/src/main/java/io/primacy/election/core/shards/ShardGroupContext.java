@@ -19,7 +19,10 @@ import java.util.concurrent.Executor;
 /** Gives a shard group access to its node and to the record of its plan. */
 public final class ShardGroupContext implements GroupContext {
 
-  /** The content is text that only the group interprets. */
+  /**
+   * The format of a plan's record. It passes the bytes through, because the group decodes them
+   * itself.
+   */
   public static final RecordFormat<byte[]> PLAN =
       new RecordFormat<>(bytes -> bytes, bytes -> bytes, bytes -> false);
 
@@ -124,7 +127,10 @@ public final class ShardGroupContext implements GroupContext {
     return plan;
   }
 
-  /** The record of a plan. Confined to the event loop, except the methods of the interface. */
+  /**
+   * Watches and writes the record of a plan. Confined to the event loop, except for the methods of
+   * {@code PlanRecord}, which any thread may call.
+   */
   private final class FollowedPlan implements PlanRecord, RecordClient.Listener<byte[]> {
 
     private final PlanListener listener;
@@ -148,6 +154,8 @@ public final class ShardGroupContext implements GroupContext {
                   return; // The listener is called when the pending write finishes.
                 }
                 if (context.now() - record.readyAt() < 0) {
+                  // Writes are backing off, so this write is dropped and the listener decides again
+                  // later.
                   retry.set(record.readyAt());
                 } else {
                   record.write(expectedVersion, wanted);
@@ -181,8 +189,8 @@ public final class ShardGroupContext implements GroupContext {
     public void unreadable() {} // The format accepts all bytes.
 
     /*
-     * The first read can be outdated, and there is no hint for a change before it. So the record is
-     * read once per lease.
+     * Passes the record to the listener, and polls it once per lease: the first read can be stale,
+     * and the store sends no hint for a change from before the watch.
      */
     @Override
     public void decide() {

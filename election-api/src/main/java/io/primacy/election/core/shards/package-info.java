@@ -1,6 +1,6 @@
 /**
- * Distributes many elections over the members of a group. It reaches them only through the public
- * API, so it cannot weaken their guarantees.
+ * Distributes shards, each with its own election, over the members of a group. This package uses
+ * the elections only through the public API, so it cannot weaken their guarantees.
  *
  * <p>Start at {@code Assignment}, the rule that decides which node owns which shard.
  *
