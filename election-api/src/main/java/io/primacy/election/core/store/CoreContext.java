@@ -13,10 +13,10 @@ import java.util.concurrent.Executor;
  * What all parts of a node share: the event loop with its timers, the threads for user code, the
  * store, and the settings.
  *
- * @param store confined to the event loop
+ * @param store the client of the store, which is confined to the event loop
  * @param callbacks runs user code
  * @param guardLoop a second loop, whose tasks neither log nor block
- * @param log for the threads that run user code
+ * @param log logs on behalf of the threads that run user code
  */
 public record CoreContext(
     StoreClient store,
@@ -28,17 +28,20 @@ public record CoreContext(
     EventLoop guardLoop,
     LogWriter log) {
 
-  /** A copy of this context with another view of the event loop, such as the urgent one. */
+  /**
+   * Returns a copy of this context with another view of the event loop, such as the view for urgent
+   * tasks.
+   */
   public CoreContext withLoop(EventLoop other) {
     return new CoreContext(store, other, time, timing, safety, callbacks, guardLoop, log);
   }
 
-  /** For every message that suggests a command. */
+  /** Returns the {@link Advice} to apply to every message that suggests a command. */
   public Advice advice() {
     return store.advice();
   }
 
-  /** The monotonic clock. */
+  /** Returns the time on the monotonic clock, in nanoseconds. */
   public long now() {
     return time.nanoTime();
   }
@@ -47,7 +50,10 @@ public record CoreContext(
     return new Timer(loop, time, action);
   }
 
-  /** When another node may close a session record that has not changed since it was first seen. */
+  /**
+   * Returns when another node may close a session record that has not changed since it was first
+   * seen.
+   */
   public long expiresAt(long firstSeen, long leaseMillis) {
     return safety.expiresAt(firstSeen, leaseMillis, timing);
   }
@@ -60,19 +66,19 @@ public record CoreContext(
     return timing.renewEvery().toNanos();
   }
 
-  /** How long an orderly end of leadership waits for one more renewal of the session. */
+  /** Returns how long an orderly end of leadership waits for one more renewal of the session. */
   public long renewalWaitNanos() {
     return renewNanos() / 4;
   }
 
-  /** The delay before retrying a call that the store did not answer. */
+  /** Returns the delay before retrying a call that the store did not answer. */
   public long retryNanos() {
     return renewNanos() / 8;
   }
 
   /**
-   * The time between two successive answers that proves an outage of the store. The next read is
-   * due within a renewal interval, and a working store answers it within the call timeout.
+   * Returns how long a gap between two responses must be to prove an outage of the store. The next
+   * read is due within a renewal interval, and a working store answers it within the call timeout.
    */
   public long outageNanos() {
     return timing.renewEvery().multipliedBy(2).plus(timing.callTimeout()).toNanos();

@@ -3,8 +3,9 @@ package io.primacy.election.core.store;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Ends the retries of an operation that fails to link, as it does with a wrong version of a
- * library. A single such error may come from a path that the retry avoids.
+ * Stops the retries of a store operation that keeps throwing {@link LinkageError}, as it does with
+ * a wrong version of a library. A few such errors are tolerated, because a retry may take a
+ * different code path.
  */
 final class LinkageLimit {
 
@@ -13,7 +14,12 @@ final class LinkageLimit {
 
   private int inARow;
 
-  /** Runs on the event loop, where the error that it throws fails the node. */
+  /**
+   * Records the result of a call, and rethrows its linkage error once the limit is reached. This
+   * runs on the event loop, so the error fails the node.
+   *
+   * @param failure why the call failed, or null if it succeeded
+   */
   void answered(@Nullable Throwable failure) {
     if (failure == null) {
       inARow = 0;

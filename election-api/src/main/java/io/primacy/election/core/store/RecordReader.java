@@ -13,19 +13,22 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Reads a record after each hint that it has changed, with as few reads as possible. Confined to
- * the event loop, except {@link #hint}.
+ * the event loop, except for {@link #onHint}.
  *
- * <p>One read is pending at a time; hints during a read cause one more. Hints during a write wait
- * for its outcome, which shows the record too, and then cause at most one read: none if they name a
- * version that is known by then, as after a write of this node. A write that takes effect also
- * answers all hints before it, because it proves which version it has replaced. If the store does
- * not answer, the record is read again after a pause.
+ * <p>At most one read is in flight, and all hints that arrive meanwhile cause one more read. A
+ * failed read is retried after a delay.
+ *
+ * <p>Hints that arrive during a write are deferred, because the write's outcome also shows the
+ * record. They then cause at most one read, and none if the version that they name is known by
+ * then. A successful write also makes all earlier hints obsolete, because it proves which version
+ * it replaced.
  */
 public abstract class RecordReader {
 
+  /** Means that no hint is waiting. Any other value is a version, or {@link Hint#UNKNOWN}. */
   private static final long NO_HINT = -1;
 
-  /* Saves one AtomicLong for each of thousands of elections. */
+  /* A field updater saves one AtomicLong for each of thousands of elections. */
   private static final AtomicLongFieldUpdater<RecordReader> HINTED =
       AtomicLongFieldUpdater.newUpdater(RecordReader.class, "hinted");
 
@@ -33,38 +36,40 @@ public abstract class RecordReader {
   final CoreContext context;
   final boolean urgent;
 
-  @SuppressWarnings("UnusedVariable") // Accessed through HINTED: set by all threads.
+  @SuppressWarnings("UnusedVariable") // Any thread sets this field, through HINTED.
   private volatile long hinted = NO_HINT;
 
   // Allocated up front, so that a hint cannot fail halfway.
   private final Runnable takeHints = this::takeHints;
-  private List<Runnable> callers = List.of(); // Replaced as a whole.
+  private List<Runnable> callers = List.of(); // Replaced, never modified.
   private @Nullable Timer retry; // Created when the store does not answer.
   private boolean reading;
-  private volatile boolean held; // Set by the event loop.
+  private volatile boolean held; // Only the event loop sets this.
+  // The merged hints that the event loop has taken from 'hinted', but has not acted on yet.
   private long pendingHint = NO_HINT;
   private boolean closed;
 
-  /** Does not read the record yet. */
+  /** Creates a reader, without reading the record. */
   RecordReader(RecordKey key, CoreContext context, boolean urgent) {
     this.key = key;
     this.context = context;
     this.urgent = urgent;
   }
 
-  /** Whether the content of a version is known, so that it is not read. */
+  /** Returns whether the content of a version is known, so that a hint about it needs no read. */
   abstract boolean isKnown(long version);
 
-  /** Whether a hint of a version that is not known causes a read now. */
+  /** Returns whether a hint about a new version should cause an immediate read. */
   boolean readsAfterHint() {
     return true;
   }
 
+  /** Receives the result of a successful read, which is empty if the record does not exist. */
   abstract void found(Optional<StoredRecord> record);
 
-  /** Any thread may call this. Hints are merged until the event loop handles them. */
+  /** Receives a hint, on any thread. Hints are merged until the event loop handles them. */
   void hint(long version) {
-    // While the reader is held, the hint is only stored, and release() handles it.
+    // While hints are deferred, the hint is only stored, and resumeHints() handles it.
     if (HINTED.getAndAccumulate(this, version, RecordReader::latest) == NO_HINT && !held) {
       context.loop().execute(takeHints);
     }
@@ -75,14 +80,16 @@ public abstract class RecordReader {
     followHint();
   }
 
-  /** The later version, or unknown if one of the hints names none. */
+  /** Returns the higher version, or {@link Hint#UNKNOWN} if either hint names no version. */
   private static long latest(long one, long other) {
     return one == Hint.UNKNOWN || other == Hint.UNKNOWN ? Hint.UNKNOWN : Math.max(one, other);
   }
 
   /**
-   * Defers hints until {@link #release}. Takes and returns the hints received so far, because a
-   * successful write makes them obsolete, unless someone is waiting for a read.
+   * Defers hints during a write, until {@link #resumeHints} is called.
+   *
+   * @return the hints received so far, which are removed because a successful write makes them
+   *     obsolete; {@code NO_HINT} if they must stay because a callback is waiting for a read
    */
   long hold() {
     held = true;
@@ -104,7 +111,9 @@ public abstract class RecordReader {
     takeHints();
   }
 
-  /** Reads the record, and calls back when the result is newer than this call. */
+  /**
+   * Reads the record, and runs the callback once a read that started after this call has succeeded.
+   */
   public void readAgain(Runnable then) {
     List<Runnable> more = new ArrayList<>(callers);
     more.add(then);
@@ -121,6 +130,7 @@ public abstract class RecordReader {
       return;
     }
     if (reading) {
+      // The read in flight may miss a recent change, so another read must follow it.
       pendingHint = Hint.UNKNOWN;
       return;
     }
@@ -137,6 +147,7 @@ public abstract class RecordReader {
               if (closed) {
                 return;
               }
+              // Null means that the read failed. The retry also covers any pending hint.
               if (result == null) {
                 pendingHint = NO_HINT;
                 readWithin(context.retryNanos());
@@ -147,7 +158,7 @@ public abstract class RecordReader {
               try {
                 found(result);
               } finally {
-                // Even after an exception: nothing else would wake them.
+                // The callbacks run even after an exception, because nothing else would run them.
                 answered.forEach(Runnable::run);
                 followHint();
               }
@@ -165,7 +176,7 @@ public abstract class RecordReader {
     }
   }
 
-  /** Reads the record after this time at the latest. */
+  /** Schedules a read after the given delay, unless an earlier read is scheduled. */
   public void readWithin(long nanos) {
     if (closed) {
       return;
@@ -176,7 +187,7 @@ public abstract class RecordReader {
     retry.atLatest(context.now() + nanos);
   }
 
-  /** Whether it is open, and no read or write is about to show the record. */
+  /** Returns whether this reader is open and has no read or write in flight. */
   boolean isIdle() {
     return !closed && !reading && !held;
   }

@@ -15,15 +15,14 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * Changes a record that this node does not follow, or only reads it. To change it, this reads the
- * record, changes it, and writes it if its version is still the same. Repeats this until it
- * succeeds or times out. Confined to the event loop.
+ * A single read or read-modify-write of a record that this node does not watch. The conditional
+ * write is retried until it succeeds or the update times out. Confined to the event loop.
  *
- * <p>A read may be stale. So if it shows nothing to change, this asks for the present record, see
- * {@link #NO_VERSION}.
+ * <p>A read may be stale. So if it shows nothing to change, the update confirms that against the
+ * current record; see {@link #NO_VERSION}.
  *
- * <p>A change must be idempotent: it does not change a record that already contains it. So after an
- * unknown outcome, the record is read and if necessary changed again.
+ * <p>A change must be idempotent, because it is applied again after a write whose outcome is
+ * unknown: it must leave a record alone that already contains it.
  */
 public final class RecordUpdate<T> {
 
@@ -31,14 +30,15 @@ public final class RecordUpdate<T> {
   public static final int MAX_CALLS = Operations.CALL_TIMEOUTS_PER_CHANGE;
 
   /**
-   * No record has this version. A write that expects it has no effect and returns the present
+   * A version that no record has. A write that expects it has no effect and returns the present
    * record, even if the server lags behind.
    */
   public static final long NO_VERSION = Line.LARGEST_COUNT;
 
+  /** An idempotent modification of a record's content. */
   public interface Change<T> {
 
-    /** The changed record; empty if there is nothing to change. */
+    /** Returns the new content, or empty if there is nothing to change. */
     Optional<T> of(Optional<T> present);
 
     /**
@@ -50,7 +50,7 @@ public final class RecordUpdate<T> {
     default void onConflict(Found<T> found) {}
   }
 
-  /** A record with its version, 0 if there is none. */
+  /** The content and version of a record. The version is 0 if the record does not exist. */
   public record Found<T>(long version, Optional<T> content) {}
 
   private final RecordKey key;
@@ -134,6 +134,7 @@ public final class RecordUpdate<T> {
             });
   }
 
+  /** Applies the change to the record that a read or a conflicting write has returned. */
   private void apply(Optional<StoredRecord> found, boolean conflict) {
     try {
       long version = found.map(StoredRecord::version).orElse(0L);
@@ -145,6 +146,7 @@ public final class RecordUpdate<T> {
       if (changed.isPresent()) {
         write(version, format.encoder().apply(changed.get()), changed);
       } else if (!conflict && !onlyReads) {
+        // The read may be stale, so this provokes a conflict, which returns the current record.
         write(NO_VERSION, new byte[0], changed);
       } else {
         done.accept(new Found<>(version, present));
@@ -216,6 +218,7 @@ public final class RecordUpdate<T> {
     return text.replaceFirst("\\.$", "");
   }
 
+  /** Fails the update and returns true if its deadline has passed. */
   private boolean isOverLimit() {
     boolean over = context.now() - limit >= 0;
     if (over) {

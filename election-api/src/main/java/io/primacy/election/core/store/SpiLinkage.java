@@ -20,7 +20,8 @@ public final class SpiLinkage {
   private SpiLinkage() {}
 
   /**
-   * Why a provider does not fit this SPI, or empty if it does. {@link #open} checks its backend.
+   * Returns why a provider is incompatible with this SPI, or empty if it is compatible. {@link
+   * #open} checks its backend.
    */
   public static Optional<String> mismatch(ElectionProvider provider) {
     return mismatch(provider.getClass(), ElectionProvider.class);
@@ -65,8 +66,8 @@ public final class SpiLinkage {
   }
 
   /*
-   * A missing class of another library is not a mismatch: the store may work as long as it does not
-   * use it.
+   * Returns a message if the error is about one of Primacy's classes. A missing class of another
+   * library is not a mismatch, because the store may never use that class.
    */
   private static Optional<String> missingSpiClass(Class<?> type, LinkageError e) {
     String missing = String.valueOf(e.getMessage()).replace('/', '.');

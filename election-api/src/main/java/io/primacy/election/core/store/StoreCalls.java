@@ -9,11 +9,13 @@ import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends calls to the backend: answers come back on the event loop, each exactly once and within a
- * time limit, whatever the backend does. Confined to the event loop.
+ * Limits the number and duration of calls to the backend. Each call's result is delivered on the
+ * event loop, exactly once and within a timeout, whatever the backend does. Confined to the event
+ * loop.
  *
- * <p>If {@link #MAX_IN_FLIGHT} calls have no answer yet, further ones wait, except urgent ones. If
- * {@link #MAX_WAITING} wait, further ones fail.
+ * <p>While {@link #MAX_IN_FLIGHT} calls are in flight, further calls are queued, and once {@link
+ * #MAX_WAITING} are queued, further calls fail. <em>Urgent</em> calls, such as the renewals of the
+ * session, bypass both limits.
  */
 final class StoreCalls {
 
@@ -31,10 +33,13 @@ final class StoreCalls {
   private final long limitNanos;
   private final ArrayDeque<Call<?>> waiting = new ArrayDeque<>();
   private final ArrayDeque<Call<?>> inFlight = new ArrayDeque<>(); // Ordered by deadline.
+  // Can be less than inFlight.size(), because answered calls leave that queue only from its head.
   private int calls;
   private boolean limitWatched;
 
   /**
+   * Creates an instance that has no calls in flight.
+   *
    * @param urgentLoop receives the answers to urgent calls
    */
   StoreCalls(EventLoop loop, EventLoop urgentLoop, TimeSource time, Duration callTimeout) {
@@ -45,10 +50,12 @@ final class StoreCalls {
     this.limitNanos = callTimeout.toNanos() + callTimeout.toNanos() / 4;
   }
 
+  /** Receives the response to a call, or its failure. */
   interface Answered<T> {
     void accept(@Nullable T answer, @Nullable Throwable failure);
   }
 
+  /** Starts a call to the backend. */
   interface Sending<T> {
     CompletionStage<T> send();
   }
@@ -88,6 +95,7 @@ final class StoreCalls {
     }
   }
 
+  /** Keeps a single timer running, for the deadline of the oldest call. */
   private void watchLimits() {
     if (limitWatched || inFlight.isEmpty()) {
       return;

@@ -17,8 +17,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Remembers why calls to the store failed or were refused, for logs and status messages. Changed on
- * the event loop, read on any thread.
+ * Remembers why calls to the store failed or were refused, for logs and status messages. A
+ * <em>refusal</em> is a failure that lasts until someone fixes its cause, such as a missing
+ * permission. Only the event loop updates this object, but any thread may query it.
  */
 public final class StoreFailures {
 
@@ -27,7 +28,10 @@ public final class StoreFailures {
   /** A failure that persists is logged again after this time. */
   private static final Duration LOG_AGAIN = Duration.ofHours(1);
 
-  /** The most failures to log within that time. An outage affects every record of a node. */
+  /**
+   * The maximum number of failures to log per interval, because an outage affects every record of a
+   * node.
+   */
   private static final int MAX_LOGGED = 100;
 
   private static final Pattern NUMBER = Pattern.compile("\\d+");
@@ -38,7 +42,7 @@ public final class StoreFailures {
   // When each record and cause was logged.
   private final Map<String, Long> logged = new HashMap<>();
   private volatile @Nullable Failure latest; // Cleared when that record is read.
-  private volatile @Nullable Failure latestOfSession; // The same, for session records only.
+  private volatile @Nullable Failure latestOfSession; // Likewise, but only for sessions.
   private volatile @Nullable Failure refusedRead; // Cleared when a read succeeds.
   private volatile @Nullable Failure refusedWrite; // Cleared when a write is answered.
   private volatile @Nullable Failure failedRenewal; // Cleared when a renewal is answered.
@@ -64,6 +68,7 @@ public final class StoreFailures {
   /**
    * A call that failed.
    *
+   * @param access "read" or "written", for the message
    * @param refused whether the failure lasts until someone fixes its cause
    */
   private record Failure(
@@ -96,6 +101,7 @@ public final class StoreFailures {
     refusedRead = refused ? failure : refusedRead;
   }
 
+  /** Clears the failures that a successful read of the record has made obsolete. */
   void read(RecordKey key) {
     refusedRead = null;
     latest = clearIfAbout(key, latest);
@@ -107,6 +113,8 @@ public final class StoreFailures {
   }
 
   /**
+   * Records the outcome of a write, and logs refusals and failed renewals.
+   *
    * @param urgent identifies renewals: no other write of a session record is urgent
    */
   void written(RecordKey key, boolean urgent, WriteOutcome outcome) {
@@ -136,12 +144,15 @@ public final class StoreFailures {
     }
   }
 
-  /** Why the session of this node was not written, unless a later write was answered. */
+  /** Returns why the last renewal failed, or empty if the store has answered a renewal since. */
   public Optional<String> failedRenewal() {
     return Optional.ofNullable(failedRenewal).map(Failure::toString);
   }
 
-  /** The cause without the request, for a message that names the record itself. */
+  /**
+   * Returns the exception's message without the prefix "Request '...' failed: ", for callers that
+   * name the record themselves.
+   */
   public static String why(Throwable cause) {
     return REQUEST.matcher(String.valueOf(cause.getMessage())).replaceFirst("");
   }
@@ -151,14 +162,16 @@ public final class StoreFailures {
   }
 
   /**
-   * Why the store rejects this process until someone fixes the cause, such as a permission, a
-   * password or a setting.
+   * Returns why the store rejects this process until someone fixes the cause, such as a permission,
+   * a password or a setting.
    */
   public Optional<String> refusal() {
     return known(refusedWrite, refusedRead).map(Failure::toString).findFirst();
   }
 
-  /** Why the store refuses to read a record, if that was its last refusal. */
+  /**
+   * Returns why the store refuses to read a record, if the last refused read was of that record.
+   */
   public Optional<String> refusalToRead(RecordKey key) {
     return Optional.ofNullable(refusedRead)
         .filter(failure -> failure.key.equals(key))
@@ -166,8 +179,8 @@ public final class StoreFailures {
   }
 
   /**
-   * The most relevant recent failure, or empty if there is none. Session failures come first,
-   * because a node can do nothing without its session. The order is: a read of a session, a
+   * Returns the most relevant recent failure, or empty if there is none. Session failures come
+   * first, because a node can do nothing without its session. The order is: a read of a session, a
    * renewal, a read of another record, a refused write.
    */
   public Optional<String> latest(Duration within) {
