@@ -4,9 +4,12 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Adds the namespace to the commands that a text suggests, which need it if several applications
- * share the store. Messages put such a command in single quotes, on one line, and leave that to the
- * code that prints or logs them.
+ * Adds the namespace option to the commands that a message suggests, so that {@code 'primacy
+ * status'} becomes {@code 'primacy status -n billing'}. Commands need the option if several
+ * applications share the store.
+ *
+ * <p>A message must put such a command in single quotes, on one line. The code that prints or logs
+ * the message then calls {@link #complete}.
  */
 public final class Advice {
 
@@ -16,6 +19,7 @@ public final class Advice {
   private static final Pattern COMMAND =
       Pattern.compile("'(primacy (?!run|exec|witness|backends|help)[a-z][^'\"\\n]*+)'");
 
+  /** Matches a command that already has a namespace, or only asks for help. */
   private static final Pattern COMPLETE = Pattern.compile(" (-n|--namespace|--help)\\b");
 
   private final String option;
@@ -28,7 +32,7 @@ public final class Advice {
     return new Advice(" -n " + namespace);
   }
 
-  /** Changes nothing when it is applied again. */
+  /** Returns the text with the namespace added to each command that needs it. Idempotent. */
   public String complete(String text) {
     return COMMAND
         .matcher(text)

@@ -10,17 +10,19 @@ import java.util.Optional;
 import java.util.OptionalLong;
 
 /**
- * An election with the notes in its record, which are only for operators.
+ * The state of an election together with its <em>notes</em>: the extra information in its record
+ * that is only for operators.
  *
- * @param work of the recorded leader; empty if it does not publish it
- * @param coolDowns by node
- * @param retiredBy empty once a candidate has joined again
- * @param onDemand whether its candidates join only for one run, as with {@code exec --once}
- * @param used whether it has ever had a candidate
- * @param finished the token of the last single run that succeeded after a requested handover
- * @param failures by node
- * @param failedTokens the last leaderships whose work failed
- * @param failback empty if no candidate outranks the leader, or if it does not publish this
+ * @param work the state of the recorded leader's work; empty if the leader does not publish it
+ * @param coolDowns the cool-downs, by node name
+ * @param retiredBy who marked the election as unused; empty once a candidate has joined again
+ * @param onDemand whether the candidates join only for one run, as with {@code exec --once}
+ * @param used whether the election has ever had a candidate
+ * @param finished the token of the last such run that succeeded after a handover was requested
+ * @param failures the recent failures of the work, by node name
+ * @param failedTokens the tokens of the last leaderships whose work failed
+ * @param failback the leader's failback setting; empty if no candidate outranks the leader, or if
+ *     the leader does not publish the setting
  */
 public record ElectionDetails(
     ElectionView view,
@@ -40,7 +42,7 @@ public record ElectionDetails(
   /** The attribute that such a candidate adds when its run has succeeded. */
   public static final String SUCCEEDED = "primacy.succeeded";
 
-  /** An election without notes. */
+  /** Returns the details of an election that has no notes. */
   public static ElectionDetails of(ElectionView view) {
     return new ElectionDetails(
         view,
@@ -55,10 +57,11 @@ public record ElectionDetails(
         Optional.empty());
   }
 
-  /** Whether a change of leader ended a leadership whose work had failed. */
+  /** Returns whether a change of leader ended a leadership whose work had failed. */
   public boolean followsFailure(ElectionView.Transition change) {
     int index = view.transitions().indexOf(change);
-    // A release carries the token that ended, and any other change the one that began.
+    // A transition to no leader carries the token of the leadership that ended. Any other
+    // transition carries the new token, so the old token is in the transition before it.
     int ended = change.node().isEmpty() ? index : index - 1;
     return change.from().isPresent()
         && ended >= 0
@@ -68,7 +71,8 @@ public record ElectionDetails(
   /**
    * The leader's failback setting.
    *
-   * @param limitedFor how long the hourly limit prevents the next failback; may be zero
+   * @param limitedFor how long the limit on failbacks per hour prevents the next failback; may be
+   *     zero
    */
   public record LeadersFailback(Failback policy, Duration limitedFor) {}
 
@@ -76,7 +80,7 @@ public record ElectionDetails(
    * A time for which a node has made itself ineligible.
    *
    * @param afterFailure whether its work failed; otherwise it has stepped down
-   * @param until on the wall clock of that node
+   * @param until the end of the cool-down, on the wall clock of that node
    */
   public record CoolDown(boolean afterFailure, long until) {}
 }

@@ -5,18 +5,27 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.primacy.election.spi.Secrets;
 import java.util.regex.Pattern;
 
-/** Makes an application's error fit for a shared record: one short line, without secrets. */
+/**
+ * Reduces an application's error to one short line without secrets, so that it can be stored in a
+ * shared record.
+ */
 public final class FailureText {
 
   private static final int MAX_BYTES = 240;
 
-  /** Bounds the time for the redaction. It is longer than any login that is recognized. */
+  /**
+   * Truncating the input bounds the time that redaction takes. Any recognized login is shorter than
+   * this.
+   */
   private static final int MAX_EXAMINED = 8_192;
 
   /** A chain of causes can be circular. */
   private static final int MAX_CAUSES = 10;
 
-  /* Applications quote more kinds of credentials than our own settings have. */
+  /*
+   * Matches a labelled credential, and captures the label. Applications' errors contain more kinds
+   * of credentials than Primacy's own settings do.
+   */
   private static final Pattern CREDENTIAL =
       Pattern.compile(
           "(?i)((?:passw(?:or)?d|passphrase|pwd|secret|token|credentials?|signature"
@@ -24,8 +33,9 @@ public final class FailureText {
               + "|authorization[\"']? ?[=:] ?(?:\\w+ )?|\\bbearer )(?:\"[^\"]*\"|'[^']*'|\\S)\\S*");
 
   /*
-   * USER/PASSWORD@ takes any character in both parts, and spaces between quotes. So everything goes,
-   * through the word with the last @. A message may also have been cut off before that.
+   * Matches USER/PASSWORD@ in an Oracle JDBC URL. Both parts may contain any character, and spaces
+   * between quotes, so the match extends through the word with the last @. The second alternative
+   * covers a message that was truncated before the @.
    */
   private static final Pattern ORACLE_LOGIN =
       Pattern.compile(
@@ -34,12 +44,18 @@ public final class FailureText {
 
   private FailureText() {}
 
-  /** Call this early: a class that runs out of memory while it is initialized stays unusable. */
+  /**
+   * Initializes the classes that describe a failure. Call this early, because a class that runs out
+   * of memory while it is initialized stays unusable.
+   */
   public static void initialize() {
     of(new IllegalStateException("https://localhost/"));
   }
 
-  /** Runs the exception's own code, so do not call this on an event loop. Never throws. */
+  /**
+   * Describes an exception. This runs the exception's own code, so do not call it on an event loop.
+   * Never throws.
+   */
   public static String of(Throwable failure) {
     try {
       return of(failure.toString(), failure);
@@ -70,12 +86,13 @@ public final class FailureText {
   public static String redact(String text) {
     String withoutLogins =
         UrlRedaction.withoutLogins(ORACLE_LOGIN.matcher(text).replaceAll("$1***"));
-    // Credentials come before the rest of a URL, because a quoted one can continue past its end.
+    // Credentials are hidden before URLs are reduced, because a quoted credential can extend past
+    // the end of a URL.
     String hidden = CREDENTIAL.matcher(withoutLogins).replaceAll("$1***");
     return Secrets.redact(UrlRedaction.reduce(hidden));
   }
 
-  /* Later lines tend to quote statements and rows. */
+  /* Keeps only the first line, because later lines tend to quote SQL statements and rows. */
   private static String line(String text) {
     String first =
         text.substring(0, Math.min(text.length(), MAX_EXAMINED))
@@ -92,7 +109,7 @@ public final class FailureText {
       return text;
     }
     int end = maxBytes - 3;
-    while ((bytes[end] & 0xc0) == 0x80) { // The middle of a character.
+    while ((bytes[end] & 0xc0) == 0x80) { // Avoids splitting a UTF-8 sequence.
       end--;
     }
     return new String(bytes, 0, end, UTF_8) + "...";

@@ -84,12 +84,14 @@ public final class GeneralSettings {
 
   private GeneralSettings() {}
 
-  /** A key as files and messages spell it. Code may leave out {@code primacy.}. */
+  /**
+   * Returns a key with the prefix {@code primacy.}, which files and messages use but code may omit.
+   */
   public static String fullKey(String key) {
     return key.startsWith("election.") ? "primacy." + key : key;
   }
 
-  /** A key as {@code Problem.key()} spells it. */
+  /** Returns a key without the prefix {@code primacy.}, as {@code Problem.key()} reports it. */
   public static String shortKey(String key) {
     return key.startsWith("primacy.election.") ? key.substring("primacy.".length()) : key;
   }
@@ -100,7 +102,7 @@ public final class GeneralSettings {
     }
   }
 
-  /** Node names add a number to the application name, so it has a lower length limit. */
+  /** Checks an application name, which must leave room for the number that node names append. */
   private static void requireApplicationName(String name) {
     requireName(name);
     if (name.length() > LONGEST_APPLICATION) {

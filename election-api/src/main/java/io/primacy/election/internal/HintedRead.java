@@ -5,12 +5,13 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tells a store that a read only follows up a hint, so that the notification behind the hint may
- * answer it. That is harmless there, because a later change causes another hint. A caller who asks
- * for the record would miss that change.
+ * Marks a read that was caused only by a hint. A backend may answer such a read from the
+ * notification that produced the hint, without a request to the store. A stale result is harmless
+ * in this case, because a later change causes another hint and another read. Any other reader would
+ * miss that change.
  *
- * <p>The mark belongs to the thread, so it passes through wrappers and needs no method in the SPI.
- * If it gets lost, the read is only slower.
+ * <p>The mark is thread-local, so it passes through wrappers and needs no method in the SPI. If the
+ * mark gets lost, the read is only slower.
  */
 public final class HintedRead {
 
@@ -18,6 +19,7 @@ public final class HintedRead {
 
   private HintedRead() {}
 
+  /** Calls {@code read} with the mark set for the given record. */
   public static <T> T during(RecordKey key, Supplier<T> read) {
     CURRENT.set(key);
     try {
@@ -27,7 +29,7 @@ public final class HintedRead {
     }
   }
 
-  /** Whether this thread is reading the record only to follow up a hint. */
+  /** Returns whether this thread is reading the record only to follow up a hint. */
   public static boolean isOf(RecordKey key) {
     return key.equals(CURRENT.get());
   }

@@ -3,7 +3,9 @@ package io.primacy.election.internal;
 import io.primacy.election.Elections;
 import java.util.Optional;
 
-/** The one way from the public {@link Elections} to what only Primacy's own modules use. */
+/**
+ * Gives Primacy's own modules access to the internal interfaces behind a public {@link Elections}.
+ */
 public final class Internals {
 
   private Internals() {}
@@ -12,7 +14,10 @@ public final class Internals {
     return (Administration) elections.operations();
   }
 
-  /** Also works through wrappers that delegate. Empty for an application's test double. */
+  /**
+   * Returns the internal operations, also through a delegating wrapper, or empty if {@code
+   * elections} is an application's test double.
+   */
   public static Optional<Administration> find(Elections elections) {
     try {
       return elections.operations() instanceof Administration ours
@@ -23,17 +28,20 @@ public final class Internals {
     }
   }
 
-  /** Empty for a test double. */
+  /** Returns the internal controls of an election, or empty for a test double. */
   public static Optional<ManagedElection> election(Elections elections, String name) {
     return find(elections).map(ours -> ours.managed(name));
   }
 
-  /** The writer that all parts of the node share. A test double gets a new one. */
+  /** Returns the log writer that all parts of the node share, or a new writer for a test double. */
   public static LogWriter log(Elections elections) {
     return find(elections).map(Administration::log).orElseGet(LogWriter::new);
   }
 
-  /** Only for a node that the caller has opened itself. */
+  /**
+   * Returns the recovery controls of a node. The caller must have opened the node itself, because
+   * the cast fails for a wrapper.
+   */
   public static RecoveryControl recovery(Elections elections) {
     return (RecoveryControl) elections;
   }

@@ -9,8 +9,9 @@ import java.util.Properties;
 import java.util.function.Supplier;
 
 /**
- * A library that a store needs. In Maven, the application's version replaces ours. What counts is
- * whether the store links with it, so that no version that works is refused.
+ * Checks that the class path has a usable version of a library that a store needs. Maven lets an
+ * application override the version that Primacy declares. The check runs code instead of comparing
+ * version numbers, so that it never rejects a version that works.
  */
 public final class Library {
 
@@ -20,7 +21,10 @@ public final class Library {
   private final Class<?> user;
 
   /**
-   * @param artifact as {@code group:name}
+   * Describes a library.
+   *
+   * @param title the library's name, for messages
+   * @param artifact the Maven coordinates, as {@code group:name}
    * @param needed the versions that are known to work
    * @param user a class whose loader sees the library
    */
@@ -32,9 +36,9 @@ public final class Library {
   }
 
   /**
-   * Runs code that links with what other versions lack.
+   * Runs a probe, which must use a class or method that incompatible versions lack.
    *
-   * @throws BackendException if it does not link
+   * @throws BackendException if the probe throws a {@link LinkageError}
    */
   public void require(Supplier<?> probe) {
     try {
@@ -49,7 +53,7 @@ public final class Library {
     }
   }
 
-  /** Names the version that was found and the one that is needed. */
+  /** Returns a message that names the version that was found and the one that is needed. */
   public String mismatch() {
     return "The class path has %s, but this store needs %s: set that version of %s in your build"
         .formatted(

@@ -4,21 +4,21 @@ import io.primacy.election.NodeView;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Whether a session is alive. Everything that is shown to operators uses this judgement. Elections
- * and locks do not, because it depends on the time of day.
+ * Whether a session appears to be alive, for display to operators. Elections and locks never rely
+ * on this estimate, because it depends on the time of day.
  */
 @SuppressWarnings("exports") // Callers do not need to read the annotations.
 public enum Liveness {
   ALIVE,
-  /** It was not renewed within its lease. */
+  /** The session was not renewed within its lease. */
   SILENT,
-  /** It is closed, or the node has opened a later one. */
+  /** The session is closed, or the node has opened a later one. */
   ENDED,
-  /** The store has no record of it, which does not prove that it has ended. */
+  /** The store has no record of the session, which does not prove that it has ended. */
   MISSING;
 
   /**
-   * Judges the session record of a node.
+   * Returns the liveness of a session, given the session record of its node.
    *
    * @param incarnation the session that an election or a lock names
    * @param wallMillis the present time, on the clock of {@link NodeView#renewedAt}
@@ -34,7 +34,7 @@ public enum Liveness {
     return session.renewedAt().isPresent() && age >= session.lease().toMillis() ? SILENT : ALIVE;
   }
 
-  /** The part of the judgement that needs no clock. */
+  /** Returns whether the session is {@link #ENDED}, which can be decided without a clock. */
   public static boolean hasEnded(@Nullable NodeView session, long incarnation) {
     return session != null
         && session.exists()

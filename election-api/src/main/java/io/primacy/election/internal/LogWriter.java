@@ -9,10 +9,12 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Logs for the threads that start and stop a node's work, which a blocked log must not hold up.
+ * Writes log lines on a separate thread, so that a blocked logger cannot hold up the threads that
+ * start and stop a node's work.
  *
- * <p>A caller waits for its line, so lines and callbacks keep their order. Once a line is overdue,
- * nobody waits until the log has caught up. The writer's thread exists only while there are lines.
+ * <p>A caller normally waits until its line is written, which keeps the lines in order with the
+ * application's callbacks. Once such a wait times out, no caller waits until the queue is empty
+ * again. The writer thread exists only while lines are queued.
  */
 public final class LogWriter {
 
@@ -40,7 +42,10 @@ public final class LogWriter {
     this.lineTimeout = lineTimeout;
   }
 
-  /** Runs a call of a logger under the name of this thread. Its failure is not passed on. */
+  /**
+   * Runs a logging call on the writer thread, under the caller's thread name. Exceptions from the
+   * logger do not reach the caller.
+   */
   public void write(Runnable call) {
     Line line = new Line(Thread.currentThread().getName(), call);
     if (!handOver(line)) {
@@ -48,7 +53,10 @@ public final class LogWriter {
     }
   }
 
-  /** Returns false if there is no thread to write the line. */
+  /**
+   * Queues the line and waits for it, or drops it if the queue is full. Returns false if the writer
+   * thread cannot be started.
+   */
   private synchronized boolean handOver(Line line) {
     if (lines.size() >= MAX_LINES) {
       dropped++;
@@ -73,6 +81,7 @@ public final class LogWriter {
     awaitLines(FLUSH_TIMEOUT);
   }
 
+  /** Waits for the lines that are queued at this moment. Returns false on a timeout. */
   private synchronized boolean awaitLines(Duration timeout) {
     long last = written + lines.size();
     long left = timeout.toNanos();
@@ -82,7 +91,7 @@ public final class LogWriter {
       try {
         TimeUnit.NANOSECONDS.timedWait(this, left);
       } catch (InterruptedException e) {
-        interrupted = true; // It is meant for the work.
+        interrupted = true; // The interrupt is meant for the caller's work, and is restored below.
       }
     }
     if (interrupted) {

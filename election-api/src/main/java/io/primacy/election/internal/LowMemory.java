@@ -5,7 +5,7 @@ import io.primacy.election.spi.Registration;
 import io.primacy.election.threads.Threads;
 import java.time.Duration;
 
-/** For the parts that must work again after a passing {@link OutOfMemoryError}. */
+/** Helpers for code that must keep working after a temporary {@link OutOfMemoryError}. */
 public final class LowMemory {
 
   private LowMemory() {}
@@ -16,8 +16,9 @@ public final class LowMemory {
   }
 
   /**
-   * Runs a task now and then periodically, whatever it throws. A run can be cut short anywhere, so
-   * the next one must make up for it. Call this, and close the result, on the loop.
+   * Runs a task immediately, and periodically after that, even if it throws. An error can abort a
+   * run at any point, so the task must be able to catch up in its next run. Call this method, and
+   * close the result, on the event loop.
    */
   public static Registration repeat(EventLoop loop, Duration period, Runnable task) {
     Repeated repeated = new Repeated(loop, period, task);
@@ -40,6 +41,7 @@ public final class LowMemory {
 
     @Override
     public void run() {
+      // The next run is scheduled first, so that a failure of the task cannot end the repetition.
       while (true) {
         try {
           next = loop.schedule(period, this);

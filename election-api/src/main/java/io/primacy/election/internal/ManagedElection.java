@@ -5,21 +5,27 @@ import io.primacy.election.FencingToken;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
 
-/** What Primacy's own modules need to run an application's work in an election. Thread-safe. */
+/**
+ * The internal controls with which Primacy's modules run an application's work in an election.
+ * Thread-safe.
+ */
 public interface ManagedElection {
 
   /**
-   * Sets what applies on top of every candidacy that the application chooses, such as the veto of a
-   * health check.
+   * Sets a function that modifies every candidacy that the application chooses, for example to make
+   * the node ineligible while a health check fails.
    *
    * @param adjustment a quick function that never throws, because it runs on the event loop
    */
   void adjust(UnaryOperator<Candidacy> adjustment);
 
-  /** Ends a leadership in the same way as a failed start. Ignored if a later one has begun. */
+  /**
+   * Ends a leadership as if its work had failed to start. Does nothing if a later leadership has
+   * begun.
+   */
   void fail(FencingToken token, String error);
 
-  /** Only records a failure, for a caller that ends the leadership in another way. */
+  /** Records a failure without ending the leadership, for a caller that ends it in another way. */
   void noteFailure(FencingToken token, String error);
 
   /**
@@ -28,5 +34,6 @@ public interface ManagedElection {
    */
   void excuseFailures();
 
+  /** Returns the recent failure of this node's work, if there is one. */
   Optional<WorkFailure> failure();
 }

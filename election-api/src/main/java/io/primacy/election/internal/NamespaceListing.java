@@ -14,12 +14,15 @@ import java.util.concurrent.CompletionStage;
 /** A backend whose client may be allowed to list its own namespace, but not the whole store. */
 public interface NamespaceListing {
 
-  /** Like {@link ElectionBackend#listRecords}, for the backend's own namespace. */
+  /**
+   * Lists records like {@link ElectionBackend#listRecords}, but only in the backend's own
+   * namespace.
+   */
   CompletionStage<Set<String>> listNamespace(int limit);
 
   /**
-   * Lists the backend's namespace, and the others as far as that is allowed. The result therefore
-   * must not be used to choose a namespace.
+   * Lists the records in the backend's namespace, and those in other namespaces if the client has
+   * permission. Namespaces may be missing from the result, so do not use it to choose one.
    */
   static CompletionStage<Optional<Set<String>>> listAtLeast(
       String namespace, ElectionBackend backend, int limit) {

@@ -10,9 +10,9 @@ import javax.net.ssl.X509KeyManager;
 import javax.net.ssl.X509TrustManager;
 
 /**
- * Checks the certificate of this process as a peer with the same trust store would. Its own date
- * does not tell: an intermediate CA can expire first, and Java ignores the dates of a certificate
- * that is itself in the trust store.
+ * Checks whether this process's TLS certificate has expired, as a peer with the same trust store
+ * would. Looking at the certificate's expiry date is not enough: an intermediate CA can expire
+ * first, and Java ignores the dates of a certificate that is itself in the trust store.
  */
 public final class OwnCertificate {
 
@@ -28,7 +28,10 @@ public final class OwnCertificate {
     this.trusted = (X509TrustManager) trusted.getTrustManagers()[0];
   }
 
-  /** Which date makes new connections fail now, as in {@link TlsFiles#expired}. Reads no file. */
+  /**
+   * Returns a description of the validity date that makes new connections fail, as in {@link
+   * TlsFiles#expired}, or empty if there is none. Reads no file.
+   */
   public Optional<String> expired() {
     if (areDatesValid()) {
       return Optional.empty(); // Saves checking the signatures.

@@ -5,12 +5,12 @@ public final class Plural {
 
   private Plural() {}
 
-  /** For a regular noun: "1 shard", "2 shards". */
+  /** Formats a count with a regular noun: "1 shard", "2 shards". */
   public static String of(long count, String noun) {
     return of(count, noun, noun + "s");
   }
 
-  /** For anything else: "1 write was", "2 writes were". */
+  /** Formats a count with the given forms: "1 write was", "2 writes were". */
   public static String of(long count, String singular, String plural) {
     return count + " " + (count == 1 ? singular : plural);
   }

@@ -5,7 +5,10 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 
-/** The other spellings of a store's name, such as {@code ZooKeeper} and {@code postgresql}. */
+/**
+ * Resolves alternative spellings of a store's name, such as {@code ZooKeeper} and {@code
+ * postgresql}.
+ */
 public final class ProviderNames {
 
   private static final Map<String, String> ALIASES =
@@ -13,13 +16,16 @@ public final class ProviderNames {
 
   private ProviderNames() {}
 
-  /** The name as Primacy's own stores spell it. */
+  /** Returns the name as Primacy's own stores spell it. */
   public static String usual(String written) {
     String name = written.toLowerCase(Locale.ROOT);
     return ALIASES.getOrDefault(name, name);
   }
 
-  /** The one known name that is meant, or else the written one. An exact name wins. */
+  /**
+   * Returns the known name that matches the configured name, ignoring case or through an alias. If
+   * none or several match, returns the configured name unchanged.
+   */
   public static String resolve(String written, Collection<String> known) {
     List<String> similar = known.stream().filter(written::equalsIgnoreCase).distinct().toList();
     if (similar.isEmpty() && known.contains(usual(written))) {

@@ -1,7 +1,8 @@
 package io.primacy.election.internal;
 
 /**
- * The kinds of records, as in {@code NAMESPACE/KIND/NAME}. They are stored, so they never change.
+ * The kinds of records, as in {@code NAMESPACE/KIND/NAME}. These values are persisted, so they must
+ * never change.
  *
  * <p>Keep this class to compile-time constants: stores use them too, and a store's class loader
  * cannot see this package.
@@ -20,16 +21,19 @@ public final class RecordKinds {
   /** One record per shard group: which member should own which shard. */
   public static final String PLANS = "plans";
 
-  /** For each set of locks, {@link #LOCK_BUCKETS} records of claims and one of turns. */
+  /**
+   * For each set of locks, {@link #LOCK_BUCKETS} records of the claimed keys, and one record with
+   * which contending nodes take turns.
+   */
   public static final String LOCKS = "locks";
 
   /** The names of the elections, for stores that cannot list their records. */
   public static final String LISTS = "lists";
 
-  /** The state of a move to another store. These records stay where they are. */
+  /** The state of a move to another store. These records are not moved themselves. */
   public static final String MOVES = "moves";
 
-  /** What the last recovery of the store leaves for the nodes to know. */
+  /** Information for the nodes about the last recovery of the store. */
   public static final String RECOVERY = "recovery";
 
   /** How many records share the keys of one set of locks. */

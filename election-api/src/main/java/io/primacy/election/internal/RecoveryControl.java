@@ -3,23 +3,26 @@ package io.primacy.election.internal;
 import java.time.Duration;
 import java.util.concurrent.CompletionStage;
 
-/** How Primacy's own short-lived and small processes deal with a recovery of the store. */
+/**
+ * Controls how Primacy's own short-lived or low-memory processes behave during a recovery of the
+ * store.
+ */
 public interface RecoveryControl {
 
   /**
-   * Like {@code Elections.closeAsync}. But if the store has a recovery, which would wait for an
-   * open session, the node keeps trying to close its session, and takes part in recoveries
-   * meanwhile.
+   * Closes the node like {@code Elections.closeAsync}, but tries harder to close its session if the
+   * store supports recovery, because a recovery waits for open sessions. The node keeps retrying,
+   * and takes part in recoveries meanwhile.
    *
-   * @param limit for closing the session
-   * @param whenDelayed called once, on a callback thread, if an ordinary close would have given up
-   * @return completes when the node is closed; with false if the limit was reached
+   * @param timeout how long to keep trying to close the session
+   * @param onDelayed called once, on a callback thread, if an ordinary close would have given up
+   * @return a stage that completes when the node is closed, with false if the timeout expired
    */
   CompletionStage<Boolean> closePatiently(Duration limit, Runnable whenDelayed);
 
   /**
-   * Keeps a process without a session from describing recoveries in its errors, for which it would
-   * load all records.
+   * Stops a process that has no session from describing the state of a recovery in its error
+   * messages, because that requires loading all records.
    */
   void skipInspections();
 }

@@ -1,8 +1,9 @@
 package io.primacy.election.internal;
 
 /**
- * The phrases that tell a recovery from a store's other refusals. The core words these refusals for
- * every store, and {@code SessionView}, a released record, can carry only their text.
+ * The phrases that identify an error message as caused by a recovery of the store. The core writes
+ * these messages for every store. Callers have to match the text, because {@code SessionView} is a
+ * published record that carries only the message.
  */
 public final class RecoveryTexts {
 

@@ -8,7 +8,10 @@ import java.lang.System.Logger.Level;
 import java.nio.charset.StandardCharsets;
 import java.util.concurrent.atomic.AtomicBoolean;
 
-/** Tells operators which release of Primacy this is, because all have the same Maven version. */
+/**
+ * Tells operators which release of Primacy this is, because all releases have the same Maven
+ * version.
+ */
 public final class Release {
 
   public static final String LOGGER = "primacy.release";
@@ -19,8 +22,9 @@ public final class Release {
   private Release() {}
 
   /**
-   * For example {@code preview 1}. It is not taken from the manifest, which a fat JAR replaces. An
-   * application that was packaged without the resource must still start.
+   * Returns the name of the release, such as {@code preview 1}. The name comes from a resource,
+   * because a fat JAR replaces the manifest. If the resource is missing, this returns a
+   * placeholder, so that the application still starts.
    */
   public static String name() {
     try (InputStream in = Release.class.getResourceAsStream(FILE)) {
@@ -39,13 +43,17 @@ public final class Release {
     }
   }
 
-  /** For the commands, most of which open elections without starting a node. */
+  /**
+   * Sets whether {@link #logOnFirstOpen} logs. The command line turns this off, because most
+   * commands open elections without starting a node.
+   */
   public static void setLogsOnOpen(boolean logs) {
     LOGS_ON_OPEN.set(logs);
   }
 
   public static void log() {
-    // Not a constant, because the commands use this class before they have set the log levels.
+    // The logger is not a constant, because the commands use this class before they have set the
+    // log levels.
     Logger logger = System.getLogger(LOGGER);
     try {
       logger.log(Level.INFO, "Starting Primacy " + name());

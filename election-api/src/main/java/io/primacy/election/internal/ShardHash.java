@@ -3,14 +3,16 @@ package io.primacy.election.internal;
 import java.nio.charset.StandardCharsets;
 
 /**
- * The hash that maps ids to shards, and breaks ties in a plan. Applications store their data by it,
- * so it can never change.
+ * The hash that maps ids to shards, and breaks ties in a plan. Applications partition their data by
+ * this hash, so it must never change.
  */
 public final class ShardHash {
 
   private ShardHash() {}
 
-  /** The 64-bit FNV-1a hash of {@code first|second}, with the final mixing of MurmurHash3. */
+  /**
+   * Returns the 64-bit FNV-1a hash of {@code first|second}, with the final mixing of MurmurHash3.
+   */
   public static long of(String first, String second) {
     long hash = 0xcbf29ce484222325L;
     for (byte each : (first + "|" + second).getBytes(StandardCharsets.UTF_8)) {

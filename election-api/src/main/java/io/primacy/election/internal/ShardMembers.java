@@ -3,10 +3,13 @@ package io.primacy.election.internal;
 import io.primacy.election.ElectionView.Candidate;
 import java.util.Optional;
 
-/** What the members of a shard group publish as candidates of the group's own election. */
+/**
+ * The attributes that the members of a shard group publish as candidates of the group's own
+ * election.
+ */
 public final class ShardMembers {
 
-  /** The attribute with the number of shards that a member lists. */
+  /** The attribute with the number of shards that a member is configured with. */
   public static final String SHARDS = "shards";
 
   /** The attribute with the failed health checks, as in every other election. */
@@ -18,7 +21,10 @@ public final class ShardMembers {
     return Optional.ofNullable(member.attributes().get(SHARDS));
   }
 
-  /** Also empty for a member of an earlier release. */
+  /**
+   * Returns the member's failed health checks. The result is empty if all pass, or if the member
+   * runs an earlier release that does not publish them.
+   */
   public static Optional<String> failedChecks(Candidate member) {
     return Optional.ofNullable(member.attributes().get(HEALTH));
   }

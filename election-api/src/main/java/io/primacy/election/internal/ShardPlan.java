@@ -15,14 +15,14 @@ import java.util.TreeSet;
 import java.util.function.BiPredicate;
 
 /**
- * Where the shards of a group should be.
+ * The planned assignment of a group's shards to nodes.
  *
  * @param owners the planned owner of each shard
  * @param nodes all planned owners and standbys
  */
 public record ShardPlan(String group, Map<String, String> owners, Set<String> nodes) {
 
-  /** The names of the shards' elections. */
+  /** Returns the names of the shards' elections. */
   public List<String> elections() {
     return owners.keySet().stream().map(this::election).toList();
   }
@@ -32,9 +32,10 @@ public record ShardPlan(String group, Map<String, String> owners, Set<String> no
   }
 
   /**
-   * Compares the plan with what the store shows.
+   * Compares the plan with the actual owners, and reports the shards that lack a live owner or
+   * standby, or are on the wrong node.
    *
-   * @param elections by name; a shard without one has no owner
+   * @param elections the shards' elections, by name; a shard without an election has no owner
    */
   public ShardGroupView compare(
       Map<String, ElectionView> elections, Map<String, NodeView> sessions, long wallMillis) {

@@ -6,9 +6,9 @@ import java.nio.file.Path;
 import java.util.Optional;
 
 /**
- * Starts programs, and explains why a JVM cannot after its installation was updated. It starts them
- * through {@code jspawnhelper}, which refuses a JVM of another version, or has gone with the old
- * folder.
+ * Starts child processes, and explains the failure that occurs if Java was updated while this JVM
+ * was running. The JVM starts processes through the program {@code jspawnhelper}. After an update,
+ * that program either rejects the older JVM or has been deleted with the old installation.
  */
 public final class Subprocess {
 
@@ -16,7 +16,10 @@ public final class Subprocess {
 
   private Subprocess() {}
 
-  /** Starts a program. If an update is why that fails, the message begins with the remedy. */
+  /**
+   * Starts a program. If that fails because of a Java update, the exception's message begins with
+   * the remedy.
+   */
   public static Process start(ProcessBuilder program) throws IOException {
     try {
       return program.start();
@@ -26,7 +29,7 @@ public final class Subprocess {
     }
   }
 
-  /** What to do about a program that did not start; empty if nothing points to an update. */
+  /** Returns the remedy for a failed start, or empty if nothing points to a Java update. */
   public static Optional<String> remedy(IOException failure) {
     return String.valueOf(failure.getMessage()).contains("spawn helper") || isHelperGone()
         ? Optional.of(
@@ -36,7 +39,10 @@ public final class Subprocess {
         : Optional.empty();
   }
 
-  /* Java then reports that the program itself does not exist. */
+  /*
+   * Looks for the file, because Java reports a missing helper as if the program itself did not
+   * exist.
+   */
   private static boolean isHelperGone() {
     String home = System.getProperty("java.home"); // A native image has none.
     return home != null

@@ -2,12 +2,18 @@ package io.primacy.election.internal;
 
 import java.time.Duration;
 
-/** A component of one of Primacy's modules that divides up the time it has to start or stop. */
+/**
+ * A component in one of Primacy's modules that needs to know its start and stop timeouts, so that
+ * it can divide the time among its own steps.
+ */
 public interface TimeLimited {
 
-  /** Called directly before each start and stop. */
+  /** Sets the timeout for the next start or stop. Called directly before each of them. */
   void nextCallMayTake(Duration limit);
 
-  /** Where this module's users set the limits, instead of the section {@code primacy.lifecycle}. */
+  /**
+   * Returns where this module's users configure the timeouts, for messages that would otherwise
+   * point to {@code primacy.lifecycle}.
+   */
   String sourceOfLimits();
 }

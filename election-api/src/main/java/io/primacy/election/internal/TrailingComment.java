@@ -4,19 +4,25 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 
 /**
- * Java properties have comments only at the start of a line, so a later one becomes part of the
- * value. That is only worth a warning, because a password may look the same.
+ * Detects a setting whose value seems to end in a comment. Java properties allow comments only at
+ * the start of a line, so a trailing comment becomes part of the value. This causes a warning
+ * rather than an error, because a password may look the same.
  */
 public final class TrailingComment {
 
   private static final Pattern COMMENT = Pattern.compile("^#\\s|\\s(#|//|!(?![=~]))");
 
-  /** Scripts use {@code !} and {@code //} as operators. */
+  /**
+   * In a command, only {@code #} counts, because scripts use {@code !} and {@code //} as operators.
+   */
   private static final Pattern COMMENT_IN_COMMAND = Pattern.compile("\\s#");
 
   private TrailingComment() {}
 
-  /** The warning never contains the value, which may be a secret. */
+  /**
+   * Returns a warning if the value seems to contain a comment. The warning never contains the
+   * value, which may be a secret.
+   */
   public static Optional<String> warning(String key, String value) {
     Pattern comment = key.contains("command[") ? COMMENT_IN_COMMAND : COMMENT;
     return !value.contains("\n") && comment.matcher(value).find()

@@ -6,8 +6,10 @@ import java.lang.System.Logger.Level;
 import java.util.concurrent.atomic.AtomicReference;
 
 /**
- * The sections of an application's file that were read, but that no service has applied. Only the
- * first campaign shows that none will, and the node would then lead without its health checks.
+ * Warns about configuration sections that only an {@code ElectionService} applies, if the
+ * application has not passed them to one. The node would otherwise silently lead without its health
+ * checks, for example. The warning waits for the first campaign, because a service may still apply
+ * the sections until then.
  */
 public final class UnappliedSettings {
 
@@ -19,12 +21,12 @@ public final class UnappliedSettings {
     sections = new AtomicReference<>(settings.find(UnlistedSettings.SERVICE_SECTIONS).orElse(""));
   }
 
-  /** A service has applied them. */
+  /** Cancels the warning, because a service has applied the sections. */
   public void clear() {
     sections.set("");
   }
 
-  /** Logs them once. */
+  /** Logs the warning if any sections are unapplied, at most once. */
   public void report() {
     String unapplied = sections.getAndSet("");
     if (!unapplied.isEmpty()) {

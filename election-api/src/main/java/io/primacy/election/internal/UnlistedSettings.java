@@ -3,12 +3,15 @@ package io.primacy.election.internal;
 import io.primacy.election.spi.Setting;
 
 /**
- * What a reader of the configuration tells the node or the store. The values travel as text in the
- * store's settings. No provider declares them, so they are never shown, suggested or promised.
+ * Internal settings through which the code that loads the configuration passes information to the
+ * node or the store. They are added to the store's settings as text. No provider declares them, so
+ * they are never shown or suggested to users, and are not API.
  */
 public final class UnlistedSettings {
 
-  /** Below {@code primacy.election}, or below the section of a store. */
+  /**
+   * The prefix of these keys, relative to {@code primacy.election} or to the section of a store.
+   */
   public static final String PREFIX = "(internal).";
 
   public static final Setting<String> SERVICE_SECTIONS =

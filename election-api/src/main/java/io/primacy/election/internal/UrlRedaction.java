@@ -10,18 +10,24 @@ import java.util.regex.Pattern;
  */
 final class UrlRedaction {
 
-  /* JSON may escape the slashes, and a URL that was taken for a path has only one. */
+  /*
+   * Matches the "://" after a scheme. JSON may escape the slashes, and a URL that was normalized as
+   * a file path has only one slash.
+   */
   private static final String SLASHES = "((?<=\\w):(?:\\\\?/){2}|(?<=(?i:https?)):/(?!/))";
 
   private static final Pattern URL = Pattern.compile(SLASHES + "(\\S*)");
 
-  /* With a second @ further on, it is not clear where the login ends. */
+  /* Matches "user:password@", unless a second @ makes it unclear where the login ends. */
   private static final Pattern LOGIN = Pattern.compile("[^/?#;,\"]*@(?![^@]*+@)");
 
-  /* In "first.last:12/34@broker", what looks like a host and a port is the start of a login. */
+  /*
+   * Matches an ambiguous login. In "first.last:12/34@broker", what looks like a host and a port is
+   * the start of a login.
+   */
   private static final Pattern POSSIBLE_LOGIN = Pattern.compile("[^/:]*+:[^@]*+@");
 
-  /* Its URLs have no login, but often an @ in a property. */
+  /* SQL Server's URLs have no login, but often an @ in a property. */
   private static final String SQL_SERVER = "jdbc:sqlserver";
 
   private static final String SERVER = "(?:\\[[\\w:.%]++]|[\\p{L}\\p{N}_.-]++)(?::\\d{1,5}+)?+";
@@ -29,11 +35,14 @@ final class UrlRedaction {
       Pattern.compile(SERVER + "(?:," + SERVER + "){0,32}(?=[/\\\\?#;,\"')\\]}>]|[.:]*+$|:\\*)");
   private static final Pattern PUNCTUATION = Pattern.compile("[\"')\\]}>.,:;]{1,4}$");
 
-  /* Of a URL that has no scheme, or contains a space. */
+  /*
+   * Matches a query that the URL pattern misses, because the URL has no scheme or contains a space.
+   */
   private static final Pattern QUERY = Pattern.compile("([?&][\\w.%-]++=)\\S+");
 
   private UrlRedaction() {}
 
+  /** Removes the user and password from each URL. Pass the result on to {@link #reduce}. */
   static String withoutLogins(String text) {
     return URL.matcher(text)
         .replaceAll(url -> Matcher.quoteReplacement(url.group(1) + withoutLogin(url, text)));
@@ -48,11 +57,15 @@ final class UrlRedaction {
     boolean isInDoubt =
         POSSIBLE_LOGIN.matcher(address).lookingAt()
             && !text.startsWith(SQL_SERVER, url.start() - SQL_SERVER.length());
-    // Only marks it for reduce, because a quoted credential can begin here and end after a space.
+    // An ambiguous address is only marked here, and reduce() removes it later. Removing it here
+    // could cut off the start of a quoted credential that continues after a space.
     return isInDoubt ? "***" + address : address;
   }
 
-  /** Call {@link #withoutLogins} first, or a login hides its host too. */
+  /**
+   * Reduces each URL to its scheme, hosts and ports. Call {@link #withoutLogins} first, or a URL
+   * with a login loses its host too.
+   */
   static String reduce(String text) {
     String reduced =
         URL.matcher(text)
@@ -69,7 +82,9 @@ final class UrlRedaction {
     return (address.isEmpty() || address.startsWith("/") ? "" : "***") + punctuationOf(address);
   }
 
-  /* It belongs to the sentence around the URL. */
+  /*
+   * Returns the trailing punctuation, which is kept because it belongs to the surrounding sentence.
+   */
   private static String punctuationOf(String text) {
     Matcher end = PUNCTUATION.matcher(text);
     return end.find() ? end.group() : "";

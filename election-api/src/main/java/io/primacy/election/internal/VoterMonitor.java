@@ -19,8 +19,9 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /**
- * Asks a store regularly for its voters, and logs when one is lost or back. A majority hides the
- * loss of a voter, so nothing else would report it before the next failure.
+ * Polls a store for the state of its voters, and logs when a voter is lost or returns. The store
+ * keeps working while it has a majority, so nothing else would report the loss before the next
+ * failure.
  */
 public final class VoterMonitor {
 
@@ -41,8 +42,10 @@ public final class VoterMonitor {
   private long loggedAt;
 
   /**
-   * @param store must answer or fail within a time limit
-   * @param loop closing it ends the checks
+   * Creates a monitor that is idle until {@link #startOnce} is called.
+   *
+   * @param voterQuery asks the store for its voters; must complete or fail within a timeout
+   * @param loop runs the checks until it is closed
    */
   public VoterMonitor(
       Supplier<CompletionStage<List<VoterGroup>>> store,
@@ -61,7 +64,10 @@ public final class VoterMonitor {
     }
   }
 
-  /** The latest findings; empty before the first, and while the store cannot be asked. */
+  /**
+   * Returns the last confirmed state of the voters. The list is empty before the first check, and
+   * while the query fails.
+   */
   public List<VoterGroup> latest() {
     return confirmed;
   }
@@ -76,14 +82,18 @@ public final class VoterMonitor {
                       if (failure == null) {
                         found(groups.stream().filter(VoterGroup::inUse).toList());
                       } else {
-                        // The calls for records fail too, and their callers log why.
+                        // DEBUG suffices, because reads and writes fail too, and their callers log
+                        // why.
                         LOG.log(Level.DEBUG, "Cannot ask for the voters", failure);
                         found(List.of());
                       }
                     }));
   }
 
-  /* One slow answer, or an election among the voters, is no news. So a loss must be seen twice. */
+  /*
+   * Reports a loss only if two successive checks show it, because a single slow response or an
+   * election among the voters is harmless.
+   */
   private void found(List<VoterGroup> groups) {
     Set<String> missing = missing(groups);
     boolean isConfirmed = missing.isEmpty() || !Collections.disjoint(missing, suspected);

@@ -12,7 +12,10 @@ public final class VoterTexts {
 
   private VoterTexts() {}
 
-  /** The states of the voters and what follows from them, without a final full stop. */
+  /**
+   * Describes the states of the voters and how many more failures the store tolerates, without a
+   * final full stop.
+   */
   public static String summary(VoterGroup group) {
     if (group.voters().isEmpty()) {
       return "cannot tell which are alive, because the store does not report them";
@@ -36,7 +39,7 @@ public final class VoterTexts {
             group.count(State.UP_TO_DATE), group.voters().size(), problems(group), consequence);
   }
 
-  /** A clause for each voter that is not up to date, each preceded by a semicolon. */
+  /** Returns a clause for each voter that is not up to date, each preceded by a semicolon. */
   public static String problems(VoterGroup group) {
     return group.voters().stream()
         .filter(voter -> voter.state() != State.UP_TO_DATE)

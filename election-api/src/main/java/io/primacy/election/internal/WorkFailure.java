@@ -3,13 +3,14 @@ package io.primacy.election.internal;
 import java.util.OptionalLong;
 
 /**
- * The fact that a node's work has failed, and has not run for a minute since. The times are on that
- * node's wall clock, and only for display.
+ * A recent failure of a node's work as the leader. It is remembered until the work has run for a
+ * minute without failing. The times are on that node's wall clock, and only for display.
  *
- * @param count how often in a row
- * @param error the last {@link FailureText}
+ * @param count the number of consecutive failures
+ * @param at the time of the last failure
+ * @param error the last error, as shortened by {@link FailureText}
  * @param lastStartFailed whether the node's latest attempt failed before it had worked for a minute
- * @param waitsUntil present while failback to the node waits
+ * @param waitsUntil until when failback to the node is delayed; empty if it is not delayed
  */
 public record WorkFailure(
     long count, long at, String error, boolean lastStartFailed, OptionalLong waitsUntil) {
@@ -18,7 +19,7 @@ public record WorkFailure(
     return waitsUntil.isPresent();
   }
 
-  /** Whether an operator must expect the node to fail again if it takes over. */
+  /** Returns whether an operator must expect the node to fail again if it takes over. */
   public boolean rulesOutSuccession() {
     return lastStartFailed && delaysFailback();
   }
