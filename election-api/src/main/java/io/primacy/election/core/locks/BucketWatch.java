@@ -8,16 +8,17 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * Watches one bucket and the sessions that it names, with as few reads as possible. Confined to the
- * event loop.
+ * Decides when a {@link LockBucket} reads its record, and watches the sessions that have claims in
+ * it, with as few reads as possible. Confined to the event loop.
  *
- * <p>A waiter near the front of a queue reads every change, and one further back only some. Without
- * a waiter, the node needs to notice only an overwritten record and the claims of dead nodes. It
- * then reads at most once per renewal interval, and not at all while nothing changes.
+ * <p>A waiter near the front of a queue reads every change, while a waiter further back skips some.
+ * Without a waiter, the node only needs to notice an overwritten record and the claims of dead
+ * nodes. It then reads in a periodic <em>review</em>, at most once per renewal interval, and not at
+ * all while nothing changes.
  */
 final class BucketWatch {
 
-  /** For a record that changes more often between two reviews, polling is cheaper than a watch. */
+  /** Above this many hints between two reviews, polling the record is cheaper than watching it. */
   private static final int BUSY_HINTS = 8;
 
   private final RecordClient<LockRecord> record;
@@ -45,7 +46,7 @@ final class BucketWatch {
     this.reviewedAt = context.now();
   }
 
-  /** A request depends on these sessions, so they cannot wait for the next review. */
+  /** Watches the sessions that block a request immediately, rather than from the next review. */
   void watchSessions(Set<Holder> holders) {
     if (watchedNodes.addAll(holders.stream().map(Holder::node).toList())) {
       sessions.watch(watchedNodes);
@@ -53,10 +54,11 @@ final class BucketWatch {
   }
 
   /**
-   * Called after each decision.
+   * Adjusts the watch to the bucket's latest decision.
    *
    * @param claimants the other sessions that have claims in the record
-   * @param sessionsAhead of this node's foremost waiter; 0 if none waits for another node
+   * @param sessionsAhead the number of sessions ahead of this node's first waiter; 0 if no request
+   *     waits for another node
    */
   void update(Set<Holder> claimants, boolean hasRequests, int sessionsAhead) {
     this.claimants = claimants;
@@ -75,13 +77,13 @@ final class BucketWatch {
     }
   }
 
-  /** The answer to a write has shown the record, including all changes that were skipped. */
+  /** Notes that a write returned the current record, so the skipped hints need no read. */
   void writeAnswered() {
     hasWritten = true;
     caughtUp();
   }
 
-  /** Whether to read the record now, after a hint. If not, this arranges a later read. */
+  /** Returns whether a hint calls for an immediate read. If not, schedules a later read. */
   boolean readsAfterHint() {
     // A holder that had to wait reads, too, so that its release does not conflict.
     boolean isContended = sessionsAhead > 0 || (hasWaited && hasRequests);
@@ -115,7 +117,7 @@ final class BucketWatch {
     reviewedAt = context.now();
     watchClaimants();
     if (!hasRequests && hasWritten) {
-      review.set(reviewedAt + context.renewNanos()); // Its own writes keep the node up to date.
+      review.set(reviewedAt + context.renewNanos()); // The writes made a read unnecessary.
     } else if (!isNeeded()) {
       record.unfollow();
     } else if (!record.isFollowed()) {
@@ -127,7 +129,7 @@ final class BucketWatch {
     hasWritten = false;
   }
 
-  /** Finds the claims of dead nodes even on keys that nobody is waiting for. */
+  /** Watches all sessions with claims, to detect dead nodes even on keys that nobody waits for. */
   private void watchClaimants() {
     Set<String> nodes = new TreeSet<>();
     claimants.forEach(holder -> nodes.add(holder.node()));

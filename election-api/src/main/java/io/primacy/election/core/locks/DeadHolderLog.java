@@ -13,8 +13,9 @@ import java.util.LinkedHashSet;
 import java.util.Set;
 
 /**
- * Explains a refusal whose cause may be a crashed holder. A short-lived program would otherwise
- * find such a key busy forever, without a clue. Confined to the event loop.
+ * Logs an explanation when a lock is refused and its holder may have crashed. The keys become free
+ * only after a node has watched the holder's session for a whole lease, so a short-lived program
+ * could otherwise be refused on every run without knowing why. Confined to the event loop.
  */
 final class DeadHolderLog {
 
@@ -23,6 +24,8 @@ final class DeadHolderLog {
   private static final int MOST_REMEMBERED = 1_000;
 
   /**
+   * Identifies a logged message, so that it is not repeated.
+   *
    * @param silentVersion the version at which the session record has stalled; 0 if it has not
    */
   private record Notice(Holder holder, long silentVersion) {}
@@ -38,7 +41,9 @@ final class DeadHolderLog {
     this.context = scope.context();
   }
 
-  /** Logs nothing about a session that is known to be alive, and nothing twice. */
+  /**
+   * Logs that this holder caused a refusal, unless it is known to be alive or was already logged.
+   */
   void refusedBy(Holder holder) {
     Peer peer = scope.node().peers().peer(holder.node());
     if (!peer.seen()
@@ -71,7 +76,10 @@ final class DeadHolderLog {
                 secondsAbove(2 * (context.expiresAt(now, lease) - now))));
   }
 
-  /** Until this node has seen a renewal, only the wall clock can tell. That is enough for a log. */
+  /**
+   * Returns the time since the peer last renewed its session. Until this node has seen a renewal,
+   * it uses the record's wall-clock time, which is accurate enough for a log message.
+   */
   private long silentMillis(Peer peer) {
     long watched = NANOSECONDS.toMillis(context.now() - peer.versionSince());
     if (peer.renewals() > 0 || peer.session().isEmpty()) {

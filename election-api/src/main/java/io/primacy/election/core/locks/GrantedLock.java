@@ -21,8 +21,11 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A lock as the application sees it. Any thread can end it. The event loop removes its claims
- * afterwards, so no other request gets the keys while {@link #isHeld} is true.
+ * The {@link HeldLock} that the application receives when a {@link LockRequest} is granted.
+ *
+ * <p>Any thread can end the lock. The event loop removes its claims only afterwards, so no other
+ * request gets the keys while {@link #isHeld} is true. An open pin, which stands for a running
+ * transaction, delays that removal.
  */
 final class GrantedLock implements HeldLock {
 
@@ -36,7 +39,7 @@ final class GrantedLock implements HeldLock {
   private final CompletableFuture<End> endOnLoop = new CompletableFuture<>();
   private final AtomicBoolean isInUse = new AtomicBoolean(true);
   private volatile @Nullable End end; // Written under the lock on this.
-  private int pins; // Guarded by this, as the next two.
+  private int pins; // Guarded by this, as are the next two fields.
   private boolean isAbandoned;
   private @Nullable CompletionStage<End> ended;
 
@@ -104,7 +107,7 @@ final class GrantedLock implements HeldLock {
     return stage;
   }
 
-  /** Ends the lock unless it has ended already, and returns how it did. */
+  /** Ends the lock unless it has already ended, and returns the cause that was recorded first. */
   private synchronized End endAs(End how) {
     End first = end;
     if (first == null) {
@@ -122,7 +125,7 @@ final class GrantedLock implements HeldLock {
   /**
    * Releases the lock.
    *
-   * @param delivery completes the result
+   * @param delivery the executor that completes the returned stage
    */
   CompletionStage<Void> release(Executor delivery) {
     endUse();
@@ -160,7 +163,7 @@ final class GrantedLock implements HeldLock {
     settleSoon();
   }
 
-  /** The application is done with this lock, or has never received it. */
+  /** Ends the lock and stops counting it as in use, after a release or a cancelled request. */
   void endUse() {
     endAs(End.RELEASED);
     if (isInUse.getAndSet(false)) {
@@ -199,7 +202,7 @@ final class GrantedLock implements HeldLock {
     }
   }
 
-  /** Returns whether the lock has ended, so that the event loop has something to do. */
+  /** Removes a pin. Returns true if the lock has ended, so that {@link #settle} must run. */
   private synchronized boolean unpin(boolean abandons) {
     pins--;
     scope.uses().decrementAndGet();
@@ -220,7 +223,11 @@ final class GrantedLock implements HeldLock {
     endOnLoop.complete(endAs(End.LOST));
   }
 
-  /** After the end: removes the claims, unless a transaction is still under way. */
+  /**
+   * Removes the claims of the ended lock, unless a pin is still open. If a pin was abandoned, its
+   * transaction may still be running, so the node also starts a new {@linkplain LockSession
+   * generation}.
+   */
   private void settle(Runnable done) {
     boolean givesUp;
     boolean withdraws;

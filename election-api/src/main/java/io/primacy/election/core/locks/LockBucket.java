@@ -29,16 +29,16 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes one bucket in the store agree with the requests of this node, as {@link LockRules} decide.
- * One write is in flight at a time, and the next one contains everything that has changed in the
- * meantime. Confined to the event loop.
+ * Keeps one bucket in the store (a {@link LockRecord}) in sync with this node's lock requests, as
+ * {@link LockRules} decide. Only one write is in flight at a time, and the next write batches all
+ * changes made in the meantime. Confined to the event loop.
  */
 final class LockBucket implements RecordClient.Listener<LockRecord> {
 
   /**
    * A request in this bucket.
    *
-   * @param answers how often the store had shown the record when the request came
+   * @param answers how many responses the bucket had received when the request was added
    * @param writes how many writes had been sent by then
    */
   private record Entry(LockRequest request, ClaimRequest claimRequest, long answers, long writes) {}
@@ -46,7 +46,9 @@ final class LockBucket implements RecordClient.Listener<LockRecord> {
   private record Withdrawal(long request, Runnable done) {}
 
   /**
-   * @param isProbe whether it cannot succeed, and is sent only to learn the present record
+   * A write in flight.
+   *
+   * @param isProbe whether the write is meant to conflict, and only fetches the current record
    */
   private record Write(LockRecord content, WriteWindow.Slot slot, boolean isProbe) {}
 
@@ -63,15 +65,16 @@ final class LockBucket implements RecordClient.Listener<LockRecord> {
   private final Map<LockRequest, Entry> entries = new LinkedHashMap<>();
   private List<Withdrawal> withdrawals = new ArrayList<>();
   private LockRecord content = LockRecord.EMPTY;
-  private long version; // 0 until the store shows another: the first write is also the first read.
+  // The version is 0 until the first response: the first write also serves as the first read.
+  private long version;
   private long answers;
-  // Expected by a write without an outcome.
+  // The expected version of a write whose outcome is unknown and that may still take effect.
   private OptionalLong inDoubtVersion = OptionalLong.empty();
   private @Nullable Write write;
   private long writes;
   private long lastAnsweredWrite;
-  private boolean isOutcomeUnknown; // Of the last write.
-  private int conflicts; // In a row.
+  private boolean isOutcomeUnknown;
+  private int conflicts;
   private boolean isDue;
   private boolean isClosed;
 
@@ -95,14 +98,16 @@ final class LockBucket implements RecordClient.Listener<LockRecord> {
     decideSoon();
   }
 
-  /** Calls back later, when the record has no claim of the request and cannot get one. */
+  /**
+   * Withdraws a request. Runs {@code done} once its claims are gone and no write can restore them.
+   */
   void remove(LockRequest request, Runnable done) {
     withdrawals.add(
         new Withdrawal(requireNonNull(entries.remove(request)).claimRequest().id(), done));
     decideSoon();
   }
 
-  /** The sessions that have the first claims on the keys of a request. */
+  /** Returns the sessions that have the first claims on the keys of a request. */
   List<Holder> holdersOfKeys(LockRequest request) {
     Set<String> keys = new HashSet<>(requireNonNull(entries.get(request)).claimRequest().keys());
     List<Holder> holders = new ArrayList<>();
@@ -114,7 +119,9 @@ final class LockBucket implements RecordClient.Listener<LockRecord> {
     return holders;
   }
 
-  /** Decides after the tasks that are waiting already, so that their changes share one write. */
+  /**
+   * Schedules a decision behind the tasks already queued, so that their changes share one write.
+   */
   void decideSoon() {
     if (!isDue) {
       isDue = true;
@@ -129,7 +136,7 @@ final class LockBucket implements RecordClient.Listener<LockRecord> {
     watch.close();
   }
 
-  // ---- What the store shows
+  // ---- Responses from the store
 
   @Override
   public void recordSeen(long newVersion, Optional<LockRecord> found) {
@@ -186,12 +193,15 @@ final class LockBucket implements RecordClient.Listener<LockRecord> {
     }
   }
 
-  /** Whether no write of this node can still change the record. */
+  /** Returns true if no write of this node can still change the record. */
   private boolean isSettled() {
     return !record.isWriting() && inDoubtVersion.isEmpty();
   }
 
-  /** A new request first makes it look again, because the record may have been repaired. */
+  /**
+   * Ends the requests in a damaged bucket. For a request that was added after the last response,
+   * reads the record again first, because it may have been repaired.
+   */
   private void endRequestsOfDamagedRecord() {
     for (Entry entry : List.copyOf(entries.values())) {
       if (entry.answers() < answers) {
@@ -202,6 +212,7 @@ final class LockBucket implements RecordClient.Listener<LockRecord> {
     }
   }
 
+  /** Applies the rules, reports each request's position to it, and writes any change. */
   private void execute(Claimant me, OwnSession session) {
     Map<Holder, Status> statuses = checkOtherSessions(me);
     Set<Holder> gone = new HashSet<>(statuses.keySet());
@@ -233,12 +244,18 @@ final class LockBucket implements RecordClient.Listener<LockRecord> {
     watch.update(statuses.keySet(), !entries.isEmpty(), next.sessionsAhead());
   }
 
-  /** A read can be stale, so only the answer to a later write may refuse a request. */
+  /**
+   * Returns true until a write sent after the request was added has been answered. Reads can be
+   * stale, so only such a response justifies refusing the request.
+   */
   private boolean mayBeStale(Entry entry) {
     return lastAnsweredWrite <= entry.writes();
   }
 
-  /** The same proof as for a leader: only its session record shows that a holder is gone. */
+  /**
+   * Returns the status of every other session with a claim, and closes the expired sessions. As
+   * with a leader, only the session record can prove that a holder is gone.
+   */
   private Map<Holder, Status> checkOtherSessions(Claimant me) {
     Map<Holder, Status> statuses = new LinkedHashMap<>();
     for (Claim claim : content.claims()) {
@@ -252,7 +269,7 @@ final class LockBucket implements RecordClient.Listener<LockRecord> {
             scope.host().closeIfExpired(holder, status);
           }
           if (status instanceof Status.PossiblyLeading orphan && !orphan.renewalPostpones()) {
-            // Its session record was deleted, so no watch reports the end.
+            // The holder's session record was deleted, so no watch will report its expiry.
             retry.atLatest(orphan.until());
           }
         });
@@ -291,7 +308,7 @@ final class LockBucket implements RecordClient.Listener<LockRecord> {
     }
   }
 
-  /** Report contention only after reading the holder's session and finding it unexpired. */
+  /** Returns whether any holder's session was read and found unexpired, which proves contention. */
   private static boolean anyIsAlive(Set<Holder> holders, Map<Holder, Status> statuses) {
     return holders.stream().map(statuses::get).anyMatch(Status.PossiblyLeading.class::isInstance);
   }
@@ -321,8 +338,9 @@ final class LockBucket implements RecordClient.Listener<LockRecord> {
   // ---- Writes
 
   /**
-   * After an unknown outcome, it writes even if nothing has changed, until it sees another version.
-   * Otherwise the earlier write could add claims later, which nobody would remove.
+   * Writes the record if it has changed or a probe is needed. After a write with an unknown
+   * outcome, also writes an unchanged record until the version changes. Otherwise, the earlier
+   * write could still add claims that nobody would remove.
    */
   private void writeIfNeeded(LockRecord next, boolean needsProbe) {
     boolean mustCreate = version == 0 && !entries.isEmpty();

@@ -12,10 +12,13 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 
-/** The sessions of this node and of others, as locks see them. Confined to the event loop. */
+/**
+ * Gives the lock classes access to this node's session and to the status of other nodes' sessions.
+ * Confined to the event loop.
+ */
 final class LockHost {
 
-  /** This node while its session is open and its lease is valid. */
+  /** This node's session, while it is open and its lease is valid. */
   record OwnSession(Holder holder, Lease lease, LeaseGuard guard, long recordVersion) {}
 
   private final NodeScope node;
@@ -34,7 +37,10 @@ final class LockHost {
                 new OwnSession(holder, session.lease(), session.guard(), session.recordVersion()));
   }
 
-  /** Calls back when the {@link #status} of a watched node may have changed. */
+  /**
+   * Creates a watch that runs the listener when the {@link #status} of a watched node may have
+   * changed.
+   */
   SessionWatch newWatch(Runnable changed) {
     return new SessionWatch(changed);
   }
@@ -62,13 +68,13 @@ final class LockHost {
     }
   }
 
-  /** What is known about a session. Only while there is an {@link #ownSession}. */
+  /** Returns the status of a holder's session, or {@code Unseen} without an {@link #ownSession}. */
   Status status(Holder holder) {
     ElectionRules rules = node.rules();
     return rules.self().map(self -> rules.status(holder, self)).orElseGet(Status.Unseen::new);
   }
 
-  /** Closes a watched session that has expired, or arranges to look again when it will have. */
+  /** Closes a watched session if it has expired, or schedules another check for its expiry time. */
   void closeIfExpired(Holder holder, Status status) {
     if (status instanceof Status.Expired expired) {
       node.peers().closeSession(holder.node(), expired);

@@ -20,7 +20,10 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/** Reads a set of locks for operators: all buckets, and then the sessions that have claims. */
+/**
+ * Builds the operator's view of a set of locks. Reads all of its buckets (see {@link LockRecord}),
+ * and then the session of each node that holds or waits for a key.
+ */
 public final class LockInspection {
 
   private LockInspection() {}
@@ -53,7 +56,10 @@ public final class LockInspection {
         .handle((done, failure) -> results(futures));
   }
 
-  /** Reports all damaged records, so that an operator can repair them in any order. */
+  /**
+   * Returns the results of completed reads. If records are damaged, throws one exception that
+   * covers them all, so that an operator can repair them in any order.
+   */
   private static <T> List<T> results(List<CompletableFuture<T>> completed) {
     List<T> results = new ArrayList<>();
     DamagedRecordException first = null;

@@ -16,18 +16,19 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 
-/** Checks the arguments of a request, on the thread of the caller. */
+/** Validates the arguments of a lock request, on the caller's thread. */
 final class LockLimits {
 
   private static final int LONGEST_NODE = 120;
   private static final int LONGEST_NAME = 120 - TurnRecord.SUFFIX.length();
 
-  /** As good as forever, and far from an overflow of the monotonic clock. */
+  /** Practically forever, yet short enough not to overflow the monotonic clock. */
   static final Duration LONGEST_WAIT = Duration.ofDays(36_500);
 
-  /** So few keys fit into a bucket, whatever their characters are. */
+  /** Up to this many keys always fit into an empty bucket, so their size is not checked. */
   private static final int ALWAYS_FIT = 4;
 
+  /** The holder with the longest encoding, for computing the worst-case size of a claim. */
   private static final Holder LARGEST_HOLDER =
       new Holder("n".repeat(LONGEST_NODE), Line.LARGEST_COUNT - 1, Line.LONGEST_MILLIS);
 
@@ -62,7 +63,7 @@ final class LockLimits {
     return (wait.compareTo(LONGEST_WAIT) < 0 ? wait : LONGEST_WAIT).toNanos();
   }
 
-  /** The keys of a valid request, by their bucket. */
+  /** Validates the keys and the owner, and groups the keys by bucket number. */
   static Map<Integer, List<String>> keysByBucket(Set<String> keys, String owner) {
     List<String> all = new ArrayList<>(requireNonNull(keys, "keys"));
     if (all.isEmpty() || all.size() > Locks.MOST_KEYS) {
@@ -79,7 +80,9 @@ final class LockLimits {
     return byBucket;
   }
 
-  /** A request that does not even fit into an empty bucket would block all later ones. */
+  /**
+   * Rejects keys that would not fit into an empty bucket, since they would block later requests.
+   */
   private static void requireRoom(List<String> keys, String owner) {
     if (keys.size() <= ALWAYS_FIT) {
       return;

@@ -8,7 +8,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
 
-/** The errors that a request for a lock can end with. For the event loop. */
+/** Creates the exceptions for failed lock requests and releases. Confined to the event loop. */
 final class LockMessages {
 
   private LockMessages() {}

@@ -4,11 +4,15 @@ import io.primacy.election.Timing;
 import java.util.OptionalLong;
 
 /**
- * Decides how fast a node writes and reads the records of locks. They share the store, and often
- * one connection, with the renewals of its session and with other nodes. Pure functions. Exclusion
- * does not depend on them.
+ * Decides how fast a node writes and reads lock records. This traffic shares the store, and often
+ * one connection, with session renewals and with other nodes. All methods are pure functions, and
+ * mutual exclusion does not depend on them.
  *
- * @param leaseNanos the present lease, which can be shorter than the configured one
+ * <p>The <em>window</em> is the total {@link #weight} of the writes that may be in flight (see
+ * {@link WriteWindow}). A <em>turn</em> is a pause that a node requests from the other nodes when
+ * its writes keep conflicting (see {@link LockTurns}).
+ *
+ * @param leaseNanos the current lease, which can be shorter than the configured lease
  */
 record LockPace(Timing timing, long leaseNanos) {
 
@@ -28,43 +32,45 @@ record LockPace(Timing timing, long leaseNanos) {
   private static final long READ_DELAY_NANOS = 20_000_000;
 
   /**
-   * How many hints a waiter can ignore. Each session ahead of it must write once before its turn
-   * comes. A quarter is kept in reserve, because one hint can stand for several writes.
+   * Returns how many hints a waiter can ignore. Each session ahead of it must write once before the
+   * waiter is first. A quarter is kept in reserve, because one hint can stand for several writes.
    */
   static int skippableHints(int sessionsAhead) {
     return Math.max(0, sessionsAhead - 1) * 3 / 4;
   }
 
-  /** How long a waiter can ignore a hint, which may have been the last one before its turn. */
+  /**
+   * Returns how long a waiter may delay the read for a skipped hint, in case no more hints come.
+   */
   static long readDelayNanos(int sessionsAhead) {
     return skippableHints(sessionsAhead) * READ_DELAY_NANOS;
   }
 
   /**
-   * Whether a request claims all its buckets in one round trip. Two such requests can block each
-   * other for a moment, so each must have the time to let the other one back off.
+   * Returns whether a request claims all its buckets in one round trip. Two such requests can block
+   * each other for a moment, so each must have the time to let the other one back off.
    */
   static boolean claimsAllAtOnce(Timing timing, long waitNanos) {
     return waitNanos >= timing.callTimeout().toNanos();
   }
 
   /**
-   * A wait that is usually enough for a request whose writes go one by one. A bucket takes two
-   * writes when it is first used, and renewals take up to half of the time.
+   * Returns a wait that is usually enough for a request whose writes are sequential. A bucket takes
+   * two writes when it is first used, and renewals take up to half of the time.
    */
   static long sufficientWaitNanos(int buckets, long roundTripNanos) {
     return 4L * buckets * roundTripNanos;
   }
 
-  /** How much of the window a write takes. A large record counts as several small ones. */
+  /** Returns how much of the window a write takes. A large record counts as several small ones. */
   static int weight(int claims) {
     return 1 + claims / CLAIMS_PER_WEIGHT;
   }
 
   /**
-   * How much may be in flight now. Nothing may while a renewal is overdue, or after a slow one. The
-   * last renewal also limits the window, because the store may have slowed down since the last
-   * lock.
+   * Returns the weight that may be in flight now, which is 0 while a renewal is overdue or after a
+   * slow renewal. The duration of the last renewal also caps the result, because the store may have
+   * slowed down since the last lock write.
    */
   int allowance(int window, long remainingNanos, long lastRenewalNanos) {
     long tolerated = slackNanos() / 4;
@@ -73,57 +79,61 @@ record LockPace(Timing timing, long leaseNanos) {
   }
 
   /**
-   * The window after an answer.
+   * Returns the new window size after a write has completed.
    *
-   * @param weightInFlight when the answered write was sent, including its own
+   * @param weightInFlight the total weight in flight when that write was sent, including the write
+   *     itself
    */
   int window(int before, int weightInFlight, long roundTripNanos) {
     return Math.min(2 * before, affordable(roundTripNanos / weightInFlight));
   }
 
   /**
-   * Limits the writes in flight, so that they delay a renewal by at most 1/8 of its time budget,
-   * even if the store executes them one by one.
+   * Returns the largest window whose writes delay a renewal by at most 1/8 of its time budget, even
+   * if the store executes them one by one.
    */
   private int affordable(long writeNanos) {
     return (int) Math.max(1, Math.min(LARGEST_WINDOW, slackNanos() / 8 / Math.max(1, writeNanos)));
   }
 
-  /** How long a renewal can take before the lease expires. */
+  /** Returns how long a renewal can take before the lease expires. */
   private long slackNanos() {
     double interval = (double) timing.renewEvery().toNanos() / timing.lease().toNanos();
     return (long) (leaseNanos * (1 - Math.max(0.25, interval)));
   }
 
-  /** Whether a node has lost so often that it writes even if another one has asked for a pause. */
+  /**
+   * Returns whether a node has had so many conflicts that it ignores other nodes' pause requests.
+   */
   static boolean isStarving(int conflicts) {
     return conflicts >= CONFLICTS;
   }
 
   /**
-   * Whether a node may ask for its turn now. Asking is a conditional write too, which a distant
-   * node loses as long as near ones keep asking. So after a run of requests that has lasted a call
-   * timeout, those who have only just begun to lose leave a {@linkplain #endsRun gap}.
+   * Returns whether a node may request a turn now. The request is itself a conditional write, which
+   * a distant node loses as long as nearby nodes keep requesting turns. So once a run of turn
+   * requests has lasted a call timeout, nodes whose conflicts began only recently leave a
+   * {@linkplain #endsRun gap}.
    *
-   * @param losingNanos how long this node has lost all writes
-   * @param runNanos from the first request of the present run until now
-   * @param silentNanos since its last request
+   * @param losingNanos how long all writes of this node have conflicted
+   * @param runNanos the time since the first request of the current run
+   * @param silentNanos the time since the last request by any node
    */
   static boolean mayAsk(Timing timing, long losingNanos, long runNanos, long silentNanos) {
     return runNanos < timing.callTimeout().toNanos()
         || endsRun(timing, Math.max(losingNanos, silentNanos));
   }
 
-  /** Whether a gap between two requests for a turn is long enough for a distant node to ask. */
+  /** Returns whether a gap between two turn requests is long enough for a distant node to ask. */
   static boolean endsRun(Timing timing, long gapNanos) {
     return gapNanos >= timing.callTimeout().toNanos() / 2;
   }
 
   /**
-   * The pause that a node asks of the others now, if any. It begins with four round trips, and
-   * doubles while it does not help, because a hint can be much slower than a write.
+   * Returns the pause to request from the other nodes now, if any. The pause starts at four round
+   * trips, and doubles while it does not help, because a hint can be much slower than a write.
    *
-   * @param conflicts in a row
+   * @param conflicts the number of consecutive conflicts
    */
   static OptionalLong turnNanos(int conflicts, long roundTripNanos) {
     return isStarving(conflicts) && conflicts % CONFLICTS == 0

@@ -18,16 +18,17 @@ import java.util.regex.Pattern;
 import java.util.zip.CRC32C;
 
 /**
- * One bucket of a set of locks, as stored. The first claim of a key holds it, and the others wait
- * in order.
+ * The stored content of one bucket. The keys of a set of locks are hashed into {@link #BUCKETS}
+ * buckets, each of which is one record. The claims on a key form a queue: the first claim holds the
+ * key, and the later claims wait in order.
  *
- * @param lost for each node, the last generation whose claims were removed although its work may
- *     not have ended; the oldest entry first
- * @param others lines of a later version, which are preserved
+ * @param lost for each node, the last generation (see {@link io.primacy.election.LockHolder}) whose
+ *     claims were removed although its work may not have ended; the oldest entry first
+ * @param others unknown lines written by a later release, which are preserved
  */
 public record LockRecord(List<Claim> claims, Map<String, Long> lost, List<Line> others) {
 
-  /** Part of the stored format, like {@link #bucketOf}: it can never change. */
+  /** The number of buckets per set. Like {@link #bucketOf}, it is fixed by the stored format. */
   public static final int BUCKETS = RecordKinds.LOCK_BUCKETS;
 
   public static final LockRecord EMPTY = new LockRecord(List.of(), Map.of(), List.of());
@@ -41,9 +42,9 @@ public record LockRecord(List<Claim> claims, Map<String, Long> lost, List<Line> 
    * The claim of one request on one key.
    *
    * @param generation see {@link io.primacy.election.LockHolder}
-   * @param request unique within the session
-   * @param requestedAt on the wall clock, for people
-   * @param rest values of a later version, which are preserved
+   * @param request the id of the request's attempt, unique within the session
+   * @param requestedAt the wall-clock time of the request, for display only
+   * @param rest unknown values written by a later release, which are preserved
    */
   public record Claim(
       String key,
@@ -100,7 +101,7 @@ public record LockRecord(List<Claim> claims, Map<String, Long> lost, List<Line> 
     return (int) (hash.getValue() % BUCKETS);
   }
 
-  /** The number of bytes that these claims take in a record. */
+  /** Returns the number of bytes that these claims take in a record. */
   public static int bytes(List<Claim> claims) {
     Line.Writer text = new Line.Writer();
     claims.forEach(claim -> claim.write(text));
@@ -131,8 +132,8 @@ public record LockRecord(List<Claim> claims, Map<String, Long> lost, List<Line> 
   }
 
   /**
-   * UTF-8 cannot represent half of a surrogate pair, so two keys would become one. Such a character
-   * is written as in Java source code, and so is the backslash.
+   * Escapes unpaired surrogates and backslashes as in Java source code. UTF-8 cannot represent an
+   * unpaired surrogate, so two different keys could otherwise be stored as the same text.
    */
   private static String escape(String text) {
     if (text.chars().noneMatch(LockRecord::needsEscape)) {

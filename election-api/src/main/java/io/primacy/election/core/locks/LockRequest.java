@@ -15,13 +15,17 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One request for a lock, from its first claim until the last one is removed. Created on any
+ * One request for a lock, from its first claim until its last claim is removed. Created on any
  * thread, and confined to the event loop afterwards.
  *
- * <p>Its lowest bucket decides between requests for the same keys. With a short wait, it claims the
- * other buckets only once it is first there; with a long one, it claims all at once. If it must
- * wait in a bucket, it withdraws from all higher ones, and later passes them one by one. So it
- * never waits while it has a claim in a higher bucket, and requests cannot deadlock.
+ * <p>The keys can lie in several buckets (see {@link LockRecord}), and the lock is granted once the
+ * request is first in all of them. The lowest-numbered bucket decides between requests for the same
+ * keys. A request with a short wait claims its other buckets only once it is first there, while a
+ * request with a long wait claims all buckets at once.
+ *
+ * <p>A request that must wait in a bucket withdraws from all higher buckets, and later enters them
+ * one by one. So it never waits while it has a claim in a higher bucket, and requests cannot
+ * deadlock.
  */
 final class LockRequest {
 
@@ -37,9 +41,9 @@ final class LockRequest {
   /** What a request is waiting for. */
   enum WaitReason {
     STORE,
-    /** Its claims are behind those of a session that has not expired. */
+    /** The request's claims are queued behind those of a session that has not expired. */
     QUEUE,
-    /** It has no claims in the bucket, because another request holds or wants a key. */
+    /** The request has no claims in the bucket, because another request holds or wants a key. */
     OTHER_REQUEST,
     FULL_BUCKET
   }
@@ -47,22 +51,24 @@ final class LockRequest {
   private final LockSet set;
   private final LockScope scope;
   private final CoreContext context;
-  private final Map<Integer, List<String>> keys; // By bucket.
+  private final Map<Integer, List<String>> keys;
   private final List<Integer> order;
   private final String owner;
   private final long requestedAt;
   private final long waitNanos;
   private final long deadline;
   private final Timer timer;
-  private final List<LockBucket> entered = new ArrayList<>(); // The first ones of the order.
-  private final Map<Integer, Long> tokens = new HashMap<>(); // Of the buckets where it is first.
+  private final List<LockBucket> entered = new ArrayList<>(); // A prefix of bucketOrder.
+  // The token from each bucket in which this request is first.
+  private final Map<Integer, Long> tokens = new HashMap<>();
   private final Map<String, Long> lost = new HashMap<>();
   private final List<Runnable> whenEnded = new ArrayList<>(1);
   private Phase phase = Phase.NEW;
   private WaitReason waitReason = WaitReason.STORE;
   private boolean isWaitOver;
   private long attempt;
-  private int unconfirmed; // Buckets that may still contain claims which it has withdrawn.
+  // The number of buckets that may still contain claims which this request has withdrawn.
+  private int unconfirmed;
   private @Nullable Reply reply;
   private @Nullable GrantedLock lock;
 
@@ -93,7 +99,7 @@ final class LockRequest {
     }
   }
 
-  /** Applies to the buckets that it enters from now on. */
+  /** Starts an attempt, whose id marks the claims in all buckets that are entered from now on. */
   private void newAttempt(Phase how) {
     attempt = scope.safety().nextAttempt(attempt, set.unusedAttempt());
     phase = how;
@@ -130,7 +136,7 @@ final class LockRequest {
     return phase == Phase.GRANTED;
   }
 
-  // ---- What its buckets report
+  // ---- Callbacks from the buckets
 
   boolean wasFirstIn(int bucket) {
     return tokens.containsKey(bucket);
@@ -162,7 +168,7 @@ final class LockRequest {
     reply().grant(lock);
   }
 
-  /** It cannot have the keys of a bucket now. */
+  /** Records why the request must wait in a bucket, and withdraws from all higher buckets. */
   void onBlocked(int bucket, WaitReason found) {
     int kept = order.indexOf(bucket) + 1;
     if (kept < entered.size()) {
@@ -175,14 +181,17 @@ final class LockRequest {
     }
   }
 
-  /** Nothing but the store holds it up in this bucket. Contention is always in its last one. */
+  /**
+   * Notes that the request waits only for the store in this bucket. Only the last bucket entered
+   * can be contended, so only that bucket determines the wait reason.
+   */
   void onWritePending(int bucket) {
     if (bucket == order.get(entered.size() - 1)) {
       waitReason = WaitReason.STORE;
     }
   }
 
-  /** Somebody has deleted or overwritten a bucket in which it was first. */
+  /** Handles the deletion or overwriting of a bucket in which this request was first. */
   void onClaimLost() {
     if (lock != null) {
       scope.session().giveUp(lock.holder().generation());
@@ -200,6 +209,7 @@ final class LockRequest {
 
   // ---- Time limits
 
+  /** Returns the caller's deadline plus the time that the store gets to confirm the outcome. */
   private long limit() {
     return deadline + scope.storeLimitNanos();
   }
@@ -212,7 +222,7 @@ final class LockRequest {
     } else if (waitReason == WaitReason.FULL_BUCKET) {
       failIfWaiting(LockMessages.full(lastBucket().key()));
     } else if (context.now() - limit() < 0) {
-      isWaitOver = true; // Its buckets now either grant the keys or take it out of the queue.
+      isWaitOver = true; // Each bucket now either grants the keys or dequeues the request.
       entered.forEach(LockBucket::decideSoon);
       timer.set(limit());
     } else if (waitReason == WaitReason.QUEUE) {
@@ -224,14 +234,14 @@ final class LockRequest {
 
   private void refuse() {
     lastBucket().holdersOfKeys(this).forEach(set.deadHolders()::refusedBy);
-    // The caller learns of it afterwards, so that it never finds its own claims in the way.
+    // Reply only after the withdrawal, so that a retry is not blocked by this request's claims.
     withdraw(reply()::refuse);
     timer.set(limit());
   }
 
-  // ---- Its end
+  // ---- Ending the request
 
-  /** Its claims are void: a lock is lost, and a waiting request starts over. */
+  /** Handles the loss of the claims: a granted lock ends, and a waiting request starts over. */
   void lose() {
     if (lock != null) {
       lock.markLost();
@@ -257,14 +267,14 @@ final class LockRequest {
     }
   }
 
-  /** The caller has lost interest. If the lock was granted already, its delivery releases it. */
+  /** Cancels a waiting request. If it was already granted, {@link LockSet} releases the lock. */
   void cancelIfWaiting() {
     if (isWaiting()) {
       cancel();
     }
   }
 
-  /** The caller was interrupted, and has not received the lock even if it was granted. */
+  /** Cancels the request even if it was granted, for a caller that will never receive the lock. */
   void cancel() {
     if (lock != null) {
       lock.endUse();
@@ -293,7 +303,7 @@ final class LockRequest {
     }
   }
 
-  /** Withdraws from all buckets except so many of the lowest. */
+  /** Withdraws from all buckets except the lowest {@code kept} ones. */
   private void leaveBuckets(int kept) {
     List<LockBucket> higher = entered.subList(kept, entered.size());
     unconfirmed += higher.size();

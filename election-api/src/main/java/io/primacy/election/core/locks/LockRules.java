@@ -14,16 +14,16 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * Decides what one bucket of a set of locks should contain, and where each request of this node
- * stands in it. A pure function.
+ * Decides what one bucket (a {@link LockRecord}) should contain, and where each request of this
+ * node stands in it. A pure function.
  *
- * @param version of the record; 0 if it is absent, or has not been seen yet
+ * @param version the record's version; 0 if the record is absent, or has not been seen yet
  * @param gone the sessions that are proven to have ended
  */
 record LockRules(
     LockSafety safety, LockRecord record, long version, Claimant me, Set<Holder> gone) {
 
-  /** The room for claims. The rest of a record is enough for the lines about lost generations. */
+  /** The space for claims in a record. The rest is reserved for {@link LockRecord#lost}. */
   static final int CLAIM_BYTES = 52 * 1024;
 
   static final int MOST_LOST = 64;
@@ -38,7 +38,7 @@ record LockRules(
   /**
    * The keys that one attempt of a request wants in one bucket.
    *
-   * @param requestedAt on the wall clock, for people
+   * @param requestedAt the wall-clock time of the request, for display only
    */
   record ClaimRequest(long id, List<String> keys, String owner, long requestedAt) {
 
@@ -52,34 +52,37 @@ record LockRules(
   /** Where a request stands in a bucket. */
   sealed interface QueuePosition {
 
-    /** It has the first claim of each of its keys. */
+    /** The request has the first claim of each of its keys. */
     record First(long token) implements QueuePosition {}
 
-    /** It has claims, behind those of these sessions. */
+    /** The request's claims are queued behind the claims of these sessions. */
     record Behind(Set<Holder> holders) implements QueuePosition {}
 
-    /** Its wait is over, so it does not queue behind the claims of these sessions. */
+    /** The request has timed out, so it does not queue behind the claims of these sessions. */
     record Blocked(Set<Holder> holders) implements QueuePosition {}
 
-    /** An earlier request of this node wants one of its keys. */
+    /** An earlier request of this node wants one of the same keys. */
     record BehindOwn() implements QueuePosition {}
 
-    /** Its claims do not fit into the record, or those of an earlier request do not. */
+    /** The record has no room for the claims of this request or of an earlier request. */
     record BucketFull() implements QueuePosition {}
 
-    /** Its claims are still to be written. */
+    /** The request's claims are still to be written. */
     record WritePending() implements QueuePosition {}
   }
 
   /**
-   * The result.
+   * The result of {@link LockRules#decide}.
    *
    * @param next what the record should contain
-   * @param positions in the present record, by the number of the request
+   * @param positions each request's position in the current record, by request id
    */
   record Decision(LockRecord next, Map<Long, QueuePosition> positions) {
 
-    /** How many sessions must leave before any waiter of this node can advance; 0 if none waits. */
+    /**
+     * Returns how many sessions must leave before any waiter of this node can advance; 0 if none
+     * waits.
+     */
     int sessionsAhead() {
       return positions.values().stream()
           .filter(
@@ -103,7 +106,7 @@ record LockRules(
    * queue only by a write that finds it behind another claim, and a claim that reaches the front is
    * always granted. Otherwise, requests could keep refusing each other while nobody holds the key.
    *
-   * @param requests of this node, the oldest first
+   * @param requests this node's requests, oldest first
    * @param timedOut the requests whose wait is over
    */
   Decision decide(Collection<ClaimRequest> requests, Set<Long> timedOut) {
@@ -148,7 +151,7 @@ record LockRules(
     }
   }
 
-  /** The positions of this node's requests that have some of these claims. */
+  /** Returns the position of each request of this node that has a claim in the list. */
   private Map<Long, QueuePosition> positionsOf(List<Claim> claims) {
     Map<String, List<Holder>> queues = new HashMap<>();
     Map<Long, Set<Holder>> ahead = new HashMap<>();
@@ -169,7 +172,7 @@ record LockRules(
     return positions;
   }
 
-  /** Appends the claims of the requests without a position, and gives each of them one. */
+  /** Appends the claims of the requests without a position, and assigns their positions. */
   private void append(
       Collection<ClaimRequest> requests,
       Set<Long> timedOut,
@@ -188,13 +191,13 @@ record LockRules(
         positions.put(request.id(), new QueuePosition.BehindOwn());
       } else if (!blockers.isEmpty()) {
         positions.put(request.id(), new QueuePosition.Blocked(blockers));
-        continue; // It is about to be refused, and must not keep later requests from its keys.
+        continue; // The request will be refused, so it must not block later requests.
       } else if (!me.mayClaim()) {
         positions.put(request.id(), new QueuePosition.WritePending());
       } else {
         List<Claim> more = request.claims(me.holder(), me.generation(), version);
         bytes = bytes < 0 ? LockRecord.bytes(claims) + foreignBytes() : bytes;
-        // Once it is full it stays so, or small requests could keep a large one out forever.
+        // After one request does not fit, reject the rest, or small ones could starve a large one.
         bytes += bytes > CLAIM_BYTES ? 0 : LockRecord.bytes(more);
         if (bytes <= CLAIM_BYTES) {
           claims.addAll(more);

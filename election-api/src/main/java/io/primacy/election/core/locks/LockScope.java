@@ -6,7 +6,7 @@ import io.primacy.election.core.store.CoreContext;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * What all sets of locks of one node share.
+ * The state and services that all sets of locks of one node share.
  *
  * @param uses counts the locks and pins that the application has yet to close, even lost ones
  * @param onIdle called when a set has no request left
@@ -24,7 +24,7 @@ record LockScope(
     return context.safety().locks();
   }
 
-  /** How long the store gets for a request or a release, besides the wait for other holders. */
+  /** Returns the store's timeout for a request or release, excluding the wait for other holders. */
   long storeLimitNanos() {
     return 2 * context.timing().callTimeout().toNanos();
   }

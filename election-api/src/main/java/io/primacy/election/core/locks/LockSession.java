@@ -15,12 +15,13 @@ import java.util.OptionalLong;
 import java.util.function.Supplier;
 
 /**
- * What a fence needs to know about the present session of this node: its generation, and the floor
- * of the last recovery. Confined to the event loop.
+ * Tracks the two numbers that a database fence needs from this node's current session: its
+ * generation and the recovery floor. Confined to the event loop.
  *
- * <p>A fence shuts out whole generations. Each session begins one, and the node begins another when
- * it cannot tell whether the work under a lock has ended. That costs neither its session nor its
- * leaderships.
+ * <p>A <em>generation</em> groups the locks of a node that a fence rejects together. Each session
+ * starts a generation, and the node starts another when it cannot tell whether the work under a
+ * lock has ended. The node keeps its session and leaderships when it does so. The <em>floor</em> is
+ * the generation up to which the store may have lost claims before its last recovery.
  */
 final class LockSession {
 
@@ -33,8 +34,7 @@ final class LockSession {
   private final Runnable nextGeneration;
   private final Timer retry;
   private long generation; // 0 until a request needs this session.
-  private long
-      floorReadId; // Counts the reads of the floor, so that an earlier session's is ignored.
+  private long floorReadId;
   private OptionalLong floor = OptionalLong.empty();
   private Optional<String> problem = Optional.empty();
 
@@ -59,7 +59,10 @@ final class LockSession {
     this.retry = context.timer(this::readFloor);
   }
 
-  /** This node, if it has a valid lease and knows the floor. The first call asks for the floor. */
+  /**
+   * Returns this node's identity for claims, if it has a valid lease and knows the floor. The first
+   * call of a session starts reading the floor.
+   */
   Optional<Claimant> claimant() {
     Optional<OwnSession> own = host.ownSession();
     if (own.isPresent() && generation == 0) {
@@ -74,12 +77,15 @@ final class LockSession {
     return new Claimant(own.holder(), generation, usable);
   }
 
-  /** Only while there is a {@link #claimant}. */
+  /** Returns the holder of a newly granted lock. Requires {@link #claimant} to be present. */
   LockHolder holder(String node, Map<String, Long> lost) {
     return new LockHolder(namespace.get(), node, generation, lost, floor.orElseThrow());
   }
 
-  /** From now on, the claims of this generation count as lost when they are removed. */
+  /**
+   * Starts a new generation if the given one is still current. The claims of the abandoned
+   * generation count as lost when they are removed.
+   */
   void giveUp(long doubtful) {
     if (doubtful == generation) {
       generation++;
@@ -87,7 +93,7 @@ final class LockSession {
     }
   }
 
-  /** The session has ended. */
+  /** Resets all state after the session has ended. */
   void forget() {
     generation = 0;
     floorReadId++;
@@ -96,20 +102,21 @@ final class LockSession {
     retry.set(Timer.NEVER);
   }
 
-  /** Why the floor is not known. */
+  /** Returns why the floor could not be read, if the last attempt failed. */
   Optional<String> problem() {
     return problem;
   }
 
   /**
-   * Once is enough, because a recovery ends every session. An update without a change is used
-   * because a plain read can be stale.
+   * Reads the floor. Once per session is enough, because a recovery ends every session. Uses an
+   * update that changes nothing, because a plain read can be stale.
    */
   private void readFloor() {
     if (window.yieldsToRenewals()) {
       retry.set(context.now() + context.retryNanos());
       return;
     }
+    // The id lets the callbacks ignore a response that belongs to an earlier session.
     long number = ++floorReadId;
     RecordUpdate.start(
         RecoveryRecord.KEY,

@@ -19,7 +19,10 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.locks.Lock;
 
-/** One set of locks on this node. Confined to the event loop, except where it says otherwise. */
+/**
+ * Implements {@link Locks} for one named set: creates a {@link LockRequest} for each call, and owns
+ * the set's buckets. Confined to the event loop, except where noted.
+ */
 final class LockSet implements Locks {
 
   private static final Logger LOG = System.getLogger(LockSet.class.getName());
@@ -71,7 +74,7 @@ final class LockSet implements Locks {
     }
   }
 
-  /** The same failure with the stack trace of the caller. */
+  /** Wraps the cause of an asynchronous failure in an exception with the caller's stack trace. */
   static ElectionException onThisThread(Exception wrapper) {
     Throwable cause = wrapper.getCause() == null ? wrapper : wrapper.getCause();
     return new ElectionException(String.valueOf(cause.getMessage()), cause);
@@ -83,8 +86,8 @@ final class LockSet implements Locks {
     LockRequest request = request(keys, owner, wait);
     CompletableFuture<Optional<HeldLock>> answer =
         submit(request, scope.context().callbacks()).toCompletableFuture();
-    // The caller can complete this one first, for example by cancelling it. A lock has no
-    // time-to-live, so one that nobody receives would be held forever.
+    // The caller can complete the returned future first, for example by cancelling it. The lock
+    // must then be closed here: it has no time-to-live, and would be held forever.
     CompletableFuture<Optional<HeldLock>> result = new CompletableFuture<>();
     answer.whenComplete(
         (lock, failure) -> {
@@ -117,8 +120,8 @@ final class LockSet implements Locks {
   /**
    * Hands a request to the event loop.
    *
-   * @param delivery completes the result. If only a blocked caller waits for it, the event loop can
-   *     do that itself
+   * @param delivery the executor that completes the result; a direct executor is safe if only a
+   *     blocked caller waits for it
    */
   CompletionStage<Optional<HeldLock>> submit(LockRequest request, Executor delivery) {
     Optional<ElectionException> refusal = scope.node().whyEnded().or(this::takeRoom);
@@ -166,7 +169,7 @@ final class LockSet implements Locks {
     return buckets.computeIfAbsent(number, key -> new LockBucket(name, number, scope, turns));
   }
 
-  /** A request has ended, and no claim of it is left to remove. */
+  /** Removes a request that has ended and has no claims left. */
   void remove(LockRequest request) {
     if (requests.remove(request)) {
       room.release();

@@ -6,13 +6,16 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.function.LongSupplier;
 
-/** Counts the requests of one set. The event loop reports them, and any thread can read. */
+/**
+ * Tracks the waiting and granted requests of one set of locks, for monitoring. The event loop
+ * updates the statistics, and any thread can read them.
+ */
 final class LockStatistics implements LockUsage {
 
   private final String set;
   private final LongSupplier clock;
 
-  // Since when each request has waited or held, oldest first. Both guarded by this.
+  // The nanoTime at which each request began to wait or hold, oldest first. Guarded by this.
   private final Map<Object, Long> waiting = new LinkedHashMap<>();
   private final Map<Object, Long> holding = new LinkedHashMap<>();
 

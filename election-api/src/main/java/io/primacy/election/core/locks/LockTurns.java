@@ -10,9 +10,10 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * A node that is far from the store loses every conditional write to a busy node that is near it.
- * It then asks the others to leave that bucket alone for a moment. This is only advice, and safety
- * does not depend on it. Confined to the event loop.
+ * Keeps a node that is far from the store from starving. Such a node loses every conditional write
+ * of a {@link LockBucket} to a busy node near the store. It then requests a <em>turn</em>: it
+ * writes a {@link TurnRecord}, which asks the other nodes to pause their writes to that bucket. The
+ * pause is advisory, and safety does not depend on it. Confined to the event loop.
  */
 final class LockTurns implements RecordClient.Listener<TurnRecord> {
 
@@ -21,11 +22,12 @@ final class LockTurns implements RecordClient.Listener<TurnRecord> {
   private final CoreContext context;
   private final RecordClient<TurnRecord> record;
   private final Map<Integer, Long> pausedUntil = new HashMap<>(); // By bucket.
-  // Own requests, by bucket.
+  // This node's pause requests that have not yet appeared in the store, by bucket.
   private final Map<Integer, TurnRecord> pendingPauseRequests = new HashMap<>();
   private long version = UNSEEN;
+  // When the current run of closely spaced pause requests began; see LockPace.mayRequestTurn.
   private long runBegan;
-  private long lastRequest; // Of any node.
+  private long lastRequest; // When any node last requested a pause.
 
   LockTurns(String set, CoreContext context) {
     this.context = context;
@@ -40,7 +42,7 @@ final class LockTurns implements RecordClient.Listener<TurnRecord> {
     }
   }
 
-  /** A write of a bucket has ended, after this many conflicts in a row. */
+  /** Requests a pause if the writes to a bucket have had too many consecutive conflicts. */
   void onWriteEnded(int bucket, int conflicts, long roundTripNanos) {
     if (!LockPace.isStarving(conflicts)) {
       pendingPauseRequests.remove(bucket);
@@ -62,7 +64,7 @@ final class LockTurns implements RecordClient.Listener<TurnRecord> {
     }
   }
 
-  /** When this node may write a bucket. */
+  /** Returns the earliest time at which this node may write the bucket. */
   long readyAt(int bucket, int conflicts) {
     long now = context.now();
     return LockPace.isStarving(conflicts) ? now : pausedUntil.getOrDefault(bucket, now);
@@ -85,8 +87,9 @@ final class LockTurns implements RecordClient.Listener<TurnRecord> {
   }
 
   /*
-   * The distant node needs more than two of its round trips: one to learn the last version, and one
-   * to write. The limit leaves a request of this node half of its time for the store.
+   * Pauses writes to the requested bucket. The distant node needs more than two round trips: one to
+   * learn the latest version, and one to write. The pause is capped at a call timeout, which leaves
+   * this node's lock requests half of their store timeout.
    */
   private void pause(TurnRecord turn) {
     long longest = context.timing().callTimeout().toNanos();

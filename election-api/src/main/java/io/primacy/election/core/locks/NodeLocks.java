@@ -45,7 +45,7 @@ public final class NodeLocks implements NodeScope.Part {
             node, host, context, session, window, new AtomicInteger(), () -> node.settled(this));
   }
 
-  /** From any thread. */
+  /** Returns the set with this name, creating it on first use. Thread-safe. */
   public Locks named(String name) {
     LockLimits.requireValidName(name);
     LockSet created;
@@ -69,7 +69,7 @@ public final class NodeLocks implements NodeScope.Part {
     return created;
   }
 
-  /** Announces each present and future set once. From any thread. */
+  /** Passes each existing and future set to the observer once. Thread-safe. */
   public Registration observe(Consumer<LockUsage> observer) {
     List<LockSet> present;
     synchronized (sets) {
@@ -84,7 +84,7 @@ public final class NodeLocks implements NodeScope.Part {
     };
   }
 
-  /** A failure of the monitoring must not keep the application from locking. */
+  /** Calls an observer, and only logs its failure, so that monitoring cannot break locking. */
   private static void announce(LockSet set, Consumer<LockUsage> observer) {
     try {
       observer.accept(set.statistics());
@@ -93,39 +93,39 @@ public final class NodeLocks implements NodeScope.Part {
     }
   }
 
-  /** Decides again, for example because a session has opened. */
+  /** Makes every bucket re-evaluate its requests, for example because a session has opened. */
   public void decideSoon() {
     each(LockSet::decideSoon);
   }
 
-  /** Held locks end, and waiting requests start over. */
+  /** Ends the held locks and restarts the waiting requests. */
   public void sessionLost() {
     scope.session().forget();
     each(LockSet::sessionLost);
   }
 
-  /** Waiting requests fail. Holders can finish their work until {@link #close}. */
+  /** Fails the waiting requests. Holders can finish their work until {@link #close}. */
   public void beginClosing(ElectionException why) {
     each(set -> set.failWaiting(why));
   }
 
-  /** Whether no lock is held or requested, and the store has all releases. */
+  /** Returns true if no lock is held or requested, and the store has confirmed all releases. */
   @Override
   public boolean isIdle() {
     return all().stream().allMatch(LockSet::isIdle);
   }
 
-  /** Whether the application has yet to release a lock. */
+  /** Returns whether the application has yet to release a lock. */
   public boolean holdsKeys() {
     return all().stream().anyMatch(LockSet::holdsKeys);
   }
 
-  /** Whether the application may still work under a lock, even under one that it has lost. */
+  /** Returns whether the application may still be working under a lock, even a lost one. */
   public boolean areInUse() {
     return scope.uses().get() > 0;
   }
 
-  /** Holding a lock does not shorten an adaptive lease. */
+  /** Returns false, because holding a lock does not shorten an adaptive lease. */
   @Override
   public boolean leads() {
     return false;
@@ -133,7 +133,7 @@ public final class NodeLocks implements NodeScope.Part {
 
   /**
    * Ends all locks, which must happen before the session is closed. Their claims stay in the store,
-   * so the next holders find them lost.
+   * so the next holders treat these locks as lost rather than released.
    */
   public void close() {
     if (scope.safety().endsLocksBeforeTheSession()) {

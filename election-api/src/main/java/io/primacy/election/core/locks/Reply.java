@@ -6,7 +6,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 
-/** Gives the result of a request to its caller. Only the first result counts. */
+/** Delivers the result of a lock request to its caller. Results after the first are ignored. */
 final class Reply {
 
   private final CompletableFuture<Optional<HeldLock>> result;

@@ -16,7 +16,7 @@ import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.Lock;
 
 /**
- * The keys of a set as reentrant locks that belong to threads, see {@link Locks#asLock}. Keeps
+ * Adapts the keys of a set to reentrant, thread-owned locks, for {@link Locks#asLock}. Keeps
  * nothing for keys that are not held. Thread-safe.
  */
 final class ThreadLocks {
@@ -113,7 +113,7 @@ final class ThreadLocks {
       try {
         hold.lock().release(Runnable::run).toCompletableFuture().join();
       } catch (CompletionException e) {
-        // The work was protected, so it must not seem to have failed.
+        // Only the release failed. Throwing would suggest that the work under the lock had failed.
         LOG.log(Level.WARNING, LockSet.onThisThread(e).getMessage() + " The node keeps trying.");
       }
       if (!wasHeld) {

@@ -8,8 +8,10 @@ import io.primacy.election.internal.RecordKinds;
 import io.primacy.election.spi.ElectionBackend.RecordKey;
 
 /**
- * Asks all nodes to leave one bucket of a set of locks alone for a moment, so that a node that is
- * far from the store gets its turn.
+ * A request to all nodes to pause their writes to one bucket of a set of locks, so that a node far
+ * from the store can win a conditional write. See {@link LockTurns}.
+ *
+ * @param micros the length of the pause
  */
 record TurnRecord(long bucket, long micros) {
 
@@ -30,7 +32,8 @@ record TurnRecord(long bucket, long micros) {
   }
 
   /**
-   * The record is only advice. So a damaged one asks for nothing, and the next node replaces it.
+   * Decodes the record. It is only advisory, so damaged content is treated as no request, and the
+   * next request overwrites it.
    */
   private static TurnRecord decode(byte[] bytes) {
     try {

@@ -24,6 +24,7 @@ final class WriteWindow {
   private final CoreContext context;
   private final Timer timer;
   private final Set<Runnable> waiting = new LinkedHashSet<>();
+  // The queued writer that is being run, and that may therefore bypass the queue.
   private @Nullable Runnable admitted;
   private int size = LockPace.FIRST_WINDOW;
   private int used;
@@ -39,7 +40,8 @@ final class WriteWindow {
   /**
    * Takes a slot if it is this writer's turn.
    *
-   * @param writer otherwise called when it should try again; the same object each time
+   * @param writer queued if no slot is free, and run when it should try again; a bucket must always
+   *     pass the same instance
    */
   Optional<Slot> tryAcquire(Runnable writer, int weight) {
     if (writer.equals(admitted) || (waiting.isEmpty() && used < allowance())) {
@@ -52,7 +54,7 @@ final class WriteWindow {
     return Optional.empty();
   }
 
-  /** The write has an outcome, even if that is unknown. */
+  /** Frees the slot of a finished write, whatever its outcome, and resizes the window. */
   void release(Slot slot) {
     used -= slot.weight();
     long roundTrip = context.now() - slot.sentAt();
@@ -65,24 +67,27 @@ final class WriteWindow {
     }
   }
 
-  /** Whether no write may begin, because the renewals of the session are slow. */
+  /** Returns true if no write may begin, because the renewals of the session are slow. */
   boolean yieldsToRenewals() {
     return allowance() == 0;
   }
 
-  /** Whether writes are waiting because the store is too slow for more of them at once. */
+  /** Returns whether writes are waiting because the store is too slow for more of them at once. */
   boolean holdsBackWrites() {
     return !waiting.isEmpty() && allowance() < LockPace.LARGEST_WINDOW;
   }
 
-  /** How long the last write took; empty if none has ended within a lease. */
+  /** Returns the nanoseconds that the last write took; empty if none has ended within a lease. */
   OptionalLong recentRoundTrip() {
     boolean isRecent =
         lastRoundTrip > 0 && context.now() - lastAnswerAt < context.timing().lease().toNanos();
     return isRecent ? OptionalLong.of(lastRoundTrip) : OptionalLong.empty();
   }
 
-  /** Without a session, the writers that are admitted find that they have nothing to write. */
+  /**
+   * Returns the weight that may be in flight now. Without a session, the whole window is open,
+   * which is harmless because the writers then have nothing to write.
+   */
   private int allowance() {
     return host.ownSession().map(OwnSession::lease).map(this::allowance).orElse(size);
   }
