@@ -29,7 +29,7 @@ public final class BackOff {
     restart(now);
   }
 
-  /** Counts the present back-off from now. */
+  /** Restarts the current back-off period, without counting another failure. */
   public void restart(long now) {
     if (failures > 0) {
       long first = timing.renewEvery().toNanos();
@@ -37,7 +37,7 @@ public final class BackOff {
     }
   }
 
-  /** Call this when the failures no longer count. */
+  /** Clears the failures, which ends the back-off but not a cool-down. */
   public void reset() {
     failures = 0;
   }
@@ -50,12 +50,12 @@ public final class BackOff {
     }
   }
 
-  /** The candidacy, made ineligible while a back-off or cool-down lasts. */
+  /** Returns the candidacy, made ineligible while a back-off or cool-down lasts. */
   public Candidacy apply(Candidacy wanted, long now) {
     return backsOff(now) || isCoolingDown(now) ? wanted.withEligible(false) : wanted;
   }
 
-  /** The earlier of a time and the end of the back-off or cool-down. */
+  /** Returns the earlier of {@code time} and the end of the back-off or cool-down. */
   public long earlier(long time, long now) {
     long earliest = backsOff(now) ? Timer.earlier(time, failureUntil) : time;
     return isCoolingDown(now) ? Timer.earlier(earliest, coolDownUntil) : earliest;
@@ -67,7 +67,7 @@ public final class BackOff {
     coolsDown = false;
   }
 
-  /** The nanoseconds until the node may lead again; 0 if it may. */
+  /** Returns the nanoseconds until the node may lead again; 0 if it may. */
   public long remaining(long now) {
     return Math.max(
         backsOff(now) ? failureUntil - now : 0, isCoolingDown(now) ? coolDownUntil - now : 0);

@@ -11,8 +11,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
  * Runs user code on the environment's executor and never throws. The event loop submits tasks in
- * the middle of a state change, and a contender that is never told that its leadership has ended
- * would keep working.
+ * the middle of a state change, which an exception would leave half done. No task may be dropped
+ * either: a contender that is never told that its leadership has ended would keep working.
  *
  * <p>A task that the executor rejects runs on a thread of its own. If no thread can be created, it
  * is submitted again after a pause.
@@ -63,7 +63,7 @@ public final class CallbackExecutor implements Executor, AutoCloseable {
         loop.schedule(pause, () -> execute(task));
       }
     }
-    if (!warned.getAndSet(true)) { // Last, because the log may block.
+    if (!warned.getAndSet(true)) { // Log last, because logging may block.
       LOG.log(
           Level.WARNING,
           "The callback executor rejected a task; rejected tasks run on their own threads",

@@ -6,8 +6,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Whether a node is running, closing, closed or has failed. Each flag is only ever set, and any
- * thread may read it.
+ * Tracks whether a node is running, closing, closed or has failed. Each flag is only ever set, and
+ * any thread may read it.
  */
 public final class NodeLifecycle {
 
@@ -22,7 +22,10 @@ public final class NodeLifecycle {
     this.node = node;
   }
 
-  /** The application has called {@code close}. The node leaves its shard groups first. */
+  /**
+   * Returns whether the application has called {@code close}. The node leaves its shard groups
+   * first.
+   */
   public boolean isCloseRequested() {
     return closeRequested;
   }
@@ -31,7 +34,7 @@ public final class NodeLifecycle {
     closeRequested = true;
   }
 
-  /** The node has started to leave its elections. This stays true once it is closed. */
+  /** Returns whether the node has started to leave its elections. Stays true once it is closed. */
   public boolean isLeaving() {
     return leaving || closing;
   }
@@ -40,7 +43,7 @@ public final class NodeLifecycle {
     leaving = true;
   }
 
-  /** The node accepts no more calls, not even for locks. This stays true once it is closed. */
+  /** Returns whether the node rejects all calls, even for locks. Stays true once it is closed. */
   public boolean isClosing() {
     return closing;
   }
@@ -49,7 +52,7 @@ public final class NodeLifecycle {
     closing = true;
   }
 
-  /** The event loop is closed. */
+  /** Returns whether the event loop is closed. */
   public boolean isClosed() {
     return closed;
   }
@@ -58,7 +61,9 @@ public final class NodeLifecycle {
     closed = true;
   }
 
-  /** What callers are told after an error on the event loop, or null if there was none. */
+  /**
+   * Returns the exception for callers after an error on the event loop, or null if there was none.
+   */
   public @Nullable ElectionException failure() {
     return failure;
   }
@@ -67,7 +72,7 @@ public final class NodeLifecycle {
     failure = why;
   }
 
-  /** Why the node accepts no more calls. Empty while it is running. */
+  /** Returns the exception with which to reject calls, or empty while the node is running. */
   public Optional<ElectionException> whyEnded() {
     return closing ? Optional.of(closedException()) : Optional.ofNullable(failure);
   }

@@ -43,7 +43,7 @@ public final class Serial implements Executor {
     } finally {
       if (!accepted) {
         synchronized (tasks) {
-          running = false; // The next call runs this task too.
+          running = false; // The task stays queued until the next call of execute.
         }
       }
     }
@@ -86,7 +86,10 @@ public final class Serial implements Executor {
     }
   }
 
-  /** Retries after an {@link OutOfMemoryError}, because the contender must be called. */
+  /**
+   * Marks this thread as running user code, and returns whether it already was. Retries after an
+   * {@link OutOfMemoryError}, because the contender must be called.
+   */
   private static boolean enterUserCode() {
     while (true) {
       try {

@@ -8,7 +8,8 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One timer on the event loop. Setting it again replaces the earlier time. Confined to the loop.
+ * A resettable one-shot timer on the event loop. Setting it again replaces the earlier time.
+ * Confined to the loop.
  */
 public final class Timer {
 
@@ -29,7 +30,7 @@ public final class Timer {
     this.action = action;
   }
 
-  /** The earlier of two times, each of which can be {@link #NEVER}. */
+  /** Returns the earlier of two times, each of which can be {@link #NEVER}. */
   public static long earlier(long one, long other) {
     if (one == NEVER || other == NEVER) {
       return one == NEVER ? other : one;
@@ -61,7 +62,7 @@ public final class Timer {
     }
   }
 
-  /** The time it was last set to. */
+  /** Returns the time for which the timer was last scheduled. */
   public long at() {
     return at;
   }

@@ -29,7 +29,7 @@ final class UrgentLoop implements EventLoop {
   private final List<Alarm> alarms = new ArrayList<>(); // Guarded by this; there are only a few.
 
   /**
-   * @param failed is told about an error that caused a task to be lost
+   * @param failed receives any error that caused a task to be lost
    */
   UrgentLoop(EventLoop loop, TimeSource time, Consumer<Error> failed) {
     this.loop = loop;
@@ -86,7 +86,7 @@ final class UrgentLoop implements EventLoop {
     };
   }
 
-  /** Returns whether the alarm was still pending. */
+  /** Removes the alarm, and returns whether it was still pending. */
   private synchronized boolean cancel(Alarm alarm) {
     return alarms.remove(alarm);
   }
