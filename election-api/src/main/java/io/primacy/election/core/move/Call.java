@@ -17,11 +17,13 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * One call that can take several requests to the stores. It ends within its time limit, and sends
- * nothing after that, so a write that was reported as unknown cannot overtake a later one.
+ * One logical read or write, which can take several requests to the stores. The call completes
+ * within its timeout and sends nothing afterwards, so a write whose outcome was reported as unknown
+ * cannot overtake a later write.
  *
- * <p>A backend limits each request itself, and knows best why it got no answer. So the timer is
- * only set with the second request, and an ordinary call costs none. Thread-safe.
+ * <p>A backend applies its own timeout to each request, and reports a more precise cause. So the
+ * call's timer starts only with the second request, and a call with a single request needs no
+ * timer. Thread-safe.
  */
 final class Call {
 
@@ -42,19 +44,19 @@ final class Call {
    * Starts calls that all have the same time limit.
    *
    * @param loop runs the timers
-   * @param trustsBackend whether the first request needs no timer
+   * @param trustsBackend whether the first request relies on the backend's own timeout
    */
   record Limit(Duration length, TimeSource time, EventLoop loop, boolean trustsBackend) {
 
     /**
-     * A longer limit, for work that the core does not supervise. It also holds if a backend breaks
-     * its contract and never answers.
+     * Returns a multiple of this limit, for work that the core does not supervise. That limit is
+     * enforced even if a backend breaks its contract and never answers.
      */
     Limit times(int factor) {
       return new Limit(length.multipliedBy(factor), time, loop, false);
     }
 
-    /** The result fails with the cause itself, as that of a backend does. */
+    /** Runs the work as one call. Like a backend, reports a failure without wrapping it. */
     <T> CompletableFuture<T> call(Function<Call, CompletableFuture<T>> work) {
       CompletableFuture<T> answer = new CompletableFuture<>();
       Call call = new Call(this, answer);
@@ -79,7 +81,7 @@ final class Call {
     }
   }
 
-  /** Sends a request, unless this call is over. */
+  /** Sends a request, unless this call has completed or timed out. */
   <T> CompletableFuture<T> send(Supplier<CompletionStage<T>> request) {
     int number = requests.incrementAndGet();
     if (number > 1 && (answer.isDone() || limit.time.nanoTime() - end >= 0)) {
@@ -94,6 +96,7 @@ final class Call {
   /** Waits for work that other calls share, and that can outlast this one. */
   <T> CompletableFuture<T> join(CompletableFuture<T> shared) {
     if (limit.trustsBackend) {
+      // No backend timeout covers this wait, so count it as a second request to start the timer.
       requests.compareAndSet(0, 1);
     }
     return send(() -> shared);
@@ -112,7 +115,8 @@ final class Call {
   private void fail(Throwable cause) {
     answer.completeExceptionally(cause);
     if (cause instanceof VirtualMachineError error) {
-      // It may have interrupted a backend anywhere. On the loop, it ends what this node leads.
+      // The error may have left a backend inconsistent. Rethrowing it on the event loop ends this
+      // node's leaderships.
       limit.loop.execute(
           () -> {
             throw error;

@@ -9,14 +9,18 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 
-/** The recovery of whichever store of a move has lost writes. */
+/**
+ * The {@link StoreRecovery} of a process that is moving its elections between two stores. Delegates
+ * to the store that has lost writes, and ignores the old store once the move is complete.
+ */
 final class CompositeRecovery implements StoreRecovery {
 
   private final StorePair stores;
   private final BooleanSupplier isComplete;
   private final Optional<StoreRecovery> ofOld;
   private final Optional<StoreRecovery> ofNext;
-  private volatile Optional<StoreRecovery> current = Optional.empty(); // Until it is released.
+  // The delegate that inspect() has selected, until release() is called.
+  private volatile Optional<StoreRecovery> current = Optional.empty();
 
   private CompositeRecovery(StorePair stores, BooleanSupplier isComplete) {
     this.stores = stores;
@@ -25,7 +29,7 @@ final class CompositeRecovery implements StoreRecovery {
     this.ofNext = stores.next().raw().backend().recovery();
   }
 
-  /** Empty if neither store has a recovery. */
+  /** Returns the combined recovery, or empty if neither store supports recovery. */
   static Optional<StoreRecovery> of(StorePair stores, BooleanSupplier isComplete) {
     CompositeRecovery both = new CompositeRecovery(stores, isComplete);
     return both.all().isEmpty() ? Optional.empty() : Optional.of(both);
@@ -56,7 +60,10 @@ final class CompositeRecovery implements StoreRecovery {
     all().forEach(recovery -> recovery.whenNeeded(action));
   }
 
-  /* An operator can force a recovery of a store that shows no loss, but has to say of which one. */
+  /*
+   * An operator can force a recovery although neither store shows a loss. During a move, the target
+   * would be ambiguous, so this fails and asks the operator to name the store.
+   */
   @Override
   public CompletionStage<Inspection> inspect() {
     current =

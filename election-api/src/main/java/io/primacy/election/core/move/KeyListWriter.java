@@ -7,7 +7,10 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** Adds the keys of this process to one {@link KeyList}, many with one write. Thread-safe. */
+/**
+ * Adds the keys that this process uses in the old store to one {@link KeyList}, so that a move to
+ * another store finds their records. Batches concurrent additions into one write. Thread-safe.
+ */
 final class KeyListWriter {
 
   private final RecordKey listKey;
@@ -27,7 +30,10 @@ final class KeyListWriter {
     return known;
   }
 
-  /** One attempt. Afterwards, the key is listed, or the list is closed, or it takes another one. */
+  /**
+   * Makes one attempt to list the key. The caller must retry unless {@link #lastSeen()} then
+   * contains the key or is closed.
+   */
   CompletableFuture<Void> add(RecordKey key) {
     wanted.add(key.toString());
     return writing.run(() -> context.inBackground(this::write));

@@ -7,9 +7,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
 /**
- * What all parts of this package share.
+ * The dependencies shared by the classes that move elections between stores.
  *
- * @param limit of one call
+ * @param limit the timeout of one {@link Call}
  */
 record MoveContext(BackendContext backend, MoveSafety safety, Call.Limit limit) {
 
@@ -20,7 +20,7 @@ record MoveContext(BackendContext backend, MoveSafety safety, Call.Limit limit) 
         new Call.Limit(backend.callTimeout(), backend.environment().time(), loop, true));
   }
 
-  /** False for a command or a supervisor, which changes nothing as long as it only reads. */
+  /** Returns false in a command or a supervisor, whose reads must not cause any writes. */
   boolean isNode() {
     return !backend.clientOnly();
   }

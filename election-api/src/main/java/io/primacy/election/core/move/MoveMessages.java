@@ -10,7 +10,7 @@ import io.primacy.election.core.store.StoreFailures;
 import io.primacy.election.spi.ElectionBackend.RecordKey;
 import java.util.List;
 
-/** What people read about a move, in the log of a node or from a command. */
+/** The log and error messages about a move of the elections to another store. */
 final class MoveMessages {
 
   private MoveMessages() {}
@@ -45,7 +45,10 @@ final class MoveMessages {
     };
   }
 
-  /* The text comes from the store, and goes to a log or a terminal. */
+  /*
+   * Sanitizes and truncates the description, which comes from the store and goes to a log or
+   * terminal.
+   */
   private static String other(StoreState state) {
     String text = state.otherStore().replaceAll("\\p{C}", "?");
     return text.length() <= 1000 ? text : text.substring(0, 1000) + "...";

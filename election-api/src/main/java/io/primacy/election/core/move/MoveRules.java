@@ -12,19 +12,26 @@ import java.util.Set;
 /**
  * The decisions of a move to another store, as pure functions of the states of the two stores. The
  * move keeps nothing else, so any process can continue where another one has stopped.
+ *
+ * <p>Two numbers in {@link StoreState} keep versions rising across a move. The <em>ceiling</em> is
+ * above every version that nodes have used in the old store. The <em>base</em> is added to every
+ * version of the new store, and is chosen above the ceiling.
  */
 public final class MoveRules {
 
   /**
-   * The distance between the old store's highest version and the base of the new one. It is for
-   * nodes that were not ready when the move was forced: the others stay below the ceiling.
+   * The distance between the old store's highest version and the base of the new one. This margin
+   * covers nodes that were not ready when the move was forced. Ready nodes stay below the ceiling.
    */
   static final long GAP = 1L << 40;
 
   /** Leaves half of the numbers that JSON represents exactly to the versions of the new store. */
   static final long HIGHEST_BASE = 1L << 52;
 
-  /** Lets the ceiling last for 16 leaders of a ZooKeeper ensemble, or 68 new records in MySQL. */
+  /**
+   * How far above a version the ceiling is set. Versions leap in some stores: this covers 16 leader
+   * changes in a ZooKeeper ensemble, or 68 new records in MySQL.
+   */
   private static final long HEADROOM = 1L << 36;
 
   private MoveRules() {}
@@ -72,22 +79,22 @@ public final class MoveRules {
   }
 
   /**
-   * What a process knows after it has read a state. Answers can overtake each other, and a store
-   * that was restored from a backup must not make a process return to it.
+   * Returns the newer of the cached state and a state just read, since responses can arrive out of
+   * order. An abandoned store stays abandoned, even if it was restored from a backup.
    */
   public static StoreState latest(StoreState known, StoreState read) {
     boolean returns = known.isAbandoned() && !read.isAbandoned();
     return read.version() > known.version() && !returns ? read : known;
   }
 
-  /** The ceiling that lets nodes see this version, and many after it. */
+  /** Returns a ceiling that lets nodes see this version, and many after it. */
   public static long ceilingAbove(long version) {
     return version + HEADROOM;
   }
 
   /**
-   * The base of the new store; empty if tokens would no longer stay below 2^53. The ceiling counts
-   * as a version, because it shows how far the versions have risen since they were read.
+   * Returns the base of the new store; empty if tokens would no longer stay below 2^53. The ceiling
+   * counts as a version, because it shows how far the versions have risen since they were read.
    *
    * @param highest the highest version, epoch or incarnation in the old store
    */
@@ -97,12 +104,12 @@ public final class MoveRules {
   }
 
   /**
-   * Whether only an operator may recover a store that has lost writes. They can include forwarding
-   * marks or copies, and then a record could be written in two stores. A move that another
-   * namespace has completed, or has only prepared, does not hold up this one.
+   * Returns whether only an operator may recover a store that has lost writes. The lost writes can
+   * include steps of a {@code RecordTransfer}, and then a record could be written in two stores. A
+   * move that another namespace has completed, or has only prepared, does not hold up this one.
    *
-   * @param states of the store, by namespace
-   * @param namespace of the process that would recover the store
+   * @param states the states in the store, by namespace
+   * @param namespace the namespace of the process that would recover the store
    */
   public static boolean needsOperatorForRecovery(Map<String, StoreState> states, String namespace) {
     return states.getOrDefault(namespace, StoreState.NONE).phase() != Phase.HOME
@@ -110,7 +117,10 @@ public final class MoveRules {
             .anyMatch(state -> blocksOtherNamespaces(state, states.values()));
   }
 
-  /* Within one store, the same loss can also erase the old namespace's proof that the move began. */
+  /*
+   * Even a guarded reservation blocks if its source namespace is in the same store, because the
+   * same loss can have erased the source's proof that the move began.
+   */
   private static boolean blocksOtherNamespaces(StoreState state, Collection<StoreState> all) {
     return switch (state.phase()) {
       case ARRIVING ->
@@ -120,7 +130,10 @@ public final class MoveRules {
     };
   }
 
-  /** Nodes guard only the creation of records, which is enough while the namespace has none. */
+  /**
+   * Returns the state without its guard (see {@code Reservation}) if the namespace already has
+   * records. Nodes check only before they create a record, which does not protect existing records.
+   */
   public static StoreState guardedOnlyIfUnused(
       StoreState state, String namespace, Set<String> paths) {
     String prefix = namespace + "/";

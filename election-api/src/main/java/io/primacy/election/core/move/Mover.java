@@ -32,6 +32,11 @@ import java.util.function.IntConsumer;
 /**
  * Moves all records to the new store. It keeps no state of its own: each step follows from the
  * states of the two stores, so it can be killed anywhere, run again, or run twice at once.
+ *
+ * <p>The mover checks that the nodes are ready, creates placeholders, and marks the old store as
+ * leaving, which is the point of no return. It then closes the {@link KeyList}s, transfers each
+ * record, and marks the new store as home. {@link RecordTransfer} explains placeholders and
+ * forwarding marks, and {@link MoveRules} the base and the ceiling.
  */
 public final class Mover {
 
@@ -41,7 +46,9 @@ public final class Mover {
   /** The time limit of one attempt, in call timeouts. It can take several requests. */
   private static final int TIMEOUTS_PER_ATTEMPT = 4;
 
-  /** Steps are repeated when another process has changed a state in between, which is rare. */
+  /**
+   * Bounds the steps of a move, which are repeated if another process changes a state meanwhile.
+   */
   private static final int MOST_STEPS = 20;
 
   private final StorePair stores;
@@ -123,7 +130,9 @@ public final class Mover {
 
   // ---- Up to the point of no return
 
-  /* Placeholders take a while, so the decision to leave is based on a second look. */
+  /*
+   * Creating the placeholders takes a while, so the old store is scanned again before it is left.
+   */
   private CompletableFuture<Void> leave(Request request) {
     boolean force = request.force;
     return scan(true)
@@ -155,7 +164,10 @@ public final class Mover {
     return scan;
   }
 
-  /** Shows that the new store has room for all records, and contains none of them. */
+  /**
+   * Creates the placeholders, which proves that the new store has room for all records, and
+   * contains none of them.
+   */
   private CompletableFuture<?> createPlaceholders(SourceScan scan, boolean force) {
     return walk(
         scan.records().keySet(),
@@ -174,7 +186,7 @@ public final class Mover {
                     }));
   }
 
-  /** The version of a new record, which is also above those of the records that were deleted. */
+  /** Writes a probe record and returns its version, which exceeds those of all deleted records. */
   private CompletableFuture<Long> probe(Call call) {
     RecordKey key = new RecordKey(RecordKinds.MOVES, "probe-" + next.state().id());
     return old.raw()
@@ -184,8 +196,9 @@ public final class Mover {
   }
 
   /*
-   * The write fails if a node has raised the ceiling since, so the base is above it. Then only this
-   * write is repeated: busy nodes can raise the ceiling again during every new scan.
+   * Marks the old store as leaving. The write conflicts if a node has raised the ceiling meanwhile,
+   * which ensures that the base is above the ceiling. Only the write is then retried, not the scan,
+   * because busy nodes could raise the ceiling again during every scan.
    */
   private CompletableFuture<Void> passPointOfNoReturn(Call call, long highest, Request request) {
     StoreState state = old.state();
@@ -203,7 +216,7 @@ public final class Mover {
                     : Call.DONE);
   }
 
-  /* What looks like an obstacle can be the work of a second command. */
+  /* Ignores a refusal if a concurrent command has begun the move, which can be the cause. */
   private CompletableFuture<Void> unlessAnotherProcessHasLeft(Throwable failure) {
     if (!Call.isRefusal(failure)) {
       return failedFuture(failure);
@@ -225,7 +238,10 @@ public final class Mover {
             moved -> attempt(call -> next.change(call, reserved.home(old.state().ceiling()))));
   }
 
-  /* The lost writes can include placeholders, and then no mark has anything left to fill. */
+  /*
+   * If the new store has lost writes, placeholders may be gone too, so missing records are copied
+   * again from their forwarding marks.
+   */
   private CompletableFuture<?> moveAll(
       Set<RecordKey> listed, boolean hasLostWrites, IntConsumer progress) {
     Step<Optional<StoredRecord>> step =
@@ -256,7 +272,9 @@ public final class Mover {
             });
   }
 
-  /** Whether the new store has a record of a recovery that did not come from the old store. */
+  /**
+   * Checks whether the new store has a record of a recovery that did not come from the old store.
+   */
   private CompletableFuture<Boolean> hasNewStoreOwnRecovery(Call call) {
     return next.raw()
         .readLatest(call, RecoveryRecord.KEY)
@@ -295,7 +313,9 @@ public final class Mover {
                     : completedFuture(found));
   }
 
-  /* The old store may have lost its state since the point of no return, so this writes all of it. */
+  /*
+   * The old store may have lost its state since the point of no return, so write the whole state.
+   */
   private CompletableFuture<Void> finish(Request request) {
     StoreState state = old.state();
     if (state.phase() == StoreState.Phase.LEFT) {
@@ -308,7 +328,9 @@ public final class Mover {
   // ---- Finding the records
 
   /**
-   * @param latest whether no answer may be stale, which needs the permission to write
+   * Reads all records of the old store.
+   *
+   * @param latest whether to rule out stale reads, which requires write permission
    */
   private CompletableFuture<SourceScan> scan(boolean latest) {
     Step<Optional<StoredRecord>> read = latest ? old.raw()::readLatest : old.raw()::read;
@@ -320,7 +342,9 @@ public final class Mover {
         .thenApply(records -> new SourceScan(records, next.state().id()));
   }
 
-  /** What the record contained last in the old store. */
+  /**
+   * Returns a record's last content in the old store, even if a forwarding mark has replaced it.
+   */
   private static Optional<StoredRecord> last(Optional<StoredRecord> found) {
     return MoveMark.forwardingIn(found)
         .filter(mark -> !mark.placeholder().isEmpty())

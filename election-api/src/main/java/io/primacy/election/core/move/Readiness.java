@@ -18,15 +18,15 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks twice in a lease that this node can write to the new store, until the move is complete. A
- * node that cannot keeps working in the old store, but its session does not say that it is ready.
- * So the voters of a new embedded store can start one after the other.
+ * Checks twice per lease that this node can write to the new store of a move, until the move is
+ * complete. If the check fails, the node keeps working in the old store, but does not advertise
+ * readiness in its session. This allows the voters of a new embedded store to start one at a time.
  */
 final class Readiness {
 
   private static final Logger LOG = System.getLogger(Readiness.class.getName());
 
-  /** The requests of a check that reserves the new store, and some to spare. */
+  /** A check's timeout in call timeouts: one per request that reserves the store, plus a margin. */
   private static final int REQUESTS = 6;
 
   private final StorePair stores;
@@ -43,14 +43,17 @@ final class Readiness {
     this.advice = Advice.in(context.backend().namespace());
   }
 
-  /** The id of the new store, if the last check has passed. */
+  /** Returns the id of the new store, if the last check has passed. */
   Optional<String> readyFor() {
     return Boolean.TRUE.equals(isReady) && !isStopped
         ? Optional.of(stores.next().state().id())
         : Optional.empty();
   }
 
-  /** Looks at a record of the old store for a node that would move without guarding the move. */
+  /**
+   * Notes if a record of the old store is the session of a ready node that does not make the checks
+   * of {@link Reservation}. The next readiness check then withdraws the reservation's guard.
+   */
   void observe(RecordKey key, Optional<StoredRecord> found) {
     StoreState reserved = stores.next().state();
     if (reserved.isGuarded()

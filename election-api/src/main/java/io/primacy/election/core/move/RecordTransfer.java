@@ -10,7 +10,8 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Moves one record with three conditional writes, which any process can repeat or continue:
+ * Moves one record from the old store to the new store with three conditional writes, which any
+ * process can repeat or continue:
  *
  * <ol>
  *   <li>Create a placeholder in the new store.
@@ -43,15 +44,17 @@ record RecordTransfer(RawStore old, RawStore next, MoveContext context) {
         .thenCompose(present -> move(call, key, context.safety().toCarry(found, present)));
   }
 
-  /** The first write. Completes with the id of the placeholder; empty if the record is there. */
+  /**
+   * Performs step 1. Completes with the placeholder's id, or empty if the record already exists.
+   */
   CompletableFuture<Optional<String>> reserve(Call call, RecordKey key) {
     return next.put(call, key, 0, MoveMark.placeholder(context.newId()).encode())
         .thenApply(found -> MoveMark.placeholderIn(found).map(MoveMark::placeholder));
   }
 
   /**
-   * The third write, unless another process has sent it. Then a plain read is enough, so operators
-   * who may only read can follow a mark.
+   * Performs step 3, unless another process already has. In that case a plain read is enough, so
+   * operators with read-only access can follow a forwarding mark.
    */
   CompletableFuture<Optional<StoredRecord>> complete(Call call, RecordKey key, MoveMark mark) {
     return next.read(call, key)

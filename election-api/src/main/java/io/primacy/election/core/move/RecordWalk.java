@@ -15,8 +15,9 @@ import java.util.function.Function;
 import java.util.function.IntConsumer;
 
 /**
- * Visits some records and all those that they refer to, a few at a time, so that the stores have
- * room for the renewals of the nodes. Confined to the loop.
+ * Visits the given records and, transitively, the records that they {@linkplain References refer
+ * to}. Limits the concurrent visits, so that the stores keep capacity for session renewals.
+ * Confined to the event loop.
  */
 final class RecordWalk {
 

@@ -12,8 +12,8 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * Which records a record refers to. This finds those that no node is using at present, in a store
- * that cannot list its records.
+ * Finds the keys that a record refers to. In a store that cannot list its records, a move follows
+ * these references to discover the records that no node is currently using.
  */
 final class References {
 
@@ -53,7 +53,7 @@ final class References {
     return values(content, "node").map(node -> RecordKinds.SESSIONS + "/" + node);
   }
 
-  /** The values with a name, in all lines. A damaged record has none, and moves as it is. */
+  /** Returns the values of the named field in all lines, or none if the record is damaged. */
   static Stream<String> values(byte[] content, String name) {
     try {
       return Line.decode(content).stream()

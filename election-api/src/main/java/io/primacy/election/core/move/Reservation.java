@@ -13,9 +13,13 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Keeps the promise of a {@linkplain StoreState#isGuarded guarded} reservation. Other namespaces
- * recover the new store without an operator, although the whole move may be among the lost writes.
- * Only the old store can tell. If the move had begun, this namespace waits for an operator.
+ * Protects a move against an automatic recovery of its new store.
+ *
+ * <p>A move first reserves its namespace in the new store. If that reservation is {@linkplain
+ * StoreState#isGuarded guarded}, other namespaces may recover the store without an operator,
+ * although the lost writes could include the whole move. This class detects such a recovery, and
+ * asks the old store whether the move had begun. If so, this namespace waits for an operator.
+ * Otherwise, the reservation is renewed.
  */
 record Reservation(TrackedStore old, TrackedStore next, MoveContext context) {
 
@@ -37,7 +41,7 @@ record Reservation(TrackedStore old, TrackedStore next, MoveContext context) {
             });
   }
 
-  /** Reserves the store anew if it was recovered before the move began, and fails if afterwards. */
+  /** Renews the reservation after an automatic recovery, or fails if the move had already begun. */
   CompletableFuture<Void> renewIfRecovered(Call call) {
     StoreState reserved = next.state();
     return unattendedRecovery(call)
@@ -61,13 +65,19 @@ record Reservation(TrackedStore old, TrackedStore next, MoveContext context) {
             present -> present.id().equals(id) ? forget(call, recovery) : renewIfRecovered(call));
   }
 
-  /* Its floor would shut the sessions that arrive from the old store out of the fences of locks. */
+  /*
+   * Erases the recovery record. Otherwise, lock fences would reject the sessions that arrive from
+   * the old store, because they are below the recovery's floor.
+   */
   private CompletableFuture<Void> forget(Call call, Unattended recovery) {
     byte[] none = MoveMark.placeholder(context.newId()).encode();
     return next.raw().put(call, RecoveryRecord.KEY, recovery.version, none).thenRun(() -> {});
   }
 
-  /** Makes all namespaces wait for an operator, because some node would not keep the promise. */
+  /**
+   * Removes the guard because some node does not make these checks. Every namespace then needs an
+   * operator to recover the store.
+   */
   CompletableFuture<?> withdrawGuard(Call call) {
     StoreState state = next.state();
     return state.isGuarded() ? next.change(call, state.withGuard(false)) : Call.DONE;
@@ -87,7 +97,7 @@ record Reservation(TrackedStore old, TrackedStore next, MoveContext context) {
                     : recoveryInOldStore(call).thenApply(inOld -> unattended(found.get(), inOld)));
   }
 
-  /* A stale answer would cause a false alarm, but an operator may only be allowed to read. */
+  /* A stale read would cause a false alarm, so use a plain read only if writing is denied. */
   private CompletableFuture<Optional<StoredRecord>> recoveryInOldStore(Call call) {
     return old.raw()
         .readLatest(call, RecoveryRecord.KEY)

@@ -5,8 +5,8 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 
 /**
- * Work that many calls need, and that runs once at a time: a node with thousands of elections sends
- * one request instead of thousands. Thread-safe.
+ * Lets concurrent callers share one execution of an asynchronous task, so that a node with
+ * thousands of elections sends one request instead of thousands. Thread-safe.
  */
 final class SingleFlight {
 

@@ -14,9 +14,9 @@ import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
 /**
- * What the records of the old store say about a move that has not begun.
+ * A snapshot of the old store's records, from which {@link Mover} decides whether a move can begin.
  *
- * @param records with the versions of the store
+ * @param records the records, with the store's untranslated versions
  * @param destination the id of the new store; empty if it has none yet
  */
 record SourceScan(Map<RecordKey, StoredRecord> records, String destination) {
@@ -25,7 +25,7 @@ record SourceScan(Map<RecordKey, StoredRecord> records, String destination) {
     return nodes(session -> session.open() && session.isReadyFor(destination));
   }
 
-  /** The move would end the leaderships of these nodes. */
+  /** Returns the nodes whose open session is not ready. A move would end their leaderships. */
   List<String> unreadyNodes() {
     return nodes(session -> session.open() && !session.isReadyFor(destination));
   }
@@ -39,7 +39,7 @@ record SourceScan(Map<RecordKey, StoredRecord> records, String destination) {
         .toList();
   }
 
-  /* No node can lead with a damaged session record. */
+  /* Ignores a damaged session record, because its node cannot be leading. */
   private static Optional<SessionRecord> session(StoredRecord record) {
     try {
       return Optional.of(SessionRecord.decode(record.value()));
@@ -56,8 +56,9 @@ record SourceScan(Map<RecordKey, StoredRecord> records, String destination) {
   }
 
   /**
-   * The highest version, epoch or incarnation. In MySQL, no single version shows how high the
-   * others are, and a token from a resource can have lifted an epoch above all of them.
+   * Returns the highest version, epoch or incarnation. Every record is examined, because in MySQL
+   * no single version bounds the others, and a token reported by a resource can have raised an
+   * epoch above all versions.
    */
   long highest(long base) {
     return records.values().stream()

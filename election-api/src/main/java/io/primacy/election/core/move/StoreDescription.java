@@ -7,11 +7,12 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Names a store for people. The text goes to logs and into the other store, so it has no secret.
+ * Describes a store for messages. The description is logged, and saved in the other store of a
+ * move, so it must not contain secrets.
  */
 final class StoreDescription {
 
-  /** Only plain hosts and a database name, because any other part of a URL can hold a secret. */
+  /** Captures only the hosts and the database name, because the rest of a URL can hold secrets. */
   private static final Pattern PLAIN_URL =
       Pattern.compile("[\\w:-]+//([\\w.:,\\[\\]-]+(?:/[\\w.-]*)?)(?:\\?[^@]*)?");
 
@@ -28,7 +29,7 @@ final class StoreDescription {
             config.namespace());
   }
 
-  /* A database has no servers that vote, so only its URL tells it from another one. */
+  /* A database provider lists no servers, so only its URL identifies the store. */
   private static Optional<String> url(ElectionsConfig config) {
     return config.provider().settings().stream()
         .filter(setting -> setting.name().equals("url") && !setting.isSecret())

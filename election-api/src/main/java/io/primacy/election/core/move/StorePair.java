@@ -15,7 +15,7 @@ import java.util.concurrent.CompletableFuture;
  */
 record StorePair(TrackedStore old, TrackedStore next, MoveContext context) {
 
-  /** As far as this process knows. */
+  /** Returns the stage of the move according to the cached states. */
   Stage stage() {
     return MoveRules.stage(old.state(), next.state(), context.safety());
   }
@@ -28,7 +28,7 @@ record StorePair(TrackedStore old, TrackedStore next, MoveContext context) {
     return new RecordTransfer(old.raw(), next.raw(), context);
   }
 
-  /** Why the stores are not in a stage in which records can be used or moved. */
+  /** Returns the exception that explains why records cannot be used or moved in this stage. */
   BackendException refusal(Stage stage) {
     return BackendException.refused(
         MoveMessages.wrongStage(stage, old.state(), oldStore(), nextStore()));
@@ -113,7 +113,10 @@ record StorePair(TrackedStore old, TrackedStore next, MoveContext context) {
     return MoveRules.stage(old.state(), ofNext, context.safety());
   }
 
-  /* The list of elections appears only a minute after the first start. */
+  /*
+   * The list of elections is not written until a minute after the first start, so this also looks
+   * for this node's session, and then for any record.
+   */
   private CompletableFuture<Boolean> hasRecords(Call call, RawStore store) {
     RecordKey session = new RecordKey(RecordKinds.SESSIONS, context.backend().node());
     return store

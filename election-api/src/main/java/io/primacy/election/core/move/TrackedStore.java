@@ -24,7 +24,8 @@ import java.util.concurrent.atomic.AtomicReference;
 
 /**
  * A store together with what this process knows about its {@link StoreState}. It translates between
- * the store's versions and those that the core sees, which include the base. Thread-safe.
+ * the store's versions and those that the core sees, which are higher by {@link StoreState#base} so
+ * that they keep rising across moves. Thread-safe.
  */
 final class TrackedStore {
 
@@ -62,12 +63,15 @@ final class TrackedStore {
     return known.exists() ? known.origin() : raw.namespace();
   }
 
-  /** Runs the listener, on any thread, after each answer about the state. */
+  /** Sets the listener that runs, on any thread, whenever the state has been read or written. */
   void onAnswer(Runnable newListener) {
     listener = newListener;
   }
 
-  /** A write needs a state that was not stale, because a wrong base would give a wrong token. */
+  /**
+   * Returns whether the state has been loaded. Writing requires a confirmed state, because a stale
+   * base would produce a wrong token.
+   */
   boolean isLoaded(boolean forWriting) {
     return forWriting ? isConfirmed : wasRead;
   }
@@ -97,7 +101,9 @@ final class TrackedStore {
     return raw.backend().recovery().isPresent();
   }
 
-  /** Whether {@link #reread} must precede the creation of a record, see {@link Reservation}. */
+  /**
+   * Returns whether {@link #reread} must precede the creation of a record, see {@link Reservation}.
+   */
   boolean mustRecheck() {
     return context.safety().mustRecheck(state()) && canBeRecovered();
   }
@@ -106,12 +112,12 @@ final class TrackedStore {
     return raw.read(call, StoreState.KEY).thenApply(this::learn);
   }
 
-  /** Completes with the state that the store contains at present. */
+  /** Reads the state with no risk of a stale result. Requires write permission. */
   CompletableFuture<StoreState> confirm(Call call) {
     return raw.readLatest(call, StoreState.KEY).thenApply(this::learn);
   }
 
-  /** Writes a state if its version is still the present one, and completes with the present one. */
+  /** Writes a state conditionally, and completes with whichever state the store then contains. */
   CompletableFuture<StoreState> change(Call call, StoreState changed) {
     byte[] value = changed.encode();
     return raw.put(call, StoreState.KEY, changed.version(), value)
@@ -146,7 +152,7 @@ final class TrackedStore {
     try {
       watch = raw.backend().watch(StoreState.KEY, this::stateMayHaveChanged);
     } catch (RuntimeException | LinkageError e) {
-      // Forwarding marks still stop this process, only later.
+      // Without the watch, this process still notices a move when it reads a moved record.
       LOG.log(Level.ERROR, "The backend cannot watch " + StoreState.KEY, e);
     }
   }
@@ -169,7 +175,7 @@ final class TrackedStore {
                     .thenCompose(read -> restoreIfDeleted(call, read)))
         .whenComplete(
             (read, failure) -> {
-              // The core reports an outage itself, with its own calls.
+              // Retry without logging, because the core's own calls report an outage.
               if (failure != null && !isRetryDue.getAndSet(true)) {
                 context.loop().schedule(context.limit().length(), this::retry);
               }
@@ -181,7 +187,10 @@ final class TrackedStore {
     refresh();
   }
 
-  /* Without the record, the next process would not know the base, or that the store was left. */
+  /*
+   * Recreates a deleted state record. Without it, the next process would not know the base, or that
+   * the store was left.
+   */
   private CompletableFuture<StoreState> restoreIfDeleted(Call call, StoreState read) {
     StoreState known = state();
     boolean matters = known.base() > 0 || known.isAbandoned();
@@ -210,7 +219,10 @@ final class TrackedStore {
     return base.get();
   }
 
-  /** Until a move is complete, only the state of the old store contains the base of the new one. */
+  /**
+   * Raises the base to at least this value. During a move, the caller takes the new store's base
+   * from the old store's state, which is the only place that has it.
+   */
   void raiseBase(long higher) {
     base.accumulateAndGet(higher, Math::max);
   }
@@ -245,7 +257,8 @@ final class TrackedStore {
   }
 
   /**
-   * A record of the store as the core sees it.
+   * Returns a record as the core sees it: with the base added to its version, or empty for a
+   * placeholder.
    *
    * @throws BackendException if the record has moved away
    */
