@@ -12,7 +12,7 @@ public final class Backoff {
 
   private final ReconnectPause afterFailure = new ReconnectPause(Duration.ofMillis(200));
 
-  /* Many attempts with a wrong password can lock an account. */
+  /* A rejected login waits much longer, because repeated attempts can lock an account. */
   private final ReconnectPause afterWrongLogin = new ReconnectPause(Duration.ofSeconds(10));
 
   private final Predicate<SQLException> isWrongLogin;
@@ -38,7 +38,10 @@ public final class Backoff {
     }
   }
 
-  /** Like {@link #await}, but returns the time to wait from {@code now}. */
+  /**
+   * Records a failure like {@link #await}, but returns the delay from {@code now} instead of
+   * waiting.
+   */
   public Duration begin(Exception failure, boolean mayHaveLease, long now) {
     boolean isLogin = failure instanceof SQLException e && isWrongLogin.test(e);
     return (isLogin ? afterWrongLogin : afterFailure).begin(now, mayHaveLease);

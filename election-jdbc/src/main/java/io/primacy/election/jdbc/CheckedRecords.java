@@ -23,9 +23,8 @@ import java.util.stream.Collectors;
  */
 final class CheckedRecords implements RecordConnection {
 
-  private static final int MAX_BYTES = 1 << 20; // Per statement, because servers limit statement
-
-  // length.
+  /** The maximum size of the values in one statement, because servers limit its length. */
+  private static final int MAX_BYTES = 1 << 20;
 
   private interface Call<T> {
     T execute() throws SQLException;
@@ -69,10 +68,12 @@ final class CheckedRecords implements RecordConnection {
   }
 
   /*
-   * Repeats the check periodically, because settings can change and a server can leave its cluster
-   * while a connection is open.
+   * Checks the server if a check is due, and returns whether it has the tables. The check is
+   * repeated periodically, because settings can change and a server can leave its cluster while a
+   * connection is open.
    */
   private boolean hasTables() throws SQLException {
+    // A process that has checked in with a recovery must run the full check before every call.
     isUsable &= !history.hasCheckedIn();
     // Read the clock before the check, so that a process pause cannot extend the check's validity.
     long began = System.nanoTime();
@@ -128,7 +129,8 @@ final class CheckedRecords implements RecordConnection {
       isUsable = false; // The read-only check neither created nor claimed the tables.
     }
     if (purposes.containsValue(WritePurpose.SWEEP_SESSION)) {
-      // Another node may have begun a recovery since the last check.
+      // Force a check before closing a dead session, because another node may have begun a recovery
+      // since the last check.
       nextCheck = System.nanoTime() - 1;
     }
     Map<String, Long> committed = new HashMap<>();
@@ -182,12 +184,13 @@ final class CheckedRecords implements RecordConnection {
     return Optional.of(explained(() -> hasTables() ? records.paths(limit) : Set.of()));
   }
 
-  /* The history does not see these versions, because that could mean a wait for the standby. */
+  /* These versions bypass ServerHistory, whose check might wait for a synchronous standby. */
   @Override
   public Map<String, StoredRecord> openSessionsAfter(String path, int limit) {
     return explained(() -> hasTables() ? ringAfter(path, limit) : Map.of());
   }
 
+  /** Reads the open sessions after a path, and wraps around to the start if there are too few. */
   private Map<String, StoredRecord> ringAfter(String path, int limit) throws SQLException {
     Map<String, StoredRecord> ring = new LinkedHashMap<>(records.openSessions(path, limit));
     if (ring.size() < limit) {

@@ -28,7 +28,7 @@ public final class Connector<C extends SqlConnection> implements Callable<Record
   private long nextLogin;
 
   /**
-   * @param status receives what the database answers
+   * @param status is kept up to date with the database's latest state or error
    */
   public Connector(
       BackendContext context, Primary<C> primary, Dialect<C> dialect, StoreStatus status) {
@@ -51,7 +51,7 @@ public final class Connector<C extends SqlConnection> implements Callable<Record
    * Creates the recovery for this connector's backend.
    *
    * @param source opens the recovery's own connections. It must not be this connector's instance,
-   *     because each one tracks the servers of its latest selection
+   *     because each {@link Primary} tracks the servers of its latest selection
    */
   public StoreRecovery recovery(Primary<C> source) {
     return new SqlRecovery<>(context, source, dialect, history);
@@ -82,6 +82,7 @@ public final class Connector<C extends SqlConnection> implements Callable<Record
   }
 
   private C open() {
+    // After a rejected login, fail without contacting the server until the backoff is over.
     BackendException refused = wrongLogin;
     if (refused != null && nextLogin - System.nanoTime() > 0) {
       throw refused;

@@ -24,16 +24,17 @@ public interface Dialect<C extends SqlConnection> {
    */
   RecordSql records(C connection) throws SQLException;
 
-  /** The SQL for the history of the server behind this connection. */
+  /** Returns the SQL for the history of the server behind this connection. */
   HistorySql history(C connection);
 
-  /** Whether the server rejected the user or the password. */
+  /** Returns whether the server rejected the user or the password. */
   boolean isWrongLogin(SQLException failure);
 
   /**
-   * Describes the database's error and its remedy. The result is a refusal if an operator must act
-   * first. If a password could help, its cause must be a {@link
-   * java.sql.SQLInvalidAuthorizationSpecException}, which makes commands prompt for one.
+   * Describes the database's error and its remedy. The result is a {@linkplain
+   * BackendException#isRefusal refusal} if an operator must act first. If a password could help,
+   * its cause must be a {@link java.sql.SQLInvalidAuthorizationSpecException}, which makes commands
+   * prompt for one.
    */
   BackendException explain(SQLException failure);
 }

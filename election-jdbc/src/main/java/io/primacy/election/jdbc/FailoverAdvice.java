@@ -3,7 +3,10 @@ package io.primacy.election.jdbc;
 import io.primacy.election.spi.BackendContext;
 import io.primacy.election.spi.StoreRecovery.Policy;
 
-/** Says in advance when a failover to an asynchronous replica will need a person. */
+/**
+ * Builds the warning that explains when a failover to an asynchronous replica will need an
+ * operator.
+ */
 public final class FailoverAdvice {
 
   private static final String ACCEPT = "'primacy accept --reason old-server-stopped'.";
@@ -11,9 +14,10 @@ public final class FailoverAdvice {
   private FailoverAdvice() {}
 
   /**
-   * Complete sentences, to which a store adds how to replicate synchronously.
+   * Returns the advice for the configured recovery policy as complete sentences, to which a store
+   * appends how to replicate synchronously.
    *
-   * @param store its name in the settings
+   * @param store the store's name in the settings
    */
   public static String of(String store, BackendContext context, Primary<?> primary) {
     return "Nodes must then recover the store, which takes one lease. "

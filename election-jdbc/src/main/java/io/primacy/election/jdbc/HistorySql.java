@@ -6,7 +6,8 @@ import java.util.Optional;
 
 /**
  * The SQL that shows, on one connection, whether a server still has every earlier commit. It only
- * queries and executes; {@link ServerHistory} makes the decisions.
+ * queries and executes; {@link ServerHistory} makes the decisions. The package documentation
+ * defines <em>owner</em>, <em>claim</em> and <em>raise</em>.
  */
 public interface HistorySql {
 
@@ -28,9 +29,9 @@ public interface HistorySql {
   default void requireCreator() throws SQLException {}
 
   /**
-   * Whether the server, as it was last read, is a member that runs outside its cluster. Any write
-   * would keep it from rejoining, so only an operator may begin its recovery. {@link
-   * ServerState#difference} describes it.
+   * Returns whether the server, as it was last read, is a member that runs outside its cluster. Any
+   * write would keep it from rejoining, so only an operator may begin its recovery. {@link
+   * ServerState#difference} describes the situation.
    */
   default boolean isOutsideCluster() {
     return false;
@@ -39,12 +40,12 @@ public interface HistorySql {
   /** Records the server, as it was last read, as the owner of the tables if the owner differs. */
   void claim() throws SQLException;
 
-  /** Whether the state must be read again. Override this if a cheaper query can tell. */
+  /** Returns whether the state must be read again. Override this if a cheaper query can tell. */
   default boolean mayHaveChanged(boolean mayWrite) throws SQLException {
     return true;
   }
 
-  /** Whether each write gets a higher version than all earlier writes of any record. */
+  /** Returns whether each write gets a higher version than all earlier writes of any record. */
   boolean hasOneSequence();
 
   /**
@@ -56,13 +57,19 @@ public interface HistorySql {
   /** Describes, for an error message, that the server is behind a version that was already used. */
   String describeGap(long used, long reached);
 
-  /** The owner of the tables once they are claimed for the server as it was last read. */
+  /**
+   * Returns the owner that the tables will name once they are claimed for the server as it was last
+   * read.
+   */
   String claimedOwner();
 
-  /** The SQL for a recovery, on the same connection. */
+  /** Returns the SQL for a recovery, on the same connection. */
   RecoverySql recovery();
 
-  /** The SQL for a raise, on the same connection; empty if a server's name proves its history. */
+  /**
+   * Returns the SQL for a raise, on the same connection. It is empty if a server's name alone
+   * proves which commits the server has.
+   */
   default Optional<RaiseSql> raising() {
     return Optional.empty();
   }

@@ -23,7 +23,11 @@ import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Collectors;
 
-/** Inspects the store on one connection, and takes the steps of its recovery there. */
+/**
+ * Inspects the store for signs of lost commits on behalf of {@link SqlRecovery}, and executes the
+ * recovery steps that the node then requests. Uses one connection. The package documentation
+ * defines the terms.
+ */
 final class Inspector {
 
   private static final int RECORDS_PER_READ = 100;
@@ -39,7 +43,8 @@ final class Inspector {
   private final SqlExecutor executor;
 
   /*
-   * A cache: each node inspects the store many times while it waits, and few records change.
+   * Caches the records by path, because each node inspects the store many times while it waits, and
+   * few records change.
    */
   private final Map<String, StoredRecord> records = new HashMap<>();
 
@@ -88,7 +93,8 @@ final class Inspector {
     Optional<ServerNote> note = ServerNote.decode(sql.row(ServerNote.PATH).value());
     Predecessors previous = new Predecessors(self, state, note, known.servers(), !hidden.isEmpty());
     Servers servers = survey(previous, hasProgress);
-    // A server that the nodes have been using alone may repeat its own recovery.
+    // A member outside its cluster needs an operator, unless the nodes were already using it alone
+    // and it is merely being recovered again.
     boolean isOwnRecovery =
         state.isMarked() && note.filter(last -> last.name().equals(self.name())).isPresent();
     if (isOutsideCluster() && !isOwnRecovery) {
@@ -103,12 +109,14 @@ final class Inspector {
             cause,
             Optional.of(progress.value()).filter(value -> hasProgress),
             servers,
-            // Map.copyOf takes quadratic time for numbered names, whose hash codes are adjacent.
+            // Avoids Map.copyOf, which takes quadratic time for numbered names, whose hash codes
+            // are adjacent.
             Collections.unmodifiableMap(new HashMap<>(records)),
             known.memory().highest(),
             sql.clock(),
             sql.missingPermission(),
-            // Earlier releases ignore the owner if the storage is trusted.
+            // Earlier releases ignore the owner if the storage is trusted, so the recovery mark
+            // stops them only if it is not.
             !state.trustsStorage()));
   }
 
@@ -135,7 +143,11 @@ final class Inspector {
             || (previous.wasWritableBeside() && !history.wasSeenReadOnly(self.address())));
   }
 
-  /* The cluster may live on out of sight, so it counts as an unknown server, which nothing shows to be read-only. */
+  /*
+   * Makes the recovery of a member outside its cluster wait for an operator. The cluster may still
+   * be running unseen, so it is added as an unknown previous server, which can never be proven
+   * read-only.
+   */
   private Servers leftToOperator(Servers servers, ServerState state) {
     if (!servers.writable().isEmpty()) {
       // The recovery would advise stopping that other server, which is probably the real primary.
@@ -157,6 +169,7 @@ final class Inspector {
                         + " recover. Check the database URL."));
   }
 
+  /** Refreshes the cache, and returns the versions of all records. */
   private Map<String, Long> readRecords() throws SQLException {
     Map<String, Long> versions = sql.versions(MAX_RECORDS + 1);
     if (versions.size() > MAX_RECORDS) {
@@ -177,7 +190,10 @@ final class Inspector {
     return versions;
   }
 
-  /* Otherwise the next node would take a recovered server with the old name for a successor. */
+  /*
+   * Updates the place in the ServerNote after a recovery. Otherwise the next node would find the
+   * old name at a new place, and mistake the recovered server for an unverified successor.
+   */
   private void notePlace() throws SQLException {
     if (server.raising().filter(RaiseSql::hasAmbiguousNames).isEmpty()
         || sql.row(RecoverySql.PROGRESS).value().length > 0) {
@@ -195,6 +211,7 @@ final class Inspector {
     void execute() throws SQLException;
   }
 
+  /** The result of one inspection, and the recovery steps that can follow it. */
   private final class Steps implements Inspection {
 
     private final long progressVersion;

@@ -45,13 +45,14 @@ final class ListedServers {
     return others;
   }
 
-  /** Whether it was read-only when it was last asked. */
+  /** Returns whether the server was read-only when it was last queried. */
   boolean isReadOnly(String address) {
     return readOnly.contains(address);
   }
 
   /**
-   * Whether the server has been seen read-only since it was last writable alongside the primary.
+   * Returns whether the server has been seen read-only since it was last writable alongside the
+   * primary.
    */
   boolean wasReadOnly(String address) {
     return everReadOnly.contains(address);

@@ -21,7 +21,7 @@ public record LoginSettings(
     Setting<String> password,
     Optional<Supplier<JdbcLogin>> application) {
 
-  /** The login settings, followed by the store's other settings. */
+  /** Returns the login settings, followed by the store's other settings. */
   public List<Setting<?>> with(Setting<?>... others) {
     List<Setting<?>> all = new ArrayList<>();
     if (application.isEmpty()) {

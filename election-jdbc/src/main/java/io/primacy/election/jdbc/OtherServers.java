@@ -46,7 +46,7 @@ final class OtherServers {
     this.firstAnswerTimeout = firstAnswerTimeout;
   }
 
-  /** The latest answer of each other server that can be reached. */
+  /** Queries the other servers, and returns the latest identity of each one that can be reached. */
   List<ServerIdentity> survey(ServerIdentity self) {
     Map<String, JdbcLogin> others = listed.get();
     others.remove(self.address());
@@ -66,6 +66,7 @@ final class OtherServers {
         .toList();
   }
 
+  /** Stores the result of a query if it is done, and returns whether it is. */
   private boolean isAnswered(String address, CompletableFuture<Optional<ServerIdentity>> query) {
     boolean isDone = query.isDone();
     answers.put(address, isDone ? query.join() : answers.getOrDefault(address, Optional.empty()));

@@ -6,9 +6,12 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Works out which other servers hosted the tables before this one. A pure function.
+ * Works out which other servers hosted the tables before this one. A recovery needs to know them,
+ * because a leader may still be working there. A pure function. The package documentation defines
+ * the terms.
  *
- * @param note as stored, even if it is outdated
+ * @param self the connected server
+ * @param note the note stored in the tables, even if it is outdated
  * @param used the servers that this process used last or has checked in with
  * @param missedRaise whether this process remembers a write that was lost before a raise. The
  *     process has then used a predecessor, although other nodes have already claimed the tables for
@@ -25,7 +28,7 @@ record Predecessors(
   static final String UNKNOWN = "";
 
   /**
-   * The names of the previous servers; empty if there were none.
+   * Returns the names of the previous servers; empty if there were none.
    *
    * @param hasProgress whether a recovery is under way; its progress already records the owner that
    *     the recovery mark replaced
@@ -49,12 +52,15 @@ record Predecessors(
     return !isHere(server.place()) || (missedRaise && !server.id().equals(self.id()));
   }
 
-  /* A promoted standby can take over the address of its primary. */
+  /*
+   * Returns whether the place refers to this server. A match does not count after a promotion,
+   * because a promoted standby can take over the address of its primary.
+   */
   private boolean isHere(String place) {
     return place.equals(self.place()) && !state.isPromoted();
   }
 
-  /** Whether this server accepted writes while another one was the primary. */
+  /** Returns whether this server accepted writes while another one was the primary. */
   boolean wasWritableBeside() {
     return state.isAnotherServer()
         && currentNote()
@@ -63,8 +69,9 @@ record Predecessors(
   }
 
   /**
-   * Whether this is a former primary: its tables were last used here, but this process has moved to
-   * another server. These tables lack the other server's sessions, so check-ins here prove nothing.
+   * Returns whether this is a former primary: its tables were last used here, but this process has
+   * moved to another server. These tables lack the other server's sessions, so check-ins here prove
+   * nothing.
    */
   boolean wasLeftBehind() {
     return !missedRaise

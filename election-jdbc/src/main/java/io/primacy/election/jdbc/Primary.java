@@ -47,13 +47,17 @@ public final class Primary<C extends SqlConnection> {
           ? connect(servers.get(0))
           : choice.<WritableServer<C>>open(servers, this::inspect).connection();
     } catch (SQLException e) {
+      // SQLSTATE class 08 means a connection error.
       throw e.getCause() != null && String.valueOf(e.getSQLState()).startsWith("08")
           ? withServers(e, servers)
           : e;
     }
   }
 
-  /* A driver's network error names one server at most, and never a proxy. */
+  /*
+   * Adds the attempted addresses to a connection error, because the driver's message names one
+   * server at most, and never a proxy.
+   */
   private SQLException withServers(SQLException e, List<JdbcLogin> servers) {
     String tried =
         servers.stream()
@@ -99,7 +103,8 @@ public final class Primary<C extends SqlConnection> {
       thread.setDaemon(true);
       thread.start();
     } catch (OutOfMemoryError noThread) {
-      query.run(); // Slower, but the error would fail the node.
+      // Running the query here is slower, but letting the error escape would fail the node.
+      query.run();
     }
   }
 
@@ -111,7 +116,7 @@ public final class Primary<C extends SqlConnection> {
     return sql.identify(connection);
   }
 
-  /** A login for each server in the URL, by its address. */
+  /** Returns a login for each server in the URL, by its address. */
   Map<String, JdbcLogin> listed() {
     Map<String, JdbcLogin> all = new HashMap<>();
     sql.allServers(login.get()).forEach(server -> all.put(sql.address(server), server));

@@ -26,7 +26,7 @@ public interface RecordSql extends AutoCloseable {
    */
   Found read(Collection<String> paths) throws SQLException;
 
-  /** The versions of the records that exist. */
+  /** Returns the versions of the records that exist. */
   Map<String, Long> versions(Collection<String> paths) throws SQLException;
 
   /**
@@ -58,19 +58,19 @@ public interface RecordSql extends AutoCloseable {
     announce(writes, versions);
   }
 
-  /** The paths of the records in all namespaces, up to the limit. */
+  /** Returns the paths of the records in all namespaces, up to the limit. */
   Set<String> paths(int limit) throws SQLException;
 
   /**
-   * The first sessions after a path whose value contains {@link
-   * io.primacy.election.spi.SharedSessions#OPEN}, from all namespaces, in the order of the primary
-   * key. Without this, dead sessions can hold up a recovery.
+   * Returns the first open sessions after the given path, that is, those whose value contains
+   * {@link io.primacy.election.spi.SharedSessions#OPEN}, from all namespaces, in the order of the
+   * primary key. If a store does not override this method, dead sessions can hold up a recovery.
    */
   default Map<String, StoredRecord> openSessions(String after, int limit) throws SQLException {
     return Map.of();
   }
 
-  /** Problems with the configuration of the server. */
+  /** Returns problems with the configuration of the server. */
   default List<String> warnings() throws SQLException {
     return List.of();
   }

@@ -25,30 +25,32 @@ public interface RecoverySql {
    */
   String PROGRESS = "recovery";
 
-  /** The epoch of the version clock. */
+  /** The time that corresponds to version 0 on the {@linkplain #clock version clock}. */
   Instant ZERO = Instant.parse("2026-01-01T00:00:00Z");
 
-  /** One of Primacy's own rows. A missing one is empty and has version 0. */
+  /** An internal row. A missing row is empty and has version 0. */
   @SuppressWarnings("ArrayRecordComponent") // Rows are not compared.
   record Row(long version, byte[] value) {
 
     public static final Row MISSING = new Row(0, new byte[0]);
   }
 
+  /** Reads an internal row. */
   Row row(String path) throws SQLException;
 
-  /** Creates or replaces one of Primacy's own rows. */
+  /** Creates or replaces an internal row. */
   void put(String path, byte[] value) throws SQLException;
 
-  /** The versions of the records in all namespaces, up to the limit. */
+  /** Returns the versions of the records in all namespaces, up to the limit. */
   Map<String, Long> versions(int limit) throws SQLException;
 
   /** Reads records, without any check of the server. */
   Map<String, StoredRecord> read(Collection<String> paths) throws SQLException;
 
+  /** Returns the server's time, and the mapping from time to versions. */
   VersionClock clock() throws SQLException;
 
-  /** What an administrator must do before this user can {@link #finish}. */
+  /** Returns what, if anything, an administrator must do before this user can {@link #finish}. */
   default Optional<String> missingPermission() throws SQLException {
     return Optional.empty();
   }

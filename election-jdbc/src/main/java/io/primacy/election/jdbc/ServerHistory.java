@@ -22,7 +22,8 @@ import org.jspecify.annotations.Nullable;
  * ordinary call reaches such a server until it has been {@linkplain SqlRecovery recovered}.
  *
  * <p>There is one instance per backend, so it outlives connections. The backend's thread runs the
- * checks, and the recovery's thread uses the synchronized methods.
+ * checks, and the recovery's thread uses the synchronized methods. The package documentation
+ * defines <em>claim</em>, <em>raise</em> and <em>check-in</em>.
  */
 final class ServerHistory {
 
@@ -36,8 +37,10 @@ final class ServerHistory {
   private final Advice advice;
   private final boolean isNode;
   private boolean mayWrite;
-  private @Nullable HistorySql settled; // The connection that needs no further look for a raise.
-  private boolean isReplicated; // At the last check.
+  // The connection whose server is known to need no raise, so that later checks skip that test.
+  private @Nullable HistorySql settled;
+  // Whether commits waited for a synchronous standby at the last check.
+  private boolean isReplicated;
   private volatile boolean needsRecovery;
   private volatile Runnable onNeed = () -> {};
 
@@ -56,7 +59,10 @@ final class ServerHistory {
       return Stream.concat(used.stream(), checkedInAt.stream()).toList();
     }
 
-    /** Evidence that the server may lack commits, found without examining individual records. */
+    /**
+     * Returns any evidence that the server may lack commits, found without examining individual
+     * records.
+     */
     Optional<String> signOfLoss(ServerState state, ServerIdentity self, HistorySql sql) {
       if (sql.isOutsideCluster()) {
         return Optional.of(state.difference());
@@ -152,7 +158,8 @@ final class ServerHistory {
       isSuccessor = succession.isPending();
       settled = isSuccessor ? null : sql;
     }
-    // A command does not know whether the nodes are set to wait for an operator on a successor.
+    // A CLI command leaves a successor unclaimed, because it does not know whether the nodes are
+    // configured to wait for an operator there.
     if (mayWrite && (isNode || !isSuccessor)) {
       sql.claim();
     }
@@ -269,7 +276,8 @@ final class ServerHistory {
   }
 
   /**
-   * From now on, every other server is assumed to lack commits, until a write commits on this one.
+   * Records a check-in. From now on, every other server is assumed to lack commits, until a write
+   * commits on this one.
    */
   synchronized void checkIn(ServerIdentity server) {
     checkedInAt.filter(earlier -> !earlier.id().equals(server.id())).ifPresent(used::add);
@@ -287,7 +295,10 @@ final class ServerHistory {
     }
   }
 
-  /** Whether a connection that has passed its check must be checked again before each call. */
+  /**
+   * Returns whether this process has checked in with a recovery. If so, every connection must be
+   * checked again before each call.
+   */
   synchronized boolean hasCheckedIn() {
     return checkedInAt.isPresent();
   }

@@ -13,8 +13,9 @@ import java.util.TreeSet;
  *
  * @param owner the {@linkplain ServerState#owner owner} when the note was written. Earlier releases
  *     change the owner without updating the note, which makes the note stale
- * @param name see {@link ServerIdentity}
- * @param place see {@link ServerIdentity}
+ * @param name the server's {@linkplain ServerIdentity#name name}
+ * @param place the server's {@linkplain ServerIdentity#place place}, which identifies its
+ *     installation
  * @param writableBeside the addresses of other servers that accepted writes at the same time
  */
 record ServerNote(String owner, String name, String place, SortedSet<String> writableBeside) {

@@ -5,21 +5,22 @@ import java.sql.SQLException;
 import java.util.List;
 
 /**
- * How to reach the servers of one kind of database. {@link Primary} calls it on several threads at
- * once.
+ * Connects to and identifies the servers of one kind of database. {@link Primary} calls it on
+ * several threads at once.
  *
  * @param <C> a connection to such a server
  */
 public interface ServerSql<C extends SqlConnection> {
 
-  /** The name of the database in messages: "PostgreSQL". */
+  /** Returns the name of the database for messages, such as "PostgreSQL". */
   String title();
 
-  /** What an administrator must do if several servers could be the primary. */
+  /** Returns what an administrator must do if several servers could be the primary. */
   String remedyForRivals();
 
   /**
-   * A login for each server that could be the primary, with the driver's options set. Never empty.
+   * Returns a login for each server that could be the primary, with the driver's options set. Never
+   * empty.
    *
    * @param login may be modified by this method
    */
@@ -30,7 +31,7 @@ public interface ServerSql<C extends SqlConnection> {
     return servers(login);
   }
 
-  /** The host and the port of one of the {@link #servers}, without credentials. */
+  /** Returns the host and the port of one of the {@link #servers}, without credentials. */
   String address(JdbcLogin server);
 
   /** Reads a server's identity. The connection does not have to be prepared. */

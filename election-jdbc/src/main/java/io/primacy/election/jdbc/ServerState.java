@@ -18,7 +18,8 @@ import java.util.List;
  * @param trustsStorage whether the underlying storage keeps every commit in a failover
  * @param isReplicated whether commits wait for a synchronous standby
  * @param lastVersion the highest version that this server can have issued
- * @param highestStored the highest version in the tables, or 0 if it cannot exceed the last one
+ * @param highestStored the highest version in the tables, or 0 if it cannot exceed {@code
+ *     lastVersion}
  */
 public record ServerState(
     String owner,
@@ -33,7 +34,7 @@ public record ServerState(
 
   private static final int FORMAT = 1;
 
-  /** Whether the tables were last used on a server whose commits this one may lack. */
+  /** Returns whether the tables were last used on a server whose commits this one may lack. */
   boolean isAnotherServer() {
     return !trustsStorage && !owner.isEmpty() && !names.contains(owner);
   }

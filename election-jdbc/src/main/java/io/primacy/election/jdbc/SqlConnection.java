@@ -20,14 +20,14 @@ public interface SqlConnection extends AutoCloseable {
   /** Executes a statement without a result. */
   void execute(String sql) throws SQLException;
 
-  /** The number that a statement returns, or 0 if it returns no row. */
+  /** Executes a query and returns its result as a number, or 0 if there is no row. */
   default long number(String sql) throws SQLException {
     List<Long> found = new ArrayList<>();
     query(sql, row -> found.add(row.getLong(1)));
     return found.isEmpty() ? 0 : found.get(0);
   }
 
-  /** The text that a statement returns, or an empty string if it returns no row. */
+  /** Executes a query and returns its result as text, or an empty string if there is no row. */
   default String text(String sql) throws SQLException {
     List<String> found = new ArrayList<>();
     query(sql, row -> found.add(String.valueOf(row.getString(1))));

@@ -20,7 +20,7 @@ public interface SqlProvider extends ElectionProvider {
           Capability.SURVIVES_OPERATOR_DELETION,
           Capability.REMOTE_CLIENTS);
 
-  /** The databases that it supports, for messages: "MySQL or MariaDB". */
+  /** Returns the supported databases for messages, such as "MySQL or MariaDB". */
   String title();
 
   /**

@@ -51,7 +51,8 @@ final class SqlRecovery<C extends SqlConnection> implements StoreRecovery {
     if (worker == null) {
       try {
         worker = new Worker();
-      } catch (OutOfMemoryError noThread) { // On the node's loop, it would end all elections.
+        // Thrown on the node's event loop, this error would end all its elections.
+      } catch (OutOfMemoryError noThread) {
         return CompletableFuture.failedFuture(
             new BackendException(
                 "This process cannot create a thread. Check its limits.", noThread));
@@ -90,7 +91,7 @@ final class SqlRecovery<C extends SqlConnection> implements StoreRecovery {
       thread.execute(() -> {}); // Starts the thread, so that no later call has to.
     }
 
-    /* Even an Error fails the returned stage, so the core reports it. */
+    /* Even an Error fails the returned stage, so that the node reports it. */
     @Override
     public <T> CompletionStage<T> submit(Call<T> call) {
       return CompletableFuture.supplyAsync(

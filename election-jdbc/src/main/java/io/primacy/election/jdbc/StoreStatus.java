@@ -18,7 +18,7 @@ public final class StoreStatus {
     this.text = title + " has not answered yet";
   }
 
-  /** The most likely reason why a call has no answer. */
+  /** Returns the most likely reason why a call has no answer. */
   public String text() {
     return text;
   }
@@ -28,7 +28,7 @@ public final class StoreStatus {
     text = reason;
   }
 
-  /** Why the last connection was refused. Cleared when the next attempt begins. */
+  /** Returns why the last connection was refused. Cleared when the next attempt begins. */
   public Optional<BackendException> refusal() {
     return refusal;
   }
@@ -41,6 +41,7 @@ public final class StoreStatus {
     refusal = Optional.of(why);
   }
 
+  /** Records that the server has passed its check, so that a later timeout means it is slow. */
   void usable() {
     report(title + " is responding slowly");
   }

@@ -20,25 +20,27 @@ import java.util.TreeMap;
 
 /**
  * Handles a successor: a new server that should have every commit, although nothing proves it. A
- * promoted standby may not have been the synchronous one, and a recreated container looks like a
- * dump on another machine. All versions are raised before such a server is used, so that no token
- * repeats either way.
+ * promoted standby may not have been the synchronous one, and a recreated container cannot be told
+ * from a dump that was restored on another machine. All versions are raised before such a server is
+ * used, so that no token repeats even if commits are missing.
  *
  * <p>An instance belongs to one reading of the {@link ServerState}.
  */
 final class SuccessorServer {
 
-  /* Users' log settings name this logger. */
+  /* The logger's name differs from the class's, because users' log settings refer to it. */
   private static final Logger LOG = System.getLogger("io.primacy.election.jdbc.Succession");
 
-  /** A raise holds all records in memory, and so does a recovery. */
+  /** The most records that a raise or a recovery handles, because both hold them all in memory. */
   static final int MAX_RECORDS = 200_000;
 
   private static final int RECORDS_PER_READ = 500;
 
   private final HistorySql server;
   private final ServerState state;
-  private final Optional<String> successor; // Its name, until a node has claimed the tables.
+
+  /** The successor's name. Empty if this server is none, or a node has claimed the tables. */
+  private final Optional<String> successor;
 
   SuccessorServer(HistorySql server, ServerState state, ServerIdentity self) throws SQLException {
     this.server = server;
@@ -64,12 +66,12 @@ final class SuccessorServer {
         .map(note -> self.place());
   }
 
-  /** Whether this is a successor that no node has used yet. */
+  /** Returns whether this is a successor that no node has used yet. */
   boolean isPending() {
     return successor.isPresent();
   }
 
-  /** Why a raise is not enough, or an earlier one was not, so that the store must be recovered. */
+  /** Returns why the store needs a full recovery despite any raise, or empty if it does not. */
   Optional<String> signOfLoss(ServerMemory memory, Policy policy) throws SQLException {
     if (isPending() && state.isPromoted() && !VersionRaises.trustsPromotion(policy)) {
       return Optional.of(
@@ -85,7 +87,10 @@ final class SuccessorServer {
         .map(write -> "it never received version " + write.getValue() + " of " + write.getKey());
   }
 
-  /* A missing record that is older than others was deleted, or lost before an earlier recovery. */
+  /*
+   * Returns the remembered writes that the server lacks. A missing record is ignored if the server
+   * has a later version of any record: it was then deleted, or lost before an earlier recovery.
+   */
   private static Map<String, Long> visibleLosses(ServerMemory memory, Map<String, Long> versions) {
     long highest = versions.values().stream().reduce(0L, Math::max);
     Map<String, Long> lost = new HashMap<>(memory.missingFrom(versions));
@@ -95,8 +100,8 @@ final class SuccessorServer {
   }
 
   /**
-   * The remembered writes whose loss a raise has hidden. Call this after reading the versions,
-   * because another process can raise them at any moment.
+   * Returns the remembered writes whose loss a raise has hidden. Call this after reading the
+   * versions, because another process can raise them at any moment.
    */
   Map<String, Long> hiddenLosses(ServerMemory memory) throws SQLException {
     if (server.raising().isEmpty() || memory.highest() == 0) {
@@ -106,7 +111,10 @@ final class SuccessorServer {
     return note.value().length == 0 ? Map.of() : raises(note).hiddenLosses(memory);
   }
 
-  /** The time of the last raise. Call this after reading the versions, too. */
+  /**
+   * Returns the time of the last raise. Like {@link #hiddenLosses}, this must be called after
+   * reading the versions.
+   */
   Optional<Instant> raisedAt() throws SQLException {
     return raises(server.recovery().row(RaiseSql.NOTE)).raisedAt();
   }
@@ -185,7 +193,7 @@ final class SuccessorServer {
     return new VersionRaises(note.value(), progress.version(), progress.value().length > 0);
   }
 
-  /** Empty if there are too many. */
+  /** Returns the versions of all records, or empty if there are more than {@link #MAX_RECORDS}. */
   private Optional<Map<String, Long>> allVersions() throws SQLException {
     return Optional.of(server.recovery().versions(MAX_RECORDS + 1))
         .filter(all -> all.size() <= MAX_RECORDS);

@@ -6,7 +6,8 @@ import java.util.Optional;
 /**
  * A writable server among those in a URL, with the facts that distinguish it from the others.
  *
- * @param lineage empty if the server cannot be asked for it
+ * @param lineage the server's position in a chain of failovers; empty if the server cannot be asked
+ *     for it
  */
 public record WritableServer<C extends SqlConnection>(
     C connection, String address, String identity, boolean ownsTables, Optional<Lineage> lineage)
@@ -15,7 +16,7 @@ public record WritableServer<C extends SqlConnection>(
   /**
    * A server's position in a chain of failovers.
    *
-   * @param system the same for a primary and its standbys
+   * @param system an identifier that is the same for a primary and its standbys
    * @param timeline increases when a standby is promoted
    * @param isStranded whether commits wait for a standby, and none is connected
    */
@@ -28,6 +29,7 @@ public record WritableServer<C extends SqlConnection>(
     }
     Lineage own = lineage.get();
     Lineage later = other.lineage.get();
+    // A primary is replaced if it cannot commit, and one of its standbys has been promoted.
     return own.isStranded && own.system == later.system && own.timeline < later.timeline;
   }
 

@@ -15,9 +15,22 @@
  *
  * <p>If a server can lack commits although it has the expected name, add {@code RaiseSql}.
  *
- * <p>The provider passes its {@code ServerSql} to a {@code Primary}, that and its {@code Dialect}
- * to a {@code Connector}, and the connector to a {@code BlockingBackend}. See {@code
- * MysqlProvider.open} for an example.
+ * <p>The provider passes its {@code ServerSql} to a {@code Primary}, the {@code Primary} and its
+ * {@code Dialect} to a {@code Connector}, and the connector to a {@code BlockingBackend}. See
+ * {@code MysqlProvider.open} for an example.
+ *
+ * <p>Much of this package guards against a server that has lost commits. It uses these terms:
+ *
+ * <ul>
+ *   <li>The <em>owner</em> is the server or cluster on which the tables were last used. A node
+ *       <em>claims</em> the tables by storing the connected server as their owner.
+ *   <li>A recovery <em>marks</em> the tables by replacing the owner, so that no node uses them.
+ *   <li>A process <em>checks in</em> with a recovery by rewriting its session record, after it has
+ *       stopped using every other server.
+ *   <li>A <em>successor</em> is a new server that should have all commits, but cannot prove it.
+ *   <li>A <em>raise</em> puts all versions on a successor above a <em>floor</em> without a
+ *       recovery, so that fencing tokens do not repeat.
+ * </ul>
  */
 @NullMarked
 package io.primacy.election.jdbc;
