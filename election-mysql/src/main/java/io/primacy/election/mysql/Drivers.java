@@ -18,9 +18,9 @@ import org.jspecify.annotations.Nullable;
 final class Drivers {
 
   /*
-   * The mode between the scheme and the hosts selects the driver's failover behaviour. It is
-   * dropped, because Primacy handles failover itself. The host is empty if a socket factory finds
-   * the server.
+   * Matches the URLs of both drivers. The mode between the scheme and the hosts selects the
+   * driver's failover behaviour. It is dropped, because Primacy handles failover itself. The host
+   * is empty if a socket factory finds the server.
    */
   private static final Pattern URL =
       Pattern.compile(
@@ -68,11 +68,12 @@ final class Drivers {
               .newInstance();
       return created instanceof DataSource source ? Optional.of(source) : Optional.empty();
     } catch (ReflectiveOperationException | LinkageError e) {
-      return Optional.empty(); // Act as if the pool named no class. The error says what to set.
+      // Act as if the pool named no class. The resulting error tells the user what to set.
+      return Optional.empty();
     }
   }
 
-  /** Whether the URL names a database, and servers if necessary. */
+  /** Returns whether this is a MySQL or MariaDB URL that includes a database name. */
   static boolean accepts(String url) {
     return URL.matcher(url).matches();
   }
@@ -80,7 +81,8 @@ final class Drivers {
   /**
    * Connects with a driver that accepts the URL, or the same URL with the other scheme.
    *
-   * @param whenUnverified runs unless this class has had the server verified
+   * @param whenUnverified runs after connecting with either of the two drivers, unless this class
+   *     has itself made the driver verify the server's certificate
    */
   static Connection open(JdbcLogin login, Runnable whenUnverified) throws SQLException {
     Matcher url = URL.matcher(login.url());
@@ -93,6 +95,7 @@ final class Drivers {
       return connection;
     }
     boolean isMysql = login.url().startsWith("jdbc:mysql:");
+    // Try the driver for the URL's scheme first. Index 0 is MariaDB, and index 1 is MySQL.
     for (int i : isMysql ? new int[] {1, 0} : new int[] {0, 1}) {
       Optional<Driver> driver = driver(CLASSES.get(i));
       if (driver.isPresent()) {
@@ -124,8 +127,9 @@ final class Drivers {
   }
 
   /*
-   * MariaDB Connector/J lacks MySQL's sslMode=PREFERRED. Verification is tried first, because that
-   * driver refuses some ways of logging in without it.
+   * Connects, and emulates MySQL's sslMode=PREFERRED for MariaDB Connector/J, which lacks it.
+   * Verified TLS is tried first, because that driver refuses some ways of logging in without it.
+   * The fallback is unverified TLS, or none if the server has no TLS.
    */
   private static @Nullable Connection connect(
       Driver driver, String url, JdbcLogin login, Runnable whenUnverified) throws SQLException {
@@ -142,7 +146,8 @@ final class Drivers {
       }
     }
     Connection connection = driver.connect(used, login.options());
-    whenUnverified.run(); // No implied mode verifies the server by itself.
+    // None of the TLS modes that a command chooses for its user verifies the server.
+    whenUnverified.run();
     return connection;
   }
 
@@ -150,7 +155,9 @@ final class Drivers {
     return PREFERS_TLS.matcher(login.url()).find();
   }
 
-  /** One URL for each host that can be the primary, which excludes hosts marked as replicas. */
+  /**
+   * Returns one URL for each host that can be the primary, which excludes hosts marked as replicas.
+   */
   static List<String> primaries(String text) {
     Matcher url = URL.matcher(text);
     if (!url.matches()) {
@@ -163,7 +170,7 @@ final class Drivers {
         .toList();
   }
 
-  /** Like {@link #primaries}, for all hosts. */
+  /** Returns one URL for each host, including replicas. */
   static List<String> all(String text) {
     Matcher url = URL.matcher(text);
     String scheme = SCHEMES.get(text.startsWith("jdbc:mysql:") ? 1 : 0);
@@ -174,7 +181,7 @@ final class Drivers {
         : primaries(text);
   }
 
-  /** The name and port of the only host in the URL. */
+  /** Returns the name and port of the only host in the URL. */
   static String address(JdbcLogin login) {
     Matcher url = URL.matcher(login.url());
     return url.matches() ? Hosts.address(url.group("hosts")) : "";

@@ -24,7 +24,10 @@ final class Hosts {
   private static final Pattern ROLE = Pattern.compile("(?i)[(,]" + TYPE + "[,)]");
   private static final Pattern ROLE_OF_ADDRESS = Pattern.compile("(?i)\\(" + TYPE + "\\)");
 
-  /* Hosts that share their credentials. An IPv6 address has brackets too. */
+  /*
+   * Matches a bracketed list of hosts that share their credentials. The lookahead excludes an IPv6
+   * address, which has brackets too.
+   */
   private static final Pattern SUBLIST =
       Pattern.compile("([^\\[(]*@)?\\[(?![\\p{XDigit}:.]*:[\\p{XDigit}:.]*:[^\\],]*]$)(.*)]");
 
@@ -33,7 +36,7 @@ final class Hosts {
   private Hosts() {}
 
   /**
-   * The hosts to which the application's driver would send writes.
+   * Returns the hosts to which the application's driver would send writes.
    *
    * @param isReplication whether the URL has the mode {@code replication}, in which the position of
    *     a host gives its role
@@ -55,18 +58,19 @@ final class Hosts {
         primaries.add(ROLE_OF_ADDRESS.matcher(hosts.get(i)).replaceAll(""));
       }
     }
-    // MariaDbDataSource 4 omits type=primary from its URL, so any host without a role could be it.
+    // MariaDbDataSource 4 omits type=primary from its URL, so any host without a role could be the
+    // primary.
     return primaries.isEmpty()
         ? hosts.stream().filter(host -> role(host) == Role.UNSTATED).toList()
         : primaries;
   }
 
-  /** All hosts, whatever their roles. */
+  /** Returns all hosts, whatever their roles. */
   static List<String> all(String list) {
     return split(list).stream().map(host -> ROLE_OF_ADDRESS.matcher(host).replaceAll("")).toList();
   }
 
-  /** The name and the port of a host, without the credentials that it can contain. */
+  /** Returns the name and the port of a host, without the credentials that it can contain. */
   static String address(String host) {
     Matcher plain = PLAIN.matcher(host);
     return plain.matches()
@@ -75,7 +79,10 @@ final class Hosts {
             + value(host, "port").map(port -> ":" + port).orElse("");
   }
 
-  /** Rewrites {@code (host=db1,port=3306)}, which only MySQL Connector/J understands. */
+  /**
+   * Rewrites {@code (host=db1,port=3306)}, which only MySQL Connector/J understands, as {@code
+   * address=(host=db1)(port=3306)}.
+   */
   static String forMariadb(String host) {
     return host.startsWith("(")
         ? ROLE_OF_ADDRESS.matcher("address=" + host.replaceAll("\\s*,\\s*", ")(")).replaceAll("")

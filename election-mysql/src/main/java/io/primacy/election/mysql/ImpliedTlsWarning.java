@@ -7,9 +7,10 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Warns about an unverified server, if a command has chosen the TLS mode for its user.
+ * Warns that a server's certificate was not verified. Applies only if the TLS mode is implied,
+ * which means that a CLI command chose it because the user specified none.
  *
- * @param url empty if the user has chosen the mode
+ * @param url the URL for which the mode was implied; empty if the user has chosen the mode
  */
 record ImpliedTlsWarning(Optional<String> url) {
 
@@ -18,7 +19,7 @@ record ImpliedTlsWarning(Optional<String> url) {
 
   void connectedTo(JdbcLogin unverified) {
     if (url.isPresent() && !MysqlServerChecks.isLoopback(unverified) && LOGGED.add(url.get())) {
-      // Commands print the warnings of no other logger.
+      // This is the only logger whose warnings the commands print.
       System.getLogger("primacy.config")
           .log(
               Level.WARNING,

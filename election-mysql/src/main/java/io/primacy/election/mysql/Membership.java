@@ -7,33 +7,40 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Recognizes a member that runs outside its replication group or Galera cluster, as after a crash
- * and a restart. It accepts writes, but a single one would keep it from rejoining.
+ * Recognizes a database server that runs outside its replication group or Galera cluster, as after
+ * a crash and a restart. It accepts writes, but a single write would keep it from rejoining.
  *
- * @param names what {@link MysqlHistorySql#names} has returned
+ * @param names the server's {@linkplain MysqlHistorySql#names names}; there are several only if it
+ *     is known to be an active member of a cluster
  */
 record Membership(MysqlConnection database, Map<String, String> variables, List<String> names) {
 
   /**
-   * An internal row that names the group if the nodes may not list its members. The tables then
-   * name the primary itself, so nothing else tells a restarted primary from a server that an
-   * operator has accepted. A recovery empties it.
+   * The path of an internal row which records that the tables were used in a replication group. It
+   * is needed if the nodes lack the privilege to list the group's members. The tables then name the
+   * primary as their owner instead of the group, so only this row distinguishes a primary that
+   * restarted outside its group from a server that an operator has accepted. A recovery empties the
+   * row.
    */
   static final String PATH = "group";
 
   private static final int FUNCTION_REFUSED = 1123;
 
   /**
-   * @param owner as stored in the tables; empty if they are new or missing
+   * Returns whether this server belongs to a cluster but is running outside it.
+   *
+   * @param owner the server or cluster that the tables name; empty if they are new or missing
    */
   boolean isOutside(String owner) throws SQLException {
     if (names.size() > 1) {
       return false;
     }
+    // With Group Replication, the server is outside if it was in the group before but is not now.
     if (!group().isEmpty()) {
       return (names.contains(owner) ? isNoted() : owner.startsWith("group ") || hasCommitsOfGroup())
           && !isInGroup();
     }
+    // With Galera, it is outside if a cluster owns the tables or its settings list other members.
     String peers = variables.getOrDefault("wsrep_cluster_address", "");
     return !peers.isEmpty()
         && !names.contains(owner)
@@ -51,7 +58,10 @@ record Membership(MysqlConnection database, Map<String, String> variables, List<
     return rows().row(PATH).value().length > 0;
   }
 
-  /* The setting alone is not enough, because a server can have it without ever having joined. */
+  /*
+   * Returns whether the server has executed transactions of the group. The group's name in its
+   * settings is not enough, because a server can have that without ever having joined.
+   */
   private boolean hasCommitsOfGroup() throws SQLException {
     return database.query(
             "SELECT 1 FROM DUAL WHERE INSTR(@@GLOBAL.gtid_executed, LOWER(?)) > 0",
@@ -60,7 +70,10 @@ record Membership(MysqlConnection database, Map<String, String> variables, List<
         > 0;
   }
 
-  /* The table comes first, because MariaDB Connector/J logs each failure of the function as a warning. */
+  /*
+   * Returns whether the server is online in its group. Tries the table of members first, because
+   * MariaDB Connector/J logs a warning whenever the fallback fails.
+   */
   private boolean isInGroup() throws SQLException {
     try {
       return database.number(MysqlHistorySql.IS_ONLINE) > 0;
@@ -72,7 +85,10 @@ record Membership(MysqlConnection database, Map<String, String> variables, List<
     }
   }
 
-  /* This function needs no privilege, and fails unless the member is online in a majority. */
+  /*
+   * Tests the membership with an SQL function that needs no privilege, and fails unless the member
+   * is online in a majority.
+   */
   private boolean answersAsMember() throws SQLException {
     try {
       database.text("SELECT group_replication_get_communication_protocol()");

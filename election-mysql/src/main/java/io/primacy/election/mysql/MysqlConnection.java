@@ -47,6 +47,7 @@ final class MysqlConnection implements SqlConnection {
   private final Connection connection;
   private final JdbcLogin login;
   private final String node;
+  // An SQL comment before each statement, which identifies this process in SHOW PROCESSLIST.
   private final String comment;
   private String here = "";
   private boolean sawTables;
@@ -63,8 +64,8 @@ final class MysqlConnection implements SqlConnection {
   }
 
   /**
-   * Whether the tables of this store certainly do not exist. Simply querying them would also tell,
-   * but MariaDB Connector/J logs each error as a warning.
+   * Returns whether the tables of this store certainly do not exist. Simply querying them would
+   * also tell, but MariaDB Connector/J logs each error as a warning.
    */
   boolean lacksTables() throws SQLException {
     sawTables = sawTables || query("SHOW TABLES LIKE 'primacy_server'", row -> {}) > 0;
@@ -84,7 +85,10 @@ final class MysqlConnection implements SqlConnection {
     }
   }
 
-  /** The result of a statement whose rows have a name and a value, such as {@code SHOW STATUS}. */
+  /**
+   * Returns the result of a statement whose rows have a name and a value, such as {@code SHOW
+   * STATUS}.
+   */
   Map<String, String> pairs(String sql, Object... parameters) throws SQLException {
     Map<String, String> found = new TreeMap<>();
     query(sql, row -> found.put(row.getString(1), String.valueOf(row.getString(2))), parameters);
@@ -92,7 +96,8 @@ final class MysqlConnection implements SqlConnection {
   }
 
   /**
-   * The server's global variables, by lower-case name. Variables that it does not have are omitted.
+   * Returns the server's global variables, by lower-case name. Variables that it does not have are
+   * omitted.
    */
   Map<String, String> variables() throws SQLException {
     return pairs(
@@ -147,18 +152,19 @@ final class MysqlConnection implements SqlConnection {
   }
 
   /**
-   * An SQL condition that holds only on the server that this connection was opened to, and only
-   * while it accepts writes and has not turned Galera off. It is needed because a proxy can route
-   * each statement to a different server, and an administrator account can write even to a replica.
+   * Returns an SQL condition that holds only on the server that this connection was opened to, and
+   * only while it accepts writes and has not turned Galera off. It is needed because a proxy can
+   * route each statement to a different server, and an administrator account can write even to a
+   * replica.
    */
   String here() {
     return here;
   }
 
   /**
-   * Whether the server is still executing a statement from an earlier connection: any statement of
-   * this process, or a long-running one of this node. A commit that waits for a replica keeps
-   * running after its client has disconnected.
+   * Returns whether the server is still executing a statement from an earlier connection: any
+   * statement of this process, or a long-running one of this node. A commit that waits for a
+   * replica keeps running after its client has disconnected.
    */
   boolean hasEarlierStatements() throws SQLException {
     List<Long> earlier = new ArrayList<>();
@@ -186,7 +192,7 @@ final class MysqlConnection implements SqlConnection {
 
   /* ---- JDBC ---- */
 
-  /** Placeholders for a list. */
+  /** Returns the given number of comma-separated placeholders. */
   static String parameters(int count) {
     return String.join(", ", java.util.Collections.nCopies(count, "?"));
   }

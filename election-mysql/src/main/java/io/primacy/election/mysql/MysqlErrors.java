@@ -55,26 +55,32 @@ final class MysqlErrors {
     return MISSING_PRIVILEGE.contains(e.getErrorCode());
   }
 
-  /** Whether the connection has failed, or could not be opened. */
+  /** Returns whether the connection has failed, or could not be opened. */
   static boolean isConnectionError(SQLException e) {
     return String.valueOf(e.getSQLState()).startsWith("08");
   }
 
-  /** Whether a single statement that failed in this way changed nothing, and can be retried. */
+  /**
+   * Returns whether a single statement that failed in this way changed nothing, and can be retried.
+   */
   static boolean hadNoEffect(SQLException e) {
     return WITHOUT_EFFECT.contains(e.getErrorCode());
   }
 
-  /** The error for a statement that reached a different server than before, or a read-only one. */
+  /**
+   * Returns the error for a statement that reached a different server than before, or a read-only
+   * one.
+   */
   static BackendException elsewhere() {
     return new BackendException("MySQL: " + ELSEWHERE);
   }
 
-  /** The database's error message, followed by the remedy. */
+  /** Returns an exception with the database's error message, followed by the remedy. */
   static BackendException explain(SQLException e) {
     String message = withCause(e);
     String text =
         ("MySQL: " + message + (message.endsWith(".") ? " " : ". ") + remedy(e, message)).strip();
+    // Error 1049 is an unknown database, and 1665 an unsuitable binlog_format.
     boolean isRefusal =
         isWrongLogin(e)
             || isMissingPrivilege(e)
@@ -108,7 +114,8 @@ final class MysqlErrors {
   }
 
   /*
-   * The error followed by its causes. The length is limited because causes can form a cycle.
+   * Returns the error followed by its causes. The length is limited because causes can form a
+   * cycle.
    */
   private static List<Throwable> causes(Throwable e) {
     return Stream.iterate(e, Objects::nonNull, Throwable::getCause).limit(20).toList();
@@ -154,6 +161,7 @@ final class MysqlErrors {
           "Check the database name in the URL. If it is correct, ask an administrator to"
               + " grant SELECT, INSERT, UPDATE and CREATE on the database.";
       case 1049 -> "Check the database name in the URL.";
+      // A NULL in a NOT NULL column, which MysqlRecordSql provokes if the server has changed.
       case 1048 -> ELSEWHERE;
       case 1205 ->
           "Another transaction holds a lock on Primacy's tables. Look for it in SHOW"

@@ -15,8 +15,9 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The SQL for the history of a server. The table {@code primacy_server} names the server, or the
- * cluster, whose members have all commits.
+ * Reads and records which MySQL or MariaDB server owns the tables, so that a switch to a server
+ * that may lack commits is noticed. The column {@code primacy_server.history} names the owner:
+ * either one server, or a cluster whose members all have every commit.
  */
 final class MysqlHistorySql implements HistorySql {
 
@@ -108,9 +109,7 @@ final class MysqlHistorySql implements HistorySql {
     }
   }
 
-  /*
-   * The server or cluster name stored in the table; empty if there is no table.
-   */
+  /* Returns the server or cluster name stored in the table; empty if there is no table. */
   static Optional<String> stored(MysqlConnection database) throws SQLException {
     if (database.lacksTables()) {
       return Optional.empty();
@@ -132,7 +131,7 @@ final class MysqlHistorySql implements HistorySql {
   }
 
   /*
-   * The names under which this server may own the tables, preferred name first. A cluster's
+   * Returns the names under which this server may own the tables, preferred name first. A cluster's
    * members have all commits, but only while they belong to it. Membership is therefore checked
    * explicitly, because a former primary that was started standalone has the same settings.
    */

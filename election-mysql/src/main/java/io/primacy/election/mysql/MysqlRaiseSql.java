@@ -13,8 +13,9 @@ import java.util.List;
 record MysqlRaiseSql(MysqlRecoverySql rows, String owner) implements RaiseSql {
 
   /*
-   * One statement, so a client that freezes holds no lock. Assigning the history locks the server
-   * row against the mark of a recovery.
+   * The raise is a single statement, so that a client that freezes holds no lock. Assigning
+   * s.history to itself locks the server row, so that no recovery can mark the tables meanwhile.
+   * The alias n is the note's row, and r stands for the records, whose paths contain a slash.
    */
   private static final String RAISE =
       "UPDATE primacy_server s JOIN primacy_record n LEFT JOIN primacy_record r"

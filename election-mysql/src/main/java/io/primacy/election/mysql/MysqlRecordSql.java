@@ -23,10 +23,10 @@ import java.util.function.Supplier;
 /**
  * Reads and writes records on one connection.
  *
- * <p>The version of a record is {@code origin * 1000000000 + writes}. Each new record draws a new
- * origin, and each write adds 1, so versions do not repeat after a deletion, and no counter makes
- * all nodes wait for each other. After a recovery, new records use {@link ReservedVersions} for a
- * while.
+ * <p>The version of a record is {@code origin * 1000000000 + writes}. Each new record takes a new
+ * origin from an auto-increment counter, and each write adds 1, so versions do not repeat after a
+ * deletion, and no counter makes all nodes wait for each other. After a recovery, new records use
+ * {@link ReservedVersions} for a while.
  */
 final class MysqlRecordSql implements RecordSql {
 
@@ -43,10 +43,11 @@ final class MysqlRecordSql implements RecordSql {
   private final MysqlConnection database;
   private final MysqlDurability durability;
   private final Supplier<String> failoverAdvice;
-  private long writer; // Identifies a statement that changes records.
+  // Changes with each write statement, which stores it in its rows so that they can be found again.
+  private long writer;
 
   /**
-   * @param writer a random number
+   * @param writer a random initial value for the ids of this connection's write statements
    */
   MysqlRecordSql(
       MysqlConnection database,
@@ -67,7 +68,7 @@ final class MysqlRecordSql implements RecordSql {
   /**
    * Reads records.
    *
-   * @param condition in SQL; the read fails if the server does not meet it
+   * @param condition an SQL condition; the read fails if the server does not meet it
    */
   static Map<String, StoredRecord> read(
       MysqlConnection database, String condition, Collection<String> paths) throws SQLException {
@@ -120,7 +121,8 @@ final class MysqlRecordSql implements RecordSql {
   }
 
   /*
-   * The left join yields at least one row, so the condition's value is always returned.
+   * Selects the records together with the condition. The left join yields at least one row, so the
+   * condition's value is always returned.
    */
   private static void select(
       MysqlConnection database,
@@ -177,6 +179,7 @@ final class MysqlRecordSql implements RecordSql {
     if (count > 0) {
       writes.forEach(write -> versions.put(write.path(), write.expectedVersion() + 1));
     }
+    // The row count does not say which writes succeeded, so look for the rows with this writer id.
     if (count > 0 && count < writes.size()) {
       versions.keySet().retainAll(writtenNow(versions.keySet()));
       if (versions.size() != count) {
@@ -210,7 +213,8 @@ final class MysqlRecordSql implements RecordSql {
       List<Write> missing =
           writes.stream().filter(write -> !existing.contains(write.path())).toList();
       if (missing.isEmpty()) {
-        // 'primacy doctor' tests the privilege to write by creating a record that exists.
+        // 'primacy doctor' tests the privilege to write by creating a record that exists, so run an
+        // INSERT that needs the privilege but adds no row.
         database.execute(
             "INSERT INTO primacy_record (path, value) SELECT '', '' FROM DUAL WHERE FALSE");
         return Map.of();
@@ -233,7 +237,11 @@ final class MysqlRecordSql implements RecordSql {
         : insertWithNewOrigins(writes);
   }
 
-  /* LAST_INSERT_ID remembers its argument, whereas another node may change the rows at once. */
+  /*
+   * Inserts records with reserved versions, which the server computes. LAST_INSERT_ID(expr) keeps
+   * the computed value for this connection. Reading the rows back would not do, because another
+   * node may change them at once.
+   */
   private Map<String, Long> insertReserved(List<Write> writes, ReservedVersions reserved)
       throws SQLException {
     insertRows(
@@ -242,7 +250,7 @@ final class MysqlRecordSql implements RecordSql {
         reserved.firstOrigin() + ", LAST_INSERT_ID(" + reserved.firstWrites() + ")");
     Map<String, Long> versions = new HashMap<>();
     long first = reserved.firstOrigin() * Origins.PER_ORIGIN;
-    // A proxy may answer the plain query itself, with the origin.
+    // Without "0 +", a proxy may answer the query itself, and return the origin instead.
     long version = first + database.number("SELECT 0 + LAST_INSERT_ID()");
     writes.forEach(write -> versions.put(write.path(), version));
     return versions;

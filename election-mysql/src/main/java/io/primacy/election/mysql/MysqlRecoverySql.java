@@ -16,8 +16,10 @@ import java.util.Map;
 import java.util.function.Supplier;
 
 /**
- * The SQL for a recovery. Primacy's internal rows set their origin explicitly, so they consume no
- * auto-increment value, and they count their changes in {@code writes}.
+ * The SQL for a recovery on MySQL and MariaDB. {@link MysqlRecordSql} explains how the columns
+ * {@code origin} and {@code writes} form a version. Primacy's internal rows set their origin
+ * explicitly, so they consume no auto-increment value, and they count their changes in {@code
+ * writes}.
  */
 final class MysqlRecoverySql implements RecoverySql {
 
@@ -27,7 +29,8 @@ final class MysqlRecoverySql implements RecoverySql {
   static final String MARK = "a recovery that is under way";
 
   /*
-   * Allows one new record every 333 s and keeps versions below 2^53 until the year 2121.
+   * The speed of the version clock. It allows for one new record every 333 s and keeps versions
+   * below 2^53 until the year 2121.
    */
   private static final long VERSIONS_PER_MILLI = 3000;
 
@@ -60,8 +63,8 @@ final class MysqlRecoverySql implements RecoverySql {
   }
 
   /*
-   * Returns false if the row exists. It checks first, because the driver would log a failed INSERT
-   * as a warning.
+   * Inserts a row, or returns false if it exists. It checks first, because the driver would log a
+   * failed INSERT as a warning.
    */
   boolean insert(String path, long version, byte[] value) throws SQLException {
     if (database.query("SELECT 1 FROM primacy_record WHERE path = ?", row -> {}, path) > 0) {
@@ -117,6 +120,7 @@ final class MysqlRecoverySql implements RecoverySql {
 
   @Override
   public void rewrite(List<Rewrite> records, long newVersion) throws SQLException {
+    // A CASE needs at least one branch, even if no record gets a new value.
     StringBuilder values = new StringBuilder(" WHEN '' THEN value");
     List<String> conditions = new ArrayList<>();
     List<Object> parameters = new ArrayList<>();

@@ -20,8 +20,8 @@ final class MysqlServerChecks {
   private MysqlServerChecks() {}
 
   /**
-   * Refuses a group with several primaries. A node that reads from one that lags behind would miss
-   * the renewals of the leader's session, and lead as well.
+   * Refuses a group with several primaries. A node that reads from a lagging primary would miss the
+   * renewals of the leader's session, and lead as well.
    */
   static void requireOnePrimary(Map<String, String> variables) {
     if (variables.getOrDefault("group_replication_single_primary_mode", "ON").equals("OFF")) {
@@ -52,7 +52,10 @@ final class MysqlServerChecks {
             .formatted(setting, value));
   }
 
-  /** Warns if the checks were turned off by auto-detection rather than by an explicit setting. */
+  /**
+   * Returns a warning if the durability checks were turned off by auto-detection rather than by an
+   * explicit setting.
+   */
   static Optional<String> assumedStorage(
       Map<String, String> variables, MysqlDurability durability) {
     return durability == MysqlDurability.AUTO && durability.trustsStorage(variables)
@@ -64,7 +67,10 @@ final class MysqlServerChecks {
         : Optional.empty();
   }
 
-  /** Warns if a failover can lose commits, or if the connection does not verify the server. */
+  /**
+   * Returns warnings if a failover can lose commits, or if the connection does not verify the
+   * server.
+   */
   static List<String> warnings(
       MysqlConnection database, JdbcLogin login, MysqlDurability durability, String failoverAdvice)
       throws SQLException {
@@ -95,7 +101,10 @@ final class MysqlServerChecks {
     return LOOPBACK.matcher(login.url()).matches();
   }
 
-  /* MariaDB Connector/J 4 verifies by default. Earlier versions do not even encrypt. */
+  /*
+   * Returns whether an encrypted connection has verified the server. Without an sslMode, MariaDB
+   * Connector/J 4 verifies, and its earlier versions do not encrypt at all.
+   */
   private static boolean isVerified(JdbcLogin login) {
     String mode = login.options().getProperty("sslMode", "");
     String all = login.url() + (mode.isEmpty() ? "" : "&sslMode=" + mode);
@@ -105,7 +114,8 @@ final class MysqlServerChecks {
   }
 
   /*
-   * Without the PROCESS privilege, only MariaDB reveals its replicas.
+   * Returns whether replicas are connected. Without the PROCESS privilege, MySQL reveals only
+   * semi-synchronous replicas, whereas MariaDB reveals all.
    */
   private static boolean hasReplicas(MysqlConnection database) throws SQLException {
     List<Integer> counts = new ArrayList<>();

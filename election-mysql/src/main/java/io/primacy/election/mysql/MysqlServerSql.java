@@ -60,7 +60,7 @@ final class MysqlServerSql implements ServerSql<MysqlConnection> {
         .with("socketTimeout", limit)
         .with("tcpKeepAlive", "true")
         .with("autoReconnect", "false") // The driver would reconnect silently.
-        .with("useServerPrepStmts", "false"); // One message for each statement.
+        .with("useServerPrepStmts", "false"); // Saves a round trip per statement.
     if (urls.isEmpty()) {
       throw BackendException.refused(
           "MySQL: each host in the database URL has the role of a replica. Add the primary,"
@@ -74,7 +74,6 @@ final class MysqlServerSql implements ServerSql<MysqlConnection> {
     return Drivers.address(server);
   }
 
-  /* A read-only member of a cluster says nothing about the other members. */
   @Override
   public ServerIdentity identify(MysqlConnection database) throws SQLException {
     Map<String, String> variables = database.variables();
@@ -87,6 +86,8 @@ final class MysqlServerSql implements ServerSql<MysqlConnection> {
     String name = names.get(0);
     String address = address(database.login());
     boolean isReadOnly = MysqlConnection.isReadOnly(variables);
+    // A cluster member takes the identity of its cluster. If this member is read-only, another may
+    // still accept writes, so the mode is uncertain.
     if (names.size() > 1) {
       return new ServerIdentity(
           address, name, name, name, isReadOnly ? Mode.UNCERTAIN : Mode.WRITABLE);
@@ -155,7 +156,9 @@ final class MysqlServerSql implements ServerSql<MysqlConnection> {
       if (e.getCause() instanceof SQLException cause && MysqlErrors.isConnectionError(cause)) {
         throw cause; // A Galera member that has lost its cluster also answers this way.
       }
-      return true; // Other nodes may be able to read them. The error is reported on first use.
+      // Assume that the server owns the tables, because other nodes may be able to read them. The
+      // error is reported on first use.
+      return true;
     }
   }
 }

@@ -5,7 +5,7 @@ import io.primacy.election.spi.BackendException;
 import java.sql.SQLException;
 
 /**
- * This store's tables. If a privilege is missing, the error message contains the SQL for an
+ * Creates this store's tables. If a privilege is missing, the error message contains the SQL for an
  * administrator.
  */
 final class MysqlTables {
@@ -40,19 +40,23 @@ final class MysqlTables {
    * @throws BackendException if the user may not do so
    */
   static void create(MysqlConnection database) throws SQLException {
-    // A dump without data has created the tables, and this user may lack the CREATE privilege.
+    // If both tables exist, as after restoring a dump without data, only add the row, because this
+    // user may lack the CREATE privilege.
     for (String statement : database.number(COUNT) == 2 ? new String[] {ADD_ROW} : CREATE) {
       try {
         database.execute(statement);
       } catch (SQLException e) {
-        if (e.getErrorCode() != MysqlErrors.DUPLICATE) { // Another node was faster.
+        // A duplicate key only means that another node added the row first.
+        if (e.getErrorCode() != MysqlErrors.DUPLICATE) {
           throw explain(e, database);
         }
       }
     }
   }
 
-  /** The SQL that creates the tables and grants this connection's user a node's privileges. */
+  /**
+   * Returns the SQL that creates the tables and grants this connection's user a node's privileges.
+   */
   static String forAdministrator(MysqlConnection database) throws SQLException {
     String user = database.text("SELECT CURRENT_USER()");
     int host = user.lastIndexOf('@');

@@ -4,28 +4,31 @@ import java.sql.SQLException;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** The counter from which each new record draws the origin of its versions. */
+/**
+ * Reads the auto-increment counter from which each new record draws its <em>origin</em>, the number
+ * of its own block of versions. A record's version is {@code origin * PER_ORIGIN + writes}.
+ */
 final class Origins {
 
-  /** The distance between the first versions of two records, created one after the other. */
+  /** The number of versions in the block of one origin. */
   static final long PER_ORIGIN = 1_000_000_000;
 
   /*
-   * A new table's definition has no such clause.
+   * Matches the counter in a table's definition. A new table has no such clause, and starts at 1.
    */
   private static final Pattern COUNTER = Pattern.compile(" AUTO_INCREMENT=(\\d+)");
 
   private Origins() {}
 
-  /** Whether the counter has moved on since it was set to follow this origin. */
+  /** Returns whether an origin was drawn since the counter was set to follow the given one. */
   static boolean hasDrawnAfter(long origin, MysqlConnection database) throws SQLException {
     long distance = counter(database) - origin;
     return distance > 1 && distance > database.number("SELECT @@auto_increment_increment");
   }
 
   /*
-   * The origin of the next record. It is not read from information_schema, because after a MySQL
-   * crash, that shows the last used origin until a statement opens the table, as this one does.
+   * Returns the origin of the next record. After a MySQL crash, information_schema shows a stale
+   * value until a statement opens the table, so this uses SHOW CREATE TABLE, which opens it.
    */
   static long counter(MysqlConnection database) throws SQLException {
     String definition;

@@ -18,25 +18,32 @@ import java.util.regex.Pattern;
  * since then, on the server's clock.
  *
  * <p>At other times, a new record <em>draws</em> an {@linkplain Origins origin}: it takes the next
- * block of versions from a counter. But the floor has just caught up with the clock, and a new
- * block would be minutes ahead of it. If that record were lost, the next floor would be below its
- * tokens. Ticks pass faster than a record can be written, so a deleted one still comes back with a
- * higher version.
+ * block of versions from a counter. That is unsafe right after a recovery. Floors are derived from
+ * the server's clock, and a new block would be minutes ahead of that clock. If the record were then
+ * lost, the next floor would be below its tokens, which could repeat. Ticks pass faster than a
+ * record can be written, so a deleted record still comes back with a higher version.
  *
  * @param since the server's time in ticks, before any raised record was written
  * @param recoveries the version of the recovery's row. An older release changes that row when it
- *     sets a higher floor, but knows nothing of this one
+ *     sets a higher floor, but does not update this reserve, so a different version makes the
+ *     reserve void
  */
 record ReservedVersions(long floor, long since, long recoveries) {
 
-  /** The internal row. Its {@code writes} is the floor, so that the highest floor wins a race. */
+  /**
+   * The path of the internal row. Its column {@code writes} holds the floor, so that the highest
+   * floor wins a race.
+   */
   static final String PATH = "reserved";
 
   /** The server's time in tenths of a millisecond. It stands still during a statement. */
   static final String TICKS =
       "(TIMESTAMPDIFF(MICROSECOND, '1970-01-01', UTC_TIMESTAMP(6)) DIV 100)";
 
-  /** Lasts three and a half days, in which the clock passes 900 origins. */
+  /**
+   * The number of reserved versions. They last three and a half days, in which the version clock
+   * advances by 900 origins.
+   */
   private static final long SIZE = 3 * Origins.PER_ORIGIN;
 
   private static final String RECOVERIES =
@@ -44,7 +51,7 @@ record ReservedVersions(long floor, long since, long recoveries) {
 
   private static final Pattern VALUE = Pattern.compile("since=(\\d{1,18}) recoveries=(\\d{1,18})");
 
-  /** Empty if new records must draw an origin. */
+  /** Returns the reserve that is in force, or empty if new records must draw an origin. */
   static Optional<ReservedVersions> current(MysqlConnection database) throws SQLException {
     List<ReservedVersions> found = new ArrayList<>();
     database.query(
@@ -57,7 +64,8 @@ record ReservedVersions(long floor, long since, long recoveries) {
           }
         },
         PATH);
-    // Older releases still draw origins, and such a record may have been deleted since.
+    // The reserve ends once an older release has drawn an origin. That record may have been deleted
+    // since, and must not come back with a lower, reserved version.
     return found.isEmpty() || Origins.hasDrawnAfter(found.get(0).lastOrigin(), database)
         ? Optional.empty()
         : Optional.of(found.get(0));
@@ -81,8 +89,8 @@ record ReservedVersions(long floor, long since, long recoveries) {
   }
 
   /**
-   * Like {@link #applies}, but in SQL, because a process can freeze between its query and its
-   * insert.
+   * Returns {@link #applies} as an SQL condition for the insert, because a process can freeze
+   * between its query and its insert.
    */
   String stillApplies() {
     return TICKS
@@ -100,12 +108,18 @@ record ReservedVersions(long floor, long since, long recoveries) {
     return (floor + 1) / Origins.PER_ORIGIN;
   }
 
-  /** In SQL, how far above {@link #firstOrigin} a record starts that is created now. */
+  /**
+   * Returns the SQL expression for a new record's {@code writes}, its offset from {@link
+   * #firstOrigin}.
+   */
   String firstWrites() {
     return TICKS + " - " + since + " + " + (floor + 1) % Origins.PER_ORIGIN;
   }
 
-  /** The counter continues above it, which leaves each record room for 10^9 writes. */
+  /**
+   * Returns the last reserved origin, above which the counter continues. It includes a spare block,
+   * which leaves each record room for 10^9 writes.
+   */
   long lastOrigin() {
     return (floor + 1 + SIZE) / Origins.PER_ORIGIN + 1;
   }
