@@ -31,8 +31,8 @@ final class DaylightSaving {
   private DaylightSaving() {}
 
   /**
-   * The warning for one of a method's schedules. A trigger does not expose its time zone, so this
-   * tries the zones of the annotations and of the scheduler until one gives the same times.
+   * Returns the warning for one of a method's schedules. A trigger does not expose its time zone,
+   * so this tries the zones of the annotations and of the scheduler until one gives the same times.
    */
   static Optional<String> warning(Cron cron, Method method, Environment properties, Instant now) {
     String expression = cron.trigger().getExpression();
@@ -49,7 +49,9 @@ final class DaylightSaving {
         .flatMap(zone -> warning(CronExpression.parse(expression), zone, now));
   }
 
-  /** What happens to the job within the next year; empty if nothing does. */
+  /**
+   * Describes the runs that are skipped or repeated within the next year; empty if there are none.
+   */
   static Optional<String> warning(CronExpression cron, ZoneId zone, Instant now) {
     List<String> effects = new ArrayList<>();
     for (ZoneOffsetTransition change = zone.getRules().nextTransition(now);

@@ -51,7 +51,10 @@ final class Job {
   private volatile @Nullable Run lastRun;
   private volatile @Nullable Failure failure;
 
-  /** What the application has scheduled. It changes when Spring recreates the bean. */
+  /**
+   * What the application has scheduled, and when ({@code since}, on the monotonic clock). Replaced
+   * when Spring recreates the bean.
+   */
   private record Definition(JobRules rules, SpringTask task, TaskHandle handle, long since) {}
 
   /** The most recent write to the store, if it failed. */
@@ -111,7 +114,8 @@ final class Job {
     if (decision.runs() || !decision.last().equals(now.stored())) {
       job.handle().submit(this::attempt, 0);
     } else if (wait <= JobHost.CHECK_EVERY) {
-      job.handle().submit(this::attempt, wait + 1); // The two clocks round differently.
+      // The extra millisecond allows for the scheduler's clock rounding differently.
+      job.handle().submit(this::attempt, wait + 1);
     } else if (!busy.get() && lastRun == null) {
       job.rules()
           .skipAtStart(now.moment(), decision)
@@ -172,7 +176,7 @@ final class Job {
     }
   }
 
-  /** This process's own knowledge of the last run, which may be newer than the store's. */
+  /** Returns this process's own knowledge of the last run, which may be newer than the store's. */
   private Optional<Memory> memory() {
     Optional<Memory> last = written;
     Run run = lastRun;

@@ -13,14 +13,14 @@ import java.util.function.Predicate;
 import org.springframework.core.annotation.AnnotatedElementUtils;
 
 /**
- * Warns if {@code job}, {@code makeUpMissed} or {@code repeatUnfinished} has no effect, because the
- * store records no runs of the method.
+ * Warns if the {@link LeaderOnly} attribute {@code job}, {@code makeUpMissed} or {@code
+ * repeatUnfinished} has no effect, because the store records no runs of the method.
  */
 final class JobAttributes {
 
   private static final Logger LOG = System.getLogger("io.primacy.spring.JobAttributes");
 
-  /* The annotations that have an effect, or were already reported. */
+  /* The locations of the annotations that have an effect, or were already reported. */
   private final Set<String> settled = ConcurrentHashMap.newKeySet();
 
   void recorded(LeaderOnlyMethod method) {
@@ -57,7 +57,10 @@ final class JobAttributes {
     }
   }
 
-  /* The annotation of a class is useful if any of its methods is a job. */
+  /**
+   * Describes where a method's annotation is declared. All methods share the location of a
+   * class-level annotation, which has an effect if any of them is a job.
+   */
   private static String place(LeaderOnlyMethod found) {
     return AnnotatedElementUtils.hasAnnotation(found.method(), LeaderOnly.class)
         ? found.method().toString()

@@ -8,12 +8,12 @@ import java.util.List;
 /** What {@link LeaderJobs} needs from the elections of the application. */
 public interface JobElections {
 
-  /** The methods that were found at startup. */
+  /** Returns the {@link LeaderOnly} methods that were found at startup. */
   List<LeaderOnlyMethod> found();
 
-  /** The job runner of the annotation's election. */
+  /** Returns the job runner of the annotation's election. */
   JobRunner jobs(LeaderOnly annotation);
 
-  /** The methods of an election. */
+  /** Returns the object that runs the {@link LeaderOnly} methods of an election. */
   LeaderMethods methods(String election);
 }

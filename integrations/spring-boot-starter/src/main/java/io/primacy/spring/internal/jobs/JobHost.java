@@ -10,7 +10,10 @@ import java.util.Optional;
 /** What a {@link Job} needs from the {@link JobRunner} of its election. */
 interface JobHost {
 
-  /** The time between two checks. It does not delay a job: each check looks this far ahead. */
+  /**
+   * The time between two checks for due jobs. It does not delay a job: each check looks this far
+   * ahead.
+   */
   long CHECK_EVERY = 250;
 
   /** What the rules need to decide about a job, and the leadership under which it would run. */
@@ -23,8 +26,8 @@ interface JobHost {
   Timing timing();
 
   /**
-   * The situation of a job; empty unless this instance leads and has read the store since it was
-   * elected.
+   * Returns the situation of a job; empty unless this instance leads and has read the store since
+   * it was elected.
    *
    * @param scheduledAt when the application scheduled the job, in nanoseconds
    */

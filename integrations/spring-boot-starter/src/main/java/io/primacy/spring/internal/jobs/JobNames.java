@@ -53,7 +53,7 @@ public final class JobNames {
     }
   }
 
-  /** The name for a schedule; empty if the record is full. */
+  /** Assigns a name to a schedule, or returns empty if the jobs record is full. */
   synchronized Optional<String> take(LeaderOnlyMethod method, Kind kind) {
     if (free(method, kind).isEmpty()) {
       reserve(method, kind);
@@ -68,7 +68,10 @@ public final class JobNames {
     entries.stream().filter(entry -> entry.name.equals(name)).forEach(entry -> entry.taken = false);
   }
 
-  /* A refreshed bean can have another kind of schedule, and is still the same job. */
+  /**
+   * Finds a reserved name of the method that is not in use, preferably for the same kind of
+   * schedule. Any kind will do, because a refreshed bean may have changed the job's schedule.
+   */
   private Optional<Entry> free(LeaderOnlyMethod method, Kind kind) {
     List<Entry> free =
         entries.stream().filter(entry -> !entry.taken && entry.method.equals(method)).toList();

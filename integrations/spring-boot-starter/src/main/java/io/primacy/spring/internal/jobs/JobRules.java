@@ -14,7 +14,7 @@ import java.util.Optional;
 
 /**
  * Decides whether the leader runs a periodic job now, and what to record in the store. A pure
- * function of the last run and the time.
+ * function of the last run and the time. All times and durations are in milliseconds.
  *
  * <p>A job is "settled" up to a time when every run that was due by then has been started or
  * counted as missed.
@@ -39,7 +39,10 @@ record JobRules(JobSchedule schedule, boolean makesUpMissed, boolean repeatsUnfi
   private static final String DELAYED =
       "its previous run, a busy scheduler or the store delayed it.";
 
-  /* The store does not show whether a run was waiting for a thread when its leadership ended. */
+  /*
+   * The message names both causes, because the store does not show whether a run was still waiting
+   * for a thread when the leadership ended.
+   */
   private static final String NOT_STARTED =
       "no instance led, or a former leader did not start it, for example because its scheduler was"
           + " busy.";
@@ -74,10 +77,10 @@ record JobRules(JobSchedule schedule, boolean makesUpMissed, boolean repeatsUnfi
   record Memory(long token, JobRun run) {}
 
   /**
-   * What to do.
+   * The outcome of {@link JobRules#decide}.
    *
    * @param last the record that must be in the store first
-   * @param runs whether to run the job once it is
+   * @param runs whether to run the job once that record is stored
    * @param nextAt when the job is due, if it does not run now
    * @param notices what to log once the record is stored
    */
@@ -131,15 +134,18 @@ record JobRules(JobSchedule schedule, boolean makesUpMissed, boolean repeatsUnfi
                 + " start, remove 'job' from its @LeaderOnly."));
   }
 
-  /*
-   * A job that waits for its first run is settled up to one period before that. If this was before
-   * 1970, the record could not hold it, and says nothing about when the job is due.
+  /**
+   * Returns whether a record does not show when the first run is due. A job that has never run is
+   * settled up to one period before its first run, and if that is before 1970, the record holds 0.
    */
   private static boolean isUndated(JobRun run) {
     return run.result() == Result.WAITING && run.settledAt() == 0;
   }
 
-  /** Whether the store is missing a run or its outcome, because the write failed or was lost. */
+  /**
+   * Returns whether the store is missing a run or its outcome, because the write failed or was
+   * lost.
+   */
   private static boolean isNewer(JobRun mine, JobRun stored) {
     return mine.token() >= stored.token()
         && mine.settledAt() >= stored.settledAt()
@@ -147,8 +153,8 @@ record JobRules(JobSchedule schedule, boolean makesUpMissed, boolean repeatsUnfi
   }
 
   /**
-   * The record of a run that has ended. An interrupted run stays open, so that a next leader of any
-   * version treats it like a run whose instance crashed.
+   * Returns the record of a run that has ended. An interrupted run stays marked as running, so that
+   * the next leader, whatever its Primacy version, treats it like a run whose instance crashed.
    *
    * @param returnedAt when the method returned to the scheduler
    */
@@ -161,7 +167,7 @@ record JobRules(JobSchedule schedule, boolean makesUpMissed, boolean repeatsUnfi
     return countsFromEnd() ? settle(ended, 0, Math.max(0, returnedAt)) : ended;
   }
 
-  /** When the job runs next if nothing happens; in the past if it is overdue. */
+  /** Returns when the job runs next if nothing happens; in the past if it is overdue. */
   long nextAfter(JobRun run) {
     if (isUndated(run) || (countsFromEnd() && isRunning(run))) {
       return JobSchedule.NEVER;
@@ -185,7 +191,7 @@ record JobRules(JobSchedule schedule, boolean makesUpMissed, boolean repeatsUnfi
         .orElse(delayed);
   }
 
-  /** The record of a job that the leader does not have. */
+  /** Clears the next run in the record of a job that the leader's application does not define. */
   static JobRun withoutNextRun(JobRun run) {
     return new JobRun(
         run.node(),
@@ -208,7 +214,9 @@ record JobRules(JobSchedule schedule, boolean makesUpMissed, boolean repeatsUnfi
     return schedule instanceof Every every && every.afterEnd();
   }
 
-  /* Earlier versions record no schedule. */
+  /*
+   * An empty schedule is not a change, because earlier Primacy versions do not record the schedule.
+   */
   private boolean hasChanged(JobRun run) {
     return !run.schedule().isEmpty() && !run.schedule().equals(schedule.id());
   }
@@ -261,7 +269,7 @@ record JobRules(JobSchedule schedule, boolean makesUpMissed, boolean repeatsUnfi
     }
   }
 
-  /** The due times after one instant, up to and including another. */
+  /** Returns the due times after one instant, up to and including another. */
   private Times times(long after, long until) {
     long first = schedule.next(after);
     if (schedule instanceof Every every) {
@@ -274,6 +282,7 @@ record JobRules(JobSchedule schedule, boolean makesUpMissed, boolean repeatsUnfi
     return new Times(count, first);
   }
 
+  /** Makes one decision, and collects the log messages that explain it. */
   private final class Evaluation {
 
     private final Moment moment;
@@ -312,8 +321,9 @@ record JobRules(JobSchedule schedule, boolean makesUpMissed, boolean repeatsUnfi
       }
       boolean isWholePeriod = every.initialDelay() >= every.period();
       long first = isWholePeriod ? now + every.initialDelay() - moment.startedFor() : notBefore;
-      // Waiting for an endless period would mean never. Leaders that kept no record of such a job
-      // ran it after each start, so it can bear one more run.
+      // After leaders that kept no records, a job waits one period, unless that period is endless
+      // and the job would never run. Those leaders ran such a job after each start, so one more run
+      // is harmless.
       boolean afterUnrecorded = moment.afterUnrecorded() && !every.isEndless();
       long unrecordedUntil = afterUnrecorded ? now : uncertainUntil;
       if (unrecordedUntil > 0 && unrecordedUntil + every.period() > now) {
@@ -338,6 +348,8 @@ record JobRules(JobSchedule schedule, boolean makesUpMissed, boolean repeatsUnfi
     }
 
     /**
+     * Decides for a job that has a record.
+     *
      * @param remembered whether the run comes from this process's memory instead of the store
      */
     Decision after(JobRun last, boolean remembered) {
@@ -383,14 +395,17 @@ record JobRules(JobSchedule schedule, boolean makesUpMissed, boolean repeatsUnfi
           : cron(skipUncertain(adoptSchedule(run)));
     }
 
-    /** How far in the future a job can be settled because of a long initial delay. */
+    /** Returns how far in the future a job can be settled because of a long initial delay. */
     private long lead() {
       return schedule instanceof Every every
           ? Math.max(0, every.initialDelay() - every.period())
           : 0;
     }
 
-    /* The repeated run also replaces missed runs. A cron run that is still on time follows it. */
+    /*
+     * Repeats an unfinished run. The repetition also replaces missed runs, but a cron run that is
+     * still on time starts afterwards.
+     */
     private Decision repeat(JobRun unfinished, String found) {
       warn(found + ". It is repeated now.");
       boolean isCron = !(schedule instanceof Every);
@@ -404,6 +419,7 @@ record JobRules(JobSchedule schedule, boolean makesUpMissed, boolean repeatsUnfi
       return start(Result.REPEATING, run.missed() + count, settledAt);
     }
 
+    /** Skips the runs that may have happened although a recovered store has no record of them. */
     private JobRun skipUncertain(JobRun run) {
       Times uncertain = times(run.settledAt(), uncertainUntil);
       if (uncertain.count() == 0) {
@@ -469,7 +485,10 @@ record JobRules(JobSchedule schedule, boolean makesUpMissed, boolean repeatsUnfi
       return settle(run, 0, Math.max(run.settledAt(), isShared ? former - 1 : leadingSince));
     }
 
-    /** The first unsettled due time that is at most one failover before this leadership began. */
+    /**
+     * Returns the first unsettled due time that is at most one failover before this leadership
+     * began.
+     */
     private long nextOnTime(JobRun run) {
       return schedule.next(Math.max(run.settledAt(), leadingSince - moment.failover() - 1));
     }

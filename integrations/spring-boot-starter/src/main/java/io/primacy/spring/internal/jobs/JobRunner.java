@@ -39,8 +39,8 @@ import org.springframework.core.NestedExceptionUtils;
 /**
  * While this instance leads, checks several times a second which of an election's jobs are due, and
  * hands them to the application's scheduler. No check depends on an earlier one, so a wake-up
- * cannot be lost. The checks have their own thread, because a long job can occupy the scheduler. It
- * is {@link Job} that calls the method.
+ * cannot be lost. The checks have their own thread, because a long job can occupy the scheduler.
+ * {@link Job} calls the scheduled method.
  */
 public final class JobRunner implements Component, JobHost {
 
@@ -56,7 +56,7 @@ public final class JobRunner implements Component, JobHost {
   private volatile @Nullable JobHistory history; // Set when the first job is added.
   private volatile @Nullable Term term;
 
-  /** One leadership. */
+  /** The state that lasts for one leadership. */
   private final class Term {
 
     final Leadership leadership;
@@ -92,7 +92,7 @@ public final class JobRunner implements Component, JobHost {
   /**
    * Schedules a job until the returned handle is cancelled.
    *
-   * @param name identifies it in the store, across all versions of the application
+   * @param name identifies the job in the store, across all versions of the application
    */
   TaskHandle add(String name, JobRules rules, SpringTask task) {
     TaskHandle handle;
@@ -144,12 +144,12 @@ public final class JobRunner implements Component, JobHost {
     return jobs.stream().map(Job::name).toList();
   }
 
-  /** The state of one of the jobs. Does not access the store. */
+  /** Returns the state of one of the jobs. Does not access the store. */
   public JobStatus status(String name) {
     return find(name).orElseThrow().status();
   }
 
-  /** The state of all jobs. Does not access the store. */
+  /** Returns the state of all jobs. Does not access the store. */
   public List<JobStatus> status() {
     return jobs.stream().map(Job::status).toList();
   }
@@ -181,7 +181,7 @@ public final class JobRunner implements Component, JobHost {
         () -> LowMemory.repeat(begun.checks, Duration.ofMillis(CHECK_EVERY), this::check));
   }
 
-  /* The jobs that still run are stopped together with all other methods. */
+  /* Stops only the checks. Running jobs are stopped together with all other @LeaderOnly methods. */
   @Override
   public void stop(Activation activation, EndReason reason) {
     Term ended = term;
@@ -284,7 +284,8 @@ public final class JobRunner implements Component, JobHost {
   }
 
   /**
-   * The longest gap in which no job can start: the leader drains, and crashes at the drain limit.
+   * Returns the longest gap in which no job can start. In the worst case, the leader takes the
+   * whole drain limit to stop its work, and then crashes.
    */
   static Duration failover(Timing timing) {
     return timing.drainLimit().plus(timing.worstCaseFailover(0));
@@ -294,12 +295,14 @@ public final class JobRunner implements Component, JobHost {
     return TimeUnit.NANOSECONDS.toMillis(time.nanoTime() - nanoTime);
   }
 
-  /** Whether the view is new enough to contain this leadership. */
+  /** Returns whether the view is new enough to contain this leadership. */
   private static boolean contains(ElectionView view, Leadership leadership) {
     return view.token().filter(token -> token.value() >= leadership.token().value()).isPresent();
   }
 
-  /** Whether the election has had earlier leaders, although the store has no run of any job. */
+  /**
+   * Returns whether the election has had earlier leaders, although the store has no run of any job.
+   */
   private static boolean isAfterUnrecorded(ElectionView view, Collection<JobRun> runs) {
     return runs.stream().allMatch(run -> run.startedAt() == 0)
         && (view.transitions().size() > 1

@@ -19,16 +19,19 @@ public sealed interface JobSchedule {
    */
   Duration SHORTEST = Duration.ofMinutes(1);
 
-  /** There is no next run. */
+  /** The due time of a job that has no next run. */
   long NEVER = Long.MAX_VALUE;
 
-  /** The first due time after the time up to which the job is settled. */
+  /**
+   * Returns the first due time after {@code settledAt}, the time up to which all due runs were
+   * started or counted as missed.
+   */
   long next(long settledAt);
 
-  /** Whether the period is long enough for the runs to be recorded in the store. */
+  /** Returns whether the period is long enough for the runs to be recorded in the store. */
   boolean isLong();
 
-  /** A short identifier for the store, which changes when the schedule does. */
+  /** Returns a short identifier for the store, which changes when the schedule does. */
   String id();
 
   /**
@@ -54,17 +57,23 @@ public sealed interface JobSchedule {
           : (duration.compareTo(LONGEST) > 0 ? LONGEST : duration).toMillis();
     }
 
-    /** Before Spring had one-time tasks, they were written with a period that never ends. */
+    /**
+     * Returns whether the period is practically infinite, which was the idiom for a one-time task
+     * before Spring supported such tasks.
+     */
     boolean isEndless() {
       return meansNever(period);
     }
 
-    /** Only a cron schedule can be disabled, so the others get an initial delay that never ends. */
+    /**
+     * Returns whether the initial delay is practically infinite. Applications disable a fixed rate
+     * or delay that way, because Spring can disable only cron schedules.
+     */
     boolean isDisabled() {
       return meansNever(initialDelay);
     }
 
-    /* Integer.MAX_VALUE is only 25 days, but nobody who writes it means that. */
+    /* Integer.MAX_VALUE milliseconds are only 25 days, but whoever writes that means "never". */
     private static boolean meansNever(long millis) {
       return millis >= DECADE.toMillis() || millis == Integer.MAX_VALUE;
     }
@@ -93,9 +102,9 @@ public sealed interface JobSchedule {
   record Cron(CronTrigger trigger, ZoneId zone, String id) implements JobSchedule {
 
     /**
-     * A trigger does not expose its time zone, so the id includes its due times in a past winter
-     * and summer. The id is a hash, because 150 expressions of arbitrary length would not fit into
-     * the record.
+     * Creates a schedule and derives its id. A trigger does not expose its time zone, so the id
+     * includes its due times in a past winter and summer. The id is a hash, because the expressions
+     * of up to 150 jobs would not fit into the record.
      */
     static Cron of(CronTrigger trigger, ZoneId zone) {
       Cron times = new Cron(trigger, zone, "");
@@ -121,7 +130,8 @@ public sealed interface JobSchedule {
     }
 
     /**
-     * Checking one minute is enough, because a cron expression matches the same seconds in each.
+     * Checking one minute is enough, because a cron expression matches the same seconds in every
+     * minute that it matches.
      */
     @Override
     public boolean isLong() {

@@ -8,14 +8,15 @@ import java.util.Optional;
 /**
  * What this instance knows about a job.
  *
- * @param last the last run; empty if it has never run, or before the first answer of the store
+ * @param last the job's record, whose result is {@code WAITING} before the first run; empty if
+ *     there is no record, or the store has not been read yet
  * @param nextAt when it runs next, in the past if it is overdue; {@link JobSchedule#NEVER} if that
  *     is unknown
  * @param now the time of this snapshot
  */
 public record JobStatus(String job, Optional<JobRun> last, long nextAt, long now) {
 
-  /** The last run, if there was one. */
+  /** Returns the last run, if there was one. */
   public Optional<JobRun> lastRun() {
     return last.filter(run -> run.result() != Result.WAITING);
   }
@@ -24,14 +25,14 @@ public record JobStatus(String job, Optional<JobRun> last, long nextAt, long now
     return lastRun().map(run -> Duration.ofMillis(now - run.startedAt()));
   }
 
-  /** How long the last run took, if it has ended. */
+  /** Returns how long the last run took, if it has ended. */
   public Optional<Duration> took() {
     return lastRun()
         .filter(run -> run.result() == Result.SUCCEEDED || run.result() == Result.FAILED)
         .map(run -> Duration.ofMillis(run.tookMillis()));
   }
 
-  /** The time until the next run, if it is known; negative if the run is overdue. */
+  /** Returns the time until the next run, if it is known; negative if the run is overdue. */
   public Optional<Duration> remaining() {
     return nextAt == JobSchedule.NEVER
         ? Optional.empty()

@@ -160,7 +160,10 @@ public final class LeaderJobs
             });
   }
 
-  /* A name asks for a record, which makes an endless period mean once for all instances. */
+  /*
+   * A task with an endless period runs once per start, unless it has a job name. Its run is then
+   * recorded, so that it runs once for all instances.
+   */
   private static boolean isOncePerStart(LeaderOnlyMethod method, Every every) {
     return every.isDisabled() || (every.isEndless() && method.annotation().job().isEmpty());
   }
@@ -182,8 +185,9 @@ public final class LeaderJobs
     }
 
     /**
-     * Spring adds the initial delay to this clock's time and passes on only the sum. The rules
-     * compare the exact delay with the period, so the clock remembers its reading.
+     * Returns a clock from which a task's initial delay can be recovered. Spring adds the initial
+     * delay to this clock's time and passes on only the sum. {@link JobRules} compares the exact
+     * delay with the period, so the clock remembers its reading.
      */
     @Override
     public Clock getClock() {
@@ -269,7 +273,8 @@ public final class LeaderJobs
         return asJob(task, kind, clock -> every);
       }
       TaskHandle handle = oncePerStart(task, method, initialDelay, period);
-      // It takes a name all the same, so that the method's other schedules keep their numbers.
+      // The task takes a name although it is not recorded, so that the method's other schedules
+      // keep their numbers.
       names(method)
           .take(method, kind)
           .ifPresent(name -> handle.whenDone(() -> names(method).release(name)));
@@ -313,6 +318,7 @@ public final class LeaderJobs
       return Optional.of(handle);
     }
 
+    /** Wraps the task of a {@link LeaderOnly} method so that a standby skips it. */
     private Runnable onLeader(Runnable task) {
       LeaderOnlyMethod method = owners.of(task).orElse(null);
       if (method == null) {

@@ -30,7 +30,8 @@ final class OneTimeRun {
   private volatile Instant next = Instant.EPOCH;
 
   /**
-   * @param period if the schedule has one, it still applies to an instance that lives that long
+   * @param period the schedule's period, or null if it has none. The task repeats if the instance
+   *     lives that long
    */
   OneTimeRun(
       SpringTask task,

@@ -17,14 +17,18 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.core.NestedExceptionUtils;
 
 /**
- * Clears the next run of the recorded jobs that the leader does not have, once per leadership, so
- * that they do not become overdue. The rest of their record stays, for a rollback.
+ * Clears the next run of the recorded jobs that the leader's application does not define, once per
+ * leadership, so that they do not become overdue. The rest of their record is kept, in case the
+ * application is rolled back.
  */
 final class RemovedJobs {
 
   private static final Logger LOG = System.getLogger("io.primacy.spring.JobRunner");
 
-  /** An instance can lead before Spring has scheduled its jobs. Also the pause between attempts. */
+  /**
+   * The delay before the first attempt and between retries. The first attempt must wait, because an
+   * instance can lead before Spring has scheduled its jobs.
+   */
   private static final long DELAY = Duration.ofSeconds(20).toMillis();
 
   private final Elections elections;
@@ -54,14 +58,14 @@ final class RemovedJobs {
     }
     boolean isFirst = attempt == null;
     dueAfter = leadingForMillis + DELAY;
-    // A single read, because an application without jobs does not follow their record.
+    // Reads the record directly, because an application without jobs does not watch it.
     attempt =
         Internals.administration(elections)
             .jobs(leadership.election())
             .thenCompose(this::unscheduleOthers)
             .whenComplete(
                 (done, failure) -> {
-                  // Jobs report the same failure themselves.
+                  // If this instance has jobs, JobRunner already logs the same failure.
                   if (failure != null
                       && isFirst
                       && ownJobs.get().isEmpty()

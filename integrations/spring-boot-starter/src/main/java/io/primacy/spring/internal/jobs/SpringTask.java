@@ -33,9 +33,10 @@ record SpringTask(
     return new SpringTask(scheduler, method, trigger.clock, placeholder);
   }
 
-  /*
-   * Spring's router hides which scheduler it chooses, but passes that scheduler's clock to a
-   * trigger.
+  /**
+   * A trigger that practically never fires, and captures the clock of the task's scheduler.
+   * Spring's {@code TaskSchedulerRouter} hides which scheduler it chooses, but passes that
+   * scheduler's clock to the trigger.
    */
   private static final class DistantTrigger implements Trigger {
 

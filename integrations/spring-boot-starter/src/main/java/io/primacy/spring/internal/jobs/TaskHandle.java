@@ -26,7 +26,7 @@ final class TaskHandle implements ScheduledFuture<Boolean> {
     whenDone(task::release);
   }
 
-  /** Whether the last submission is still queued or running. */
+  /** Returns whether the last submission is still queued or running. */
   boolean isSubmitted() {
     return !submitted.isDone();
   }
