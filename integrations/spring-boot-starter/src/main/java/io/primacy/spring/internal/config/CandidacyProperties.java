@@ -45,7 +45,10 @@ final class CandidacyProperties {
 
   private static final ConfigurationPropertyName LIST =
       ConfigurationPropertyName.of("primacy.elections");
+
+  /** The position of the list index among the elements of a property name. */
   private static final int INDEX = LIST.getNumberOfElements();
+
   private static final String NAME = "name";
   private static final String ATTRIBUTES = "attributes";
   private static final List<String> SETTINGS =
@@ -71,13 +74,13 @@ final class CandidacyProperties {
     }
   }
 
-  /** Warnings about names that YAML has changed. */
+  /** Returns warnings about values that were probably not parsed as intended. */
   List<String> warnings() {
     return warnings;
   }
 
   /**
-   * The candidacies by election, in the order of the list.
+   * Returns the candidacies by election, in the order of the list.
    *
    * @param defaultName names the only election, if the properties do not
    */
@@ -92,7 +95,7 @@ final class CandidacyProperties {
             element(i)
                 + " is missing. Number the elections from 0 without gaps, and name them all in the same place.");
       }
-      if (seen.add(entry)) { // A list of names may repeat one.
+      if (seen.add(entry)) { // Duplicate entries are ignored.
         entry.forEach((setting, value) -> flat.put(prefix + setting, value));
       }
       if (entry.containsKey(NAME)) {
@@ -127,7 +130,10 @@ final class CandidacyProperties {
     overrides.forEach((index, entry) -> entry(entries, index).putAll(entry));
   }
 
-  /* A new list can have another order, and no election may get the priority of another one. */
+  /**
+   * Returns the settings that lower-precedence sources give to the same election. Matches by name
+   * rather than by index, because the overriding list can have a different order.
+   */
   private Map<String, String> inherited(Map<String, String> override) {
     return entries.values().stream()
         .filter(entry -> entry.containsKey(NAME) && entry.get(NAME).equals(override.get(NAME)))
@@ -155,7 +161,8 @@ final class CandidacyProperties {
       }
     }
     if (source.getConfigurationProperty(LIST) != null) {
-      found.values().forEach(entry -> entry.remove(NAME)); // Spring prefers the whole list.
+      // As in Spring, a value for the whole list wins over indexed names.
+      found.values().forEach(entry -> entry.remove(NAME));
       found.values().removeIf(Map::isEmpty);
       List<String> names = binder.bind(LIST, Bindable.listOf(String.class)).orElse(List.of());
       for (int i = 0; i < names.size(); i++) {
@@ -187,7 +194,10 @@ final class CandidacyProperties {
     }
   }
 
-  /** The declared spelling of what follows the index. An entry that is only a value is a name. */
+  /**
+   * Returns the canonical name of the setting that follows the index in a key. A key that ends at
+   * the index sets the election's name.
+   */
   private static String setting(ConfigurationPropertyName key) {
     String written =
         IntStream.range(INDEX + 1, key.getNumberOfElements())

@@ -21,7 +21,7 @@ public enum Dependency {
     this.type = type;
   }
 
-  /** Whether the class path contains it. */
+  /** Returns whether the dependency is on the class path. */
   boolean isPresent() {
     return ClassUtils.isPresent(type, Dependency.class.getClassLoader());
   }
@@ -29,7 +29,7 @@ public enum Dependency {
   /**
    * Fails the startup if the dependency is missing.
    *
-   * @param user what needs it, for the message
+   * @param user the feature that needs the dependency, for the message
    */
   public void require(String user) {
     if (!isPresent()) {

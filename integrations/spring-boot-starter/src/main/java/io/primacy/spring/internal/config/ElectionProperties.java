@@ -34,7 +34,8 @@ final class ElectionProperties {
   private static final String MOVE_FROM = "move-from.";
 
   /**
-   * Spring writes a list element as {@code zookeeper.connect.0} or {@code zookeeper.connect[0]}.
+   * Matches a list element, which Spring writes as {@code zookeeper.connect.0} or {@code
+   * zookeeper.connect[0]}.
    */
   private static final Pattern ELEMENT = Pattern.compile("(.+?)[.\\[](\\d+)]?");
 
@@ -81,12 +82,15 @@ final class ElectionProperties {
     }
   }
 
-  /** The values by their key without the prefix, in the application's spelling. */
+  /** Returns the values by their key without the prefix, in the application's spelling. */
   Map<String, String> asWritten() {
     return asWritten;
   }
 
-  /** The values below {@code move-from}, by their declared names without that prefix. */
+  /**
+   * Returns the settings of the store that the elections move away from: the values below {@code
+   * move-from}, by their declared names without that prefix.
+   */
   Map<String, String> ofOldStore() {
     Map<String, String> values = new HashMap<>();
     asWritten.forEach(
@@ -124,7 +128,7 @@ final class ElectionProperties {
     }
   }
 
-  /** Whether the application sets the property for a key of the core. */
+  /** Returns whether the application sets the property for an {@link ElectionsConfig} key. */
   boolean isSet(String coreKey) {
     return valueOf(coreKey).isPresent();
   }
@@ -159,7 +163,7 @@ final class ElectionProperties {
     return verbatimPrefixes.stream().anyMatch(path::startsWith);
   }
 
-  /** What all relaxed spellings of a name have in common. */
+  /** Normalizes a name, so that all its relaxed spellings are equal. */
   static String lettersAndDigits(String name) {
     return name.replaceAll("[^A-Za-z0-9]", "").toLowerCase(Locale.ROOT);
   }

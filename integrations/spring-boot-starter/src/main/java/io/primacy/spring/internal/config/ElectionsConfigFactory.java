@@ -45,7 +45,7 @@ public final class ElectionsConfigFactory {
   public ElectionsConfig create() {
     PropertyWarnings.withoutEffect(environment).forEach(PropertyWarnings::log);
     new CandidacyProperties(environment).warnings().forEach(PropertyWarnings::log);
-    // The name is the default namespace.
+    // The application name is checked too, because it is the default namespace.
     TrailingComment.warning("spring.application.name", PrimacyProperties.originalName(environment))
         .ifPresent(PropertyWarnings::log);
     String name = PrimacyProperties.applicationName(environment);
@@ -57,7 +57,8 @@ public final class ElectionsConfigFactory {
     // Create the store bean first, because in a test it adds properties.
     ElectionProvider given = storeBean.getIfAvailable();
     ElectionProperties properties = new ElectionProperties(environment, given);
-    // A test or a training run must not take part in the elections of the old store.
+    // A test or a training run must not take part in the elections of the store that move-from
+    // names.
     boolean mayMove = !inTest && !TrainingRun.isActive();
     properties.copyTo(builder, mayMove);
     Optional.ofNullable(given)
@@ -94,7 +95,10 @@ public final class ElectionsConfigFactory {
     }
   }
 
-  /** The application's own database, if the old store is of that kind and has no URL. */
+  /**
+   * Returns the application's database as the store to move from, if {@code move-from} names that
+   * kind of database without a URL.
+   */
   private Optional<ElectionProvider> oldDatabase(Map<String, String> settings) {
     String provider = StoreChoice.resolve(settings.getOrDefault("provider", ""));
     if (provider.isEmpty() || settings.containsKey(provider + ".url")) {
@@ -128,7 +132,10 @@ public final class ElectionsConfigFactory {
     }
   }
 
-  /* The application name is the default of two settings, and only its start can be an invalid character. */
+  /*
+   * The application name is the default of two settings. Illegal characters have already been
+   * replaced, so only the first character, which must be a letter or digit, can be invalid.
+   */
   private boolean isCausedByApplicationName(Problem problem, ElectionProperties properties) {
     String firstCharacter = PrimacyProperties.applicationName(environment).substring(0, 1);
     return !Names.isValid(firstCharacter)

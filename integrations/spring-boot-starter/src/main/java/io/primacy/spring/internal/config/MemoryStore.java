@@ -18,8 +18,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Keeps the elections in this process, for local development. Every instance leads, so it is not
- * registered as a service, and only {@code primacy.election.provider=memory} selects it.
+ * Keeps the elections in this process, for local development. Every instance leads, so this
+ * provider is not registered with {@code ServiceLoader}, and only {@code
+ * primacy.election.provider=memory} selects it.
  */
 public final class MemoryStore implements ElectionProvider {
 

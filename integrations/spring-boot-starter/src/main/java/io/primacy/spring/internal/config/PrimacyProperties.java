@@ -18,12 +18,12 @@ public final class PrimacyProperties {
 
   private PrimacyProperties() {}
 
-  /** Whether the application wants a {@code LockRegistry}. */
+  /** Returns whether the application wants a {@code LockRegistry}. */
   public static boolean wantsLockRegistry(Environment environment) {
     return flag(environment, LOCK_REGISTRY, false);
   }
 
-  /** Whether this instance takes part in its elections. */
+  /** Returns whether this instance takes part in its elections. */
   public static boolean isCandidate(Environment environment) {
     return flag(environment, CANDIDATE, true) && !TrainingRun.isActive();
   }
@@ -37,22 +37,25 @@ public final class PrimacyProperties {
     }
   }
 
-  /** The elections of this instance; by default one that is named after the application. */
+  /** Returns the elections of this instance; by default one that is named after the application. */
   public static List<String> elections(Environment environment) {
     return List.copyOf(candidacies(environment).keySet());
   }
 
-  /** This instance's candidacy in each of its {@linkplain #elections elections}. */
+  /** Returns this instance's candidacy in each of its {@linkplain #elections elections}. */
   public static Map<String, Candidacy> candidacies(Environment environment) {
     return new CandidacyProperties(environment).candidacies(() -> applicationName(environment));
   }
 
-  /** The application name, reduced to the characters that the store accepts. */
+  /** Returns the application name, reduced to the characters that the store accepts. */
   static String applicationName(Environment environment) {
     return originalName(environment).replaceAll("[^A-Za-z0-9._-]+", "-");
   }
 
-  /** The name as configured. It tells applications apart whose reduced names are equal. */
+  /**
+   * Returns the application name as configured. It distinguishes applications whose {@linkplain
+   * #applicationName reduced names} are equal.
+   */
   static String originalName(Environment environment) {
     String name = environment.getProperty("spring.application.name", "");
     if (name.isBlank()) {

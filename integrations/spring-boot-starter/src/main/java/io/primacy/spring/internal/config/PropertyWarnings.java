@@ -45,8 +45,9 @@ final class PropertyWarnings {
   }
 
   /**
-   * Warns that YAML changed an unquoted value. The changed value stays in effect, because other
-   * instances may already use it as a name.
+   * Returns a warning if YAML changed an unquoted value, in which case {@code written} is the
+   * original text. The changed value stays in effect, because other instances may already use it as
+   * a name.
    */
   static Optional<String> misreadNumber(String key, String value, @Nullable String written) {
     return Optional.ofNullable(written)
@@ -57,7 +58,7 @@ final class PropertyWarnings {
                     .formatted(key, text, value, value, text));
   }
 
-  /** Warns about properties that look like Primacy's, but have no effect. */
+  /** Returns warnings about properties that look like Primacy's, but have no effect. */
   static List<String> withoutEffect(Environment environment) {
     List<String> warnings = new ArrayList<>();
     if (environment instanceof ConfigurableEnvironment sources) {
@@ -90,6 +91,10 @@ final class PropertyWarnings {
     return warnings;
   }
 
+  /**
+   * Returns a warning if a property looks like a Primacy setting under the wrong key, unless the
+   * correct key has the same value.
+   */
   private static Optional<String> misplaced(
       String name, PropertySource<?> source, Environment environment) {
     String bare = ByteOrderMark.strip(name); // Spring ignores the mark too.
@@ -109,14 +114,17 @@ final class PropertyWarnings {
         .map(meant -> MisplacedKeys.warning(name, meant));
   }
 
-  /* The node and the CLI use environment variables and system properties with the same prefix. */
+  /*
+   * Excludes environment variables and system properties, where the standalone node and the CLI
+   * have their own keys with the same prefix.
+   */
   private static boolean isOfApplication(PropertySource<?> source) {
     return !source.getName().equals(StandardEnvironment.SYSTEM_ENVIRONMENT_PROPERTY_SOURCE_NAME)
         && !source.getName().equals(StandardEnvironment.SYSTEM_PROPERTIES_PROPERTY_SOURCE_NAME);
   }
 
   /**
-   * Warns if a setting's value is probably not what was meant.
+   * Returns a warning if a setting's value is probably not what was meant.
    *
    * @param isVerbatim whether every character counts
    */

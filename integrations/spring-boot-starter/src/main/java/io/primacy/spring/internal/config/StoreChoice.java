@@ -49,7 +49,7 @@ public final class StoreChoice {
    * A store that can use the application's database.
    *
    * @param scheme the prefix of such a database's URL; only needed if the store is missing
-   * @param found empty if the store is not on the class path
+   * @param found the store's provider; empty if it is not on the class path
    */
   private record Store(
       String provider,
@@ -66,7 +66,10 @@ public final class StoreChoice {
       needs.forEach(each -> each.require("the store for elections in " + title));
     }
 
-    /* The store would normally recognize its own URLs, but it is missing here. */
+    /*
+     * Matches the URL scheme for a store that is not installed, and so cannot recognize its URLs
+     * itself.
+     */
     boolean fits(DataSource database) {
       return urlOf(database).filter(url -> url.matches(scheme + ".*")).isPresent();
     }
@@ -94,10 +97,11 @@ public final class StoreChoice {
   private StoreChoice() {}
 
   /**
-   * The store in a database or in Kubernetes; empty if the settings name another one.
+   * Returns the database or Kubernetes store to use, or empty if the settings name a different
+   * store.
    *
-   * @param settings those below {@code primacy.election}
-   * @param inPod whether the application can use the Kubernetes in which it runs
+   * @param settings the properties below {@code primacy.election}
+   * @param inPod whether the application can use the Kubernetes cluster in which it runs
    * @param installed finds the stores on the class path
    */
   static Optional<ElectionProvider> choose(
@@ -135,8 +139,8 @@ public final class StoreChoice {
   }
 
   /**
-   * The error for an application that uses only R2DBC. The usual advice would not help, because
-   * Spring Boot creates no data source when R2DBC is present.
+   * Returns the error for an application that uses only R2DBC. The usual advice would not help,
+   * because Spring Boot creates no data source when R2DBC is present.
    */
   static Optional<StartupException> forR2dbc(
       Environment environment, Map<String, String> settings, ObjectProvider<DataSource> database) {
@@ -178,20 +182,20 @@ public final class StoreChoice {
     }
   }
 
-  /** Whether a store keeps the elections in tables. */
+  /** Returns whether a store keeps the elections in tables. */
   public static boolean isDatabase(ElectionProvider store) {
     return store instanceof SqlProvider;
   }
 
-  /** Whether this process runs in a pod that can use the API server. */
+  /** Returns whether this process runs in a pod that can use the API server. */
   static boolean inPod(Environment environment, ResourceLoader files) {
     return environment.containsProperty("KUBERNETES_SERVICE_HOST")
         && files.getResource(TOKEN).isReadable();
   }
 
   /**
-   * Whether the application names a store, or has a database that can be one. Kubernetes does not
-   * count: tests that run in a pod do not take part in elections there.
+   * Returns whether the application names a store, or has a database that can serve as one.
+   * Kubernetes does not count: tests that run in a pod do not take part in elections there.
    */
   public static boolean exists(Environment environment, ObjectProvider<DataSource> database) {
     List<Store> possible = possible(environment.getProperty(SETTINGS + "provider"));
@@ -204,7 +208,7 @@ public final class StoreChoice {
     return found != null && in(found, possible).isPresent();
   }
 
-  /** The name of the store that the application means, for example with {@code PostgreSQL}. */
+  /** Returns the canonical name of a store, for example {@code postgres} for {@code PostgreSQL}. */
   public static String resolve(String written) {
     if (written.equals(ProviderNames.usual(written))) {
       return written; // Saves searching the class path.
@@ -215,6 +219,7 @@ public final class StoreChoice {
     return ProviderNames.resolve(written, names);
   }
 
+  /** Returns the SQL store with the given name, if there is one, or all SQL stores for null. */
   private static List<Store> possible(@Nullable String provider) {
     Map<String, Store> stores = new LinkedHashMap<>();
     EXCLUDABLE.forEach(store -> stores.put(store.provider, store));
@@ -252,7 +257,7 @@ public final class StoreChoice {
     return Optional.empty();
   }
 
-  /** The JDBC URL of a data source; empty if the data source does not reveal it. */
+  /** Returns the JDBC URL of a data source; empty if the data source does not reveal it. */
   private static Optional<String> urlOf(DataSource database) {
     var anyDatabase =
         new ApplicationDataSource.Kind(
@@ -277,7 +282,7 @@ public final class StoreChoice {
             + OTHER_STORES);
   }
 
-  /** The name of the database, for example H2; empty if it does not answer. */
+  /** Returns the product name of the database, for example H2; empty if it does not answer. */
   public static String product(DataSource database) {
     try (Connection connection = database.getConnection()) {
       return connection.getMetaData().getDatabaseProductName();

@@ -17,21 +17,21 @@ public final class TestNamespace {
 
   private TestNamespace() {}
 
-  /** Whether no other application can take part in the elections of this test. */
+  /** Returns whether no other application can take part in the elections of this test. */
   public static boolean isAlone(ElectionsConfig config, Environment properties) {
     return config.provider() instanceof MemoryStore || applies(config, properties);
   }
 
   /**
-   * Applies only to databases. Other stores restrict access by namespace, or keep it in a data
-   * directory.
+   * Returns whether a test gets its own namespace. That is done only in databases, because other
+   * stores restrict access by namespace, or keep it in a data directory.
    */
   static boolean applies(ElectionsConfig config, Environment properties) {
     return StoreChoice.isDatabase(config.provider())
         && properties.getProperty(PROPERTY, Boolean.class, true);
   }
 
-  /** A namespace that nobody else uses. */
+  /** Returns the namespace with a random suffix, so that nobody else uses it. */
   static String insteadOf(String namespace) {
     return namespace.substring(0, Math.min(LONGEST_PREFIX, namespace.length()))
         + "-test-"

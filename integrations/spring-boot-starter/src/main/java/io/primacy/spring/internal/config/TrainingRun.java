@@ -19,7 +19,10 @@ import org.springframework.core.SpringProperties;
  */
 public final class TrainingRun implements ElectionProvider {
 
-  /** Spring reads this from the system properties, not from the application's properties. */
+  /**
+   * Returns whether this is a training run. Spring reads that setting from the system properties,
+   * not from the application's properties.
+   */
   public static boolean isActive() {
     return DefaultLifecycleProcessor.ON_REFRESH_VALUE.equalsIgnoreCase(
         SpringProperties.getProperty(DefaultLifecycleProcessor.EXIT_PROPERTY_NAME));

@@ -45,7 +45,7 @@ final class YamlNumbers implements BindHandler {
     return result;
   }
 
-  /** The original text of each property whose parsed value differs from it. */
+  /** Returns the original text of each property whose parsed value differs from it. */
   Map<String, String> written() {
     return written;
   }
