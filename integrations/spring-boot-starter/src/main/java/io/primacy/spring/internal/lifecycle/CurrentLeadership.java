@@ -11,8 +11,9 @@ import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The leadership that this instance has at the time of each call. Without one, {@link #isHeld} is
- * false, and the methods that require a leadership throw {@link NotLeadingException}.
+ * An injectable {@link Leadership} that delegates to the leadership that this instance has at the
+ * time of each call. Without one, {@link #isHeld} is false, and the methods that require a
+ * leadership throw {@link NotLeadingException}.
  */
 public final class CurrentLeadership implements Leadership {
 

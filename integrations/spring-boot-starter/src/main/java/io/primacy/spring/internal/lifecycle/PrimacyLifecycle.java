@@ -135,29 +135,29 @@ public final class PrimacyLifecycle
                     : body.call());
   }
 
-  /** All methods with the annotation. */
+  /** Returns all methods with {@link LeaderOnly}. */
   @Override
   public List<LeaderOnlyMethod> found() {
     return found;
   }
 
-  /** The periodic jobs of the election that an annotation names. */
+  /** Returns the periodic jobs of the election that an annotation names. */
   @Override
   public JobRunner jobs(LeaderOnly annotation) {
     return jobs(methods(annotation.value()).election());
   }
 
-  /** The periodic jobs of all elections. */
+  /** Returns the periodic jobs of all elections. */
   public Collection<JobRunner> jobs() {
     return jobs.values();
   }
 
-  /** The periodic jobs of one of the elections of this instance. */
+  /** Returns the periodic jobs of one of the elections of this instance. */
   public JobRunner jobs(String election) {
     return requireNonNull(jobs.get(election));
   }
 
-  /** The state of this instance. */
+  /** Returns the state of this instance. */
   public NodeStatus status() {
     return requireNonNull(service, "The application has not started.").status();
   }
@@ -166,7 +166,8 @@ public final class PrimacyLifecycle
   public void afterSingletonsInstantiated() {
     prepare();
     watchListeners();
-    // Spring takes this checkpoint before it starts any bean, so it does not call stop() itself.
+    // With spring.context.checkpoint=onRefresh, Spring takes a CRaC checkpoint before it starts any
+    // bean, and so never calls stop(). The connections must be closed here instead.
     if (DefaultLifecycleProcessor.ON_REFRESH_VALUE.equalsIgnoreCase(
         SpringProperties.getProperty(DefaultLifecycleProcessor.CHECKPOINT_PROPERTY_NAME))) {
       stop();
@@ -178,9 +179,8 @@ public final class PrimacyLifecycle
     List<ListenerContainer.Registry> registries =
         List.copyOf(beans.getBeansOfType(ListenerContainer.Registry.class).values());
     methods.values().forEach(ofElection -> ofElection.listeners().watch(registries));
-    // JMS and RabbitMQ use the same phase as this bean. If they stopped first, a listener of
-    // Revoked
-    // could no longer wait for their current messages.
+    // Makes this bean stop before the JMS and RabbitMQ registries, which have the same phase.
+    // Otherwise a listener of Revoked could not wait for the messages in progress.
     for (String name : beans.getBeanNamesForType(SmartLifecycle.class, false, false)) {
       if (name.endsWith("ListenerEndpointRegistry")) {
         beans.registerDependentBean(name, BEAN);
@@ -228,7 +228,8 @@ public final class PrimacyLifecycle
   private void logThatThisIsNoCandidate() {
     Log log = LogFactory.getLog("io.primacy.spring.PrimacyLifecycle");
     log.info("This instance is not a candidate, so it never runs methods with @LeaderOnly");
-    // They are not called to see if they add a check: they may need what only candidates have.
+    // The customizers are not run to see whether they add a health check, because they may depend
+    // on beans that only candidates have.
     String[] ignored =
         beans.getBeanNamesForType(
             ResolvableType.forClassWithGenerics(Consumer.class, ElectionService.Builder.class),

@@ -15,7 +15,7 @@ import org.springframework.context.SmartLifecycle;
 /**
  * Keeps the {@link Elections} bean open for as long as other beans can use its locks. Like a
  * connection pool, it closes when Spring destroys it. If the context only stops, as it does for a
- * checkpoint, it closes in the last phase and reopens in the first.
+ * CRaC checkpoint, it closes in the last phase and reopens in the first.
  */
 public final class PrimacyNode implements SmartLifecycle, DisposableBean {
 
@@ -43,7 +43,11 @@ public final class PrimacyNode implements SmartLifecycle, DisposableBean {
     return opened;
   }
 
-  /* An application can turn off Spring's shutdown hook, and there is no way to ask whether it has. */
+  /**
+   * Leaves the elections at JVM shutdown, and closes them unless Spring starts to close the context
+   * within the grace period. An application can disable Spring's shutdown hook, and there is no way
+   * to ask whether it has.
+   */
   private void atShutdown(Elections opened) {
     exiting = true;
     opened.leaveElections();
@@ -68,7 +72,8 @@ public final class PrimacyNode implements SmartLifecycle, DisposableBean {
     if (elections != null && !exiting) {
       RestartableElections.reopen(elections);
     }
-    // An executor may finish its tasks only when it is destroyed, and they can use locks.
+    // Makes the elections outlive all executors, which may finish their tasks only when they are
+    // destroyed. Those tasks can use locks.
     for (String executor : context.getBeanNamesForType(Executor.class, false, false)) {
       context.getBeanFactory().registerDependentBean(ELECTIONS, executor);
     }

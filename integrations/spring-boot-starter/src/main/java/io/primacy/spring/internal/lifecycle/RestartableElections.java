@@ -17,8 +17,8 @@ import org.springframework.util.ClassUtils;
 
 /**
  * Lets the {@link Elections} and {@link LeaderElection} beans survive a restart of the application
- * context. Each start opens new elections: a checkpoint must not contain connections, and processes
- * restored from the same checkpoint must not share a session or a run id.
+ * context. Each start opens new elections: a CRaC checkpoint must not contain connections, and
+ * processes restored from the same checkpoint must not share a session or a run id.
  */
 final class RestartableElections implements InvocationHandler {
 
@@ -44,7 +44,7 @@ final class RestartableElections implements InvocationHandler {
     return proxy(Elections.class, new RestartableElections(opener));
   }
 
-  /** Opens new elections if the present ones were left or closed. */
+  /** Opens new elections if the current ones were left or closed. */
   static void reopen(Elections closed) {
     if (!Proxy.isProxyClass(closed.getClass())
         || !(Proxy.getInvocationHandler(closed) instanceof RestartableElections handler)) {

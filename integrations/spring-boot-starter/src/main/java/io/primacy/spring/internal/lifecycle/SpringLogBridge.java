@@ -29,8 +29,9 @@ final class SpringLogBridge {
   }
 
   /*
-   * By default, Primacy logs to java.util.logging. At JVM shutdown, which is when the elections and
-   * Spring close, that removes all handlers but keeps the filters. So a filter does the forwarding.
+   * A filter does the forwarding, because java.util.logging, which Primacy uses by default, removes
+   * all handlers at JVM shutdown but keeps the filters. That is just when the elections and Spring
+   * close.
    */
   private static void setLogFilter(@Nullable Filter filter) {
     LogManager manager = LogManager.getLogManager();
@@ -70,8 +71,8 @@ final class SpringLogBridge {
   }
 
   /*
-   * Lifecycle transitions are meant for tools. People get a readable message for each change of
-   * leader.
+   * The transition log is meant for tools, so it is demoted to DEBUG. Each change of leader also
+   * has a human-readable message.
    */
   private static boolean isTransitionLog(LogRecord entry) {
     return entry.getLoggerName().equals("primacy.transitions");
