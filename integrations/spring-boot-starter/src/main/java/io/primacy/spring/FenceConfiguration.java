@@ -9,7 +9,10 @@ import org.springframework.context.annotation.Configuration;
 import org.springframework.core.env.Environment;
 import org.springframework.jdbc.datasource.ConnectionHolder;
 
-/** The beans for fenced methods. An application that has none is not affected. */
+/**
+ * Defines the beans for {@code @LeaderOnly(fenced = true)}. They do not affect an application
+ * without fenced methods.
+ */
 @Configuration(proxyBeanMethods = false)
 @ConditionalOnClass({FencedDataSource.class, ConnectionHolder.class})
 class FenceConfiguration {

@@ -10,13 +10,14 @@ import java.lang.annotation.Target;
  * Runs a method only while this instance leads, for example together with {@code @Scheduled}.
  *
  * <p>On the other instances, a call does nothing if the method returns {@code void}. Otherwise it
- * throws {@link io.primacy.election.NotLeadingException}. So does a {@code void} method that a
- * controller of Spring MVC or WebFlux calls, whose client then receives the status 503. Before this
- * instance hands over, it waits until running methods have returned, at most for the drain limit.
- * Their worker threads can keep calling annotated methods meanwhile. If the leadership ends without
- * a handover, for example because the database is down, the threads that run such methods are
- * interrupted, and the method throws {@code NotLeadingException} when it returns. Until that work
- * has ended, a refused call throws even if its method is {@code void}.
+ * throws {@link io.primacy.election.NotLeadingException}. A {@code void} method also throws if a
+ * Spring MVC or WebFlux controller calls it, and the client then receives the status 503.
+ *
+ * <p>Before this instance hands over, it waits until running methods have returned, at most for the
+ * drain limit. Their worker threads can keep calling annotated methods meanwhile. If the leadership
+ * ends without a handover, for example because the database is down, the threads that run such
+ * methods are interrupted, and the method throws {@code NotLeadingException} when it returns. Until
+ * that work has ended, a refused call throws even if its method is {@code void}.
  *
  * <p>While a leadership begins or ends, a call from one of the application's own threads can
  * {@linkplain LeadershipEvent wait}.
@@ -30,9 +31,9 @@ import java.lang.annotation.Target;
  * covered.
  *
  * <p>On a class, the annotation applies to every method that other beans can call, unless the
- * method has its own. Spring's lifecycle methods and listeners for {@link LeadershipEvent} are
- * exempt. It also works as a meta-annotation. {@link #value} and {@link #job} can contain
- * placeholders such as <code>${reports.election}</code>.
+ * method has its own annotation. Spring's lifecycle methods and listeners for {@link
+ * LeadershipEvent} are exempt. It also works as a meta-annotation. {@link #value} and {@link #job}
+ * can contain placeholders such as <code>${reports.election}</code>.
  *
  * <p>As with {@code @Transactional}, only calls from other beans are intercepted. The application
  * fails to start if Spring's proxy cannot guard the method, for example a private method, an init

@@ -7,20 +7,20 @@ import io.primacy.election.Leadership;
  * Tells the application that this instance leads, or no longer leads. Receive it with
  * {@code @EventListener}. Listeners are called synchronously: schedules, message listeners and
  * requests reach {@link LeaderOnly} methods only after the listeners of {@link Granted} have
- * returned, and another instance leads after those of {@link Revoked} have returned, if the reason
- * is {@linkplain EndReason#isOrderly orderly}.
+ * returned, and another instance leads after the listeners of {@link Revoked} have returned, if the
+ * reason is {@linkplain EndReason#isOrderly orderly}.
  *
  * <p>While the listeners run, calls from the application's other threads wait. After {@code
- * Granted} they run, and after {@code Revoked} they are treated as on a standby. So a listener
- * should call such methods itself, with {@code @Async} on them for parallel work. If it blocks on
- * one future, lock or thread for two seconds, it may be waiting for those calls, so they run, with
- * a warning.
+ * Granted} the waiting calls run, and after {@code Revoked} they are treated as on a standby. So a
+ * listener should call such methods itself, with {@code @Async} on them for parallel work. If a
+ * listener blocks on one future, lock or thread for two seconds, it may be waiting for those calls,
+ * so they are allowed to run, and a warning is logged.
  *
  * <p>A listener receives the events of all elections. {@link Leadership#election} tells them apart.
  */
 public sealed interface LeadershipEvent {
 
-  /** The leadership that began or ended. */
+  /** Returns the leadership that began or ended. */
   Leadership leadership();
 
   /**

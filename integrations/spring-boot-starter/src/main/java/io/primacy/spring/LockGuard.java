@@ -56,13 +56,14 @@ public final class LockGuard {
   }
 
   /**
-   * Guards the current transaction. It then either ends before the next holder of the lock begins
-   * its own, or it cannot commit. Call this before the transaction reads what the lock protects; at
-   * REPEATABLE READ and above, before its first statement. A transaction with {@code REQUIRES_NEW}
-   * needs a call of its own.
+   * Guards the current transaction. The transaction then either ends before the lock's next holder
+   * begins its own transaction, or it cannot commit. Call this before the transaction reads what
+   * the lock protects; at REPEATABLE READ and above, before its first statement. A transaction with
+   * {@code REQUIRES_NEW} needs a call of its own.
    *
-   * <p>After a node has started or lost a lock, this briefly needs a second connection. It is
-   * opened outside the pool if the pool's URL and credentials lead to the same fence table.
+   * <p>After a node has started or lost a lock, this briefly needs a second connection. That
+   * connection is opened outside the pool if the pool's URL and credentials lead to the same fence
+   * table.
    *
    * @throws PessimisticLockingFailureException if the lock has ended, its holder has been shut out,
    *     or the database asks for a retry. The commit can throw it, too. The transaction cannot
@@ -83,6 +84,7 @@ public final class LockGuard {
     FenceScope.outside(guard::begin);
   }
 
+  /** Guards one transaction with one lock, and checks the lock again before the commit. */
   private final class Guard implements LateCommitChecks.Check {
 
     private final Connection connection;
@@ -118,7 +120,10 @@ public final class LockGuard {
       }
     }
 
-    /* Such a transaction cannot lock the fence's row, but it cannot write either. */
+    /**
+     * Returns whether this is a read-only PostgreSQL transaction. Such a transaction cannot lock
+     * the fence's row, but needs no fence either, because it cannot write.
+     */
     private boolean isReadOnlyInPostgres() throws SQLException {
       if (!TransactionSynchronizationManager.isCurrentTransactionReadOnly()
           || !"PostgreSQL".equals(connection.getMetaData().getDatabaseProductName())) {
@@ -153,9 +158,10 @@ public final class LockGuard {
       }
     }
 
-    /*
-     * After a failed commit, the status proves nothing: Spring reports an unknown one for a failed
-     * validation, and a rollback if JPA has lost the connection.
+    /**
+     * Reports the transaction's outcome to the fence. A failed commit always counts as in doubt,
+     * because Spring's status is unreliable then: it is "unknown" after a failed validation, and
+     * "rolled back" if JPA has lost the connection.
      */
     void end(int status) {
       if (transaction == null) {
@@ -169,9 +175,11 @@ public final class LockGuard {
       transaction.close();
     }
 
-    /*
-     * Work in another transaction's callbacks joins it although it is over. Spring reports a commit,
-     * but commits only when it resets the connection, which would be after the release.
+    /**
+     * Commits any work that is still pending on the connection, and returns whether that succeeded.
+     * Work in a transaction's completion callbacks joins that transaction although it is over.
+     * Spring then reports a commit, but really commits only when it resets the connection, which
+     * would be after the lock is released.
      */
     private boolean commitRest() {
       try {
@@ -187,7 +195,7 @@ public final class LockGuard {
     }
   }
 
-  /* Class 40 has the serialization failures and deadlocks. */
+  /* SQLSTATE class 40 covers serialization failures and deadlocks. */
   private static boolean isTransient(SQLException e) {
     return e instanceof SQLTransientException
         || String.valueOf(e.getSQLState()).startsWith("40")

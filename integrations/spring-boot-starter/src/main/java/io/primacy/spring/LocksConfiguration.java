@@ -23,7 +23,10 @@ import org.springframework.jdbc.datasource.ConnectionHolder;
 import org.springframework.transaction.TransactionExecutionListener;
 import org.springframework.util.ClassUtils;
 
-/** The beans for locks. An application that uses no lock gets only the check before a commit. */
+/**
+ * Defines the beans for locks. An application that uses no locks is affected only by {@link
+ * LateCommitChecks}, which is added to its transaction managers.
+ */
 @Configuration(proxyBeanMethods = false)
 class LocksConfiguration {
 
@@ -32,7 +35,7 @@ class LocksConfiguration {
   static class GuardConfiguration {
 
     @Bean
-    @Lazy // It creates a table.
+    @Lazy // Creating this bean creates a table.
     LockGuard primacyLockGuard(Elections elections, ListableBeanFactory beans) {
       return new LockGuard(FencedDatabase.prepare(LockGuard.FEATURE, elections, beans));
     }
@@ -55,7 +58,10 @@ class LocksConfiguration {
     }
   }
 
-  /** Only on request, because it does not exclude the instances that use another registry. */
+  /**
+   * Provides a Spring Integration lock registry. It is opt-in, because its locks do not exclude
+   * instances that use a different registry.
+   */
   @Configuration(proxyBeanMethods = false)
   @Conditional(RegistryIsWanted.class)
   static class RegistryConfiguration {

@@ -67,7 +67,8 @@ import org.springframework.web.servlet.HandlerExceptionResolver;
  *
  * <p>The keys below {@code primacy.election} are those of {@link ElectionsConfig}. Without {@code
  * primacy.election.provider}, the records are in the database of the application: PostgreSQL, MySQL
- * or MariaDB. Without a data source, they are in the Kubernetes in which the application runs.
+ * or MariaDB. Without a data source, they are in the Kubernetes cluster in which the application
+ * runs.
  */
 @AutoConfiguration
 @Import({FenceConfiguration.class, LocksConfiguration.class})
@@ -135,8 +136,11 @@ public class PrimacyAutoConfiguration {
     return new LeaderJobs(lifecycle, owners, environment);
   }
 
-  /* Configurers of the same order run as their beans were defined. One from a later
-  auto-configuration could replace the scheduler, and Primacy would then see no job. */
+  /*
+   * Makes LeaderJobs the last SchedulingConfigurer. Configurers of equal order run in the order of
+   * their bean definitions, and a later configurer could replace the scheduler, which would hide
+   * all jobs from Primacy.
+   */
   @Bean
   static BeanDefinitionRegistryPostProcessor primacyJobsLast() {
     return registry -> {
@@ -174,7 +178,10 @@ public class PrimacyAutoConfiguration {
     return new LeadingInTest();
   }
 
-  /** For a test. An application in production does not have the bean that the condition names. */
+  /**
+   * Applies only in tests, because the marker bean {@link SpringTest#BEAN} does not exist in
+   * production.
+   */
   @Configuration(proxyBeanMethods = false)
   @ConditionalOnClass(SimulatedStore.class)
   @ConditionalOnBean(name = SpringTest.BEAN)
@@ -234,7 +241,10 @@ public class PrimacyAutoConfiguration {
       return found == null ? new NodeExtension() {} : new ElectionMetrics(found);
     }
 
-    /* After the others, which remove all meters if this instance takes another name. */
+    /*
+     * Must be defined after primacyMetrics, which removes all meters when this instance is renamed.
+     * JobMetrics then registers its meters again.
+     */
     @Bean
     JobMetrics primacyJobMetrics(
         ObjectProvider<MeterRegistry> registry, PrimacyLifecycle lifecycle) {

@@ -92,7 +92,8 @@ public final class TestLeadership {
   }
 
   /**
-   * The beans for a test without the annotation. If the application has a real store, it keeps it.
+   * The beans for a test without {@link PrimacyTest}. They simulate the store only if the
+   * application has no real store.
    */
   @Configuration(proxyBeanMethods = false)
   static class Fallback extends Beans {
@@ -136,7 +137,7 @@ public final class TestLeadership {
     }
   }
 
-  /** Waits for the first leadership, and restores one that an earlier test revoked. */
+  /** Waits for the first leadership, and restores a leadership that an earlier test revoked. */
   static final class GrantBeforeEachTest implements TestExecutionListener {
 
     /*

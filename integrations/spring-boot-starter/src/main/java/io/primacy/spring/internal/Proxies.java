@@ -13,25 +13,28 @@ public final class Proxies {
 
   private Proxies() {}
 
-  /** The class inside all proxies of Spring, or that of the bean if it is not a proxy. */
+  /**
+   * Returns the target class behind all Spring proxies, or the bean's class if it is not a proxy.
+   */
   public static Class<?> classBehind(Object bean) {
     return bean instanceof Advised ? AopProxyUtils.ultimateTargetClass(bean) : bean.getClass();
   }
 
-  /** The object inside all proxies of Spring. */
+  /** Returns the target object behind all Spring proxies. */
   public static Object beanBehind(Object bean) {
     Object target = AopProxyUtils.getSingletonTarget(bean);
     return target == null ? bean : beanBehind(target);
   }
 
-  /** Whether a proxy inside this one moves calls to another thread. */
+  /** Returns whether a proxy nested inside the given proxy applies {@code @Async}. */
   public static boolean hasInnerAsync(Object proxy) {
     return hasAdvice(AopProxyUtils.getSingletonTarget(proxy), AsyncExecutionInterceptor.class);
   }
 
   /**
-   * Restores Spring's default order, in which {@code @Async} comes first, so that the check happens
-   * on the thread that runs the method. {@code @EnableAsync(order = ...)} changes that order.
+   * Restores Spring's default order, in which {@code @Async} comes first, so that the leadership
+   * check happens on the thread that runs the method. {@code @EnableAsync(order = ...)} changes
+   * that order.
    */
   public static void moveAsyncFirst(Advised proxy) {
     if (!proxy.isFrozen()) {

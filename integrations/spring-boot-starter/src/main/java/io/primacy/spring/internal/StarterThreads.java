@@ -20,7 +20,7 @@ public final class StarterThreads {
     return DaemonThreads.create("io.primacy.spring.StarterThreads", PREFIX + name, task);
   }
 
-  /** Creates a loop whose thread, unlike a JDK executor's, survives a lack of memory. */
+  /** Creates a loop whose thread, unlike a JDK executor's, survives an {@link OutOfMemoryError}. */
   public static EventLoop loop(String name) {
     return Environment.system().newLoop(PREFIX + name);
   }

@@ -3,7 +3,7 @@ package io.primacy.spring.internal;
 import org.springframework.boot.diagnostics.AbstractFailureAnalyzer;
 import org.springframework.boot.diagnostics.FailureAnalysis;
 
-/** The application cannot start. The message states what was found and what to do. */
+/** Thrown when the application cannot start. The message states what was found and what to do. */
 public final class StartupException extends IllegalStateException {
 
   private static final long serialVersionUID = 1L;

@@ -31,7 +31,8 @@ public final class JobMetrics
   private final PrimacyLifecycle lifecycle;
   private volatile @Nullable Elections elections;
   private volatile boolean started;
-  private String registeredAs = ""; // The name of this instance. Guarded by this.
+  // The node name under which the meters are registered; empty if they are not. Guarded by this.
+  private String registeredAs = "";
 
   /**
    * @param registry null without the actuator, in which case there are no meters
@@ -47,7 +48,7 @@ public final class JobMetrics
     register(); // Needed when the context restarts.
   }
 
-  /** Spring has scheduled all methods, so the jobs are known. */
+  /** Registers the meters once Spring has scheduled all methods, so that the jobs are known. */
   @Override
   public void onApplicationEvent(ApplicationStartedEvent event) {
     started = true;
@@ -61,7 +62,10 @@ public final class JobMetrics
     register();
   }
 
-  /** ElectionMetrics removes these meters together with its own. */
+  /**
+   * Only forgets the registration, because {@code ElectionMetrics} removes these meters together
+   * with its own.
+   */
   @Override
   public synchronized void close() {
     registeredAs = "";

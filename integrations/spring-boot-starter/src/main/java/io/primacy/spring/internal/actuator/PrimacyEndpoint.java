@@ -26,13 +26,17 @@ import org.springframework.boot.actuate.endpoint.annotation.Endpoint;
 import org.springframework.boot.actuate.endpoint.annotation.ReadOperation;
 
 /**
- * {@code /actuator/primacy}: what this instance knows about its elections. The fields have the
- * names that {@code primacy status --json} uses. Only {@code cluster} comes from the store.
+ * Serves {@code /actuator/primacy}, which shows what this instance knows about its elections. The
+ * fields have the names that {@code primacy status --json} uses. Only {@code cluster} comes from
+ * the store.
  */
 @Endpoint(id = "primacy")
 public final class PrimacyEndpoint {
 
-  /** The endpoint must answer while the store is down, so it then returns the last snapshot. */
+  /**
+   * How long to wait for the store before returning the last snapshot. The endpoint must respond
+   * even while the store is down.
+   */
   private static final long WAIT_MILLIS = 1_000;
 
   private final PrimacyLifecycle lifecycle;
@@ -58,7 +62,7 @@ public final class PrimacyEndpoint {
     return document;
   }
 
-  /* A context that is stopped and started again has new elections. */
+  /** Returns the cache, and replaces it if a restart of the context has opened new elections. */
   private synchronized SnapshotCache cacheOf(NodeStatus node) {
     if (cache == null || !node.elections().operations().equals(cached)) {
       cached = node.elections().operations();

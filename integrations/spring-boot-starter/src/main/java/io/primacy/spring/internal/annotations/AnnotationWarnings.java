@@ -7,7 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.springframework.core.annotation.AnnotatedElementUtils;
 
-/** Finds uses of {@link LeaderOnly} that work, but hardly as their author expects. */
+/** Finds uses of {@link LeaderOnly} that work, but probably not as their author expects. */
 public final class AnnotationWarnings {
 
   private AnnotationWarnings() {}

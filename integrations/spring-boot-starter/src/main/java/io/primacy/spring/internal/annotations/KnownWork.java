@@ -42,9 +42,10 @@ public final class KnownWork {
   }
 
   /**
-   * The names of the work for one election. A listener receives the events of all elections.
+   * Returns the names of the methods and listeners that work for one election. Every listener is
+   * included, because it receives the events of all elections.
    *
-   * @param methods those with {@link LeaderOnly} for this election
+   * @param methods the methods with {@link LeaderOnly} for this election
    */
   public Set<String> of(List<LeaderOnlyMethod> methods) {
     Set<String> work = new TreeSet<>(listeners);
@@ -54,7 +55,10 @@ public final class KnownWork {
     return work;
   }
 
-  /* Web instances often have the same beans as workers, without a scheduler or with cron = "-". */
+  /**
+   * Returns whether a scheduled method is disabled on this instance. Web instances often have the
+   * same beans as workers, but no scheduler, or {@code cron = "-"}.
+   */
   private boolean isSwitchedOff(Method method) {
     Set<Scheduled> schedules =
         AnnotatedElementUtils.getMergedRepeatableAnnotations(
@@ -77,7 +81,8 @@ public final class KnownWork {
       return isLeadershipEvent(event.getGeneric().toClass())
           || !MethodIntrospector.selectMethods(type, (MethodFilter) KnownWork::listens).isEmpty();
     } catch (IllegalStateException | LinkageError | TypeNotPresentException e) {
-      return false; // It uses a missing class, which Spring permits if the bean is never created.
+      // The type uses a missing class, which Spring permits if the bean is never created.
+      return false;
     }
   }
 

@@ -76,7 +76,10 @@ public final class LeaderOnlyAnnotations {
         .union(ofClass);
   }
 
-  /** The annotation of a method in a bean, with its placeholders resolved. */
+  /**
+   * Returns the annotation that applies to a bean's method, with its placeholders resolved, or null
+   * if none applies.
+   */
   public static @Nullable LeaderOnly of(
       Method method, Class<?> bean, ConfigurableBeanFactory properties) {
     LeaderOnly own = AnnotatedElementUtils.findMergedAnnotation(method, LeaderOnly.class);
@@ -108,7 +111,8 @@ public final class LeaderOnlyAnnotations {
     EventListener listener =
         AnnotatedElementUtils.findMergedAnnotation(method, EventListener.class);
     if (listener != null) {
-      // These listeners must also run for other elections, and after a lost leadership.
+      // LeadershipEvent listeners are exempt, because they must also run for other elections, and
+      // after a lost leadership.
       return Stream.of(listener.classes(), method.getParameterTypes())
           .flatMap(Arrays::stream)
           .noneMatch(LeadershipEvent.class::isAssignableFrom);

@@ -48,9 +48,9 @@ public final class LeaderOnlyScanner {
         : methodsOf(type, factory);
   }
 
-  /*
-   * Most beans are Spring's own, and reading their methods would slow down startup. Spring's sample
-   * applications do not count as Spring.
+  /**
+   * Returns whether a class is part of Spring, not counting its sample applications. Most beans
+   * are, and scanning their methods would slow down startup.
    */
   public static boolean belongsToSpring(Class<?> type) {
     String name = type.getName();

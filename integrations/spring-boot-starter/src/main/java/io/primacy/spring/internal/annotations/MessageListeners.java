@@ -9,7 +9,8 @@ import org.springframework.core.annotation.MergedAnnotations.SearchStrategy;
 import org.springframework.util.ClassUtils;
 
 /**
- * Recognizes methods that receive messages. It goes by names, because the libraries are optional.
+ * Recognizes methods that receive messages. Annotations and interfaces are matched by name, because
+ * the messaging libraries are optional.
  */
 public final class MessageListeners {
 
@@ -28,7 +29,7 @@ public final class MessageListeners {
 
   private MessageListeners() {}
 
-  /** Whether Primacy can start and stop the method's container. */
+  /** Returns whether Primacy can start and stop the method's container. */
   public static boolean isManaged(Method method) {
     return annotations(method).anyMatch(MANAGED::contains);
   }
