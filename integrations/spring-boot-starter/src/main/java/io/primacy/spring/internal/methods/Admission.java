@@ -6,9 +6,10 @@ import io.primacy.spring.LeadershipEvent;
 /**
  * The stages of a leadership, and what each does with a call of a {@link LeaderOnly} method.
  *
- * <p>During an event, a call from an unknown thread may come from a listener's worker or from a
- * poller. Skipping it would lose the worker's item, throwing would end the poller, and running it
- * would show the poller half-loaded state. So it waits.
+ * <p>While the listeners of a {@link LeadershipEvent} run, a call from an unknown thread waits,
+ * because no other choice is safe. If the thread works for a listener, skipping the call would lose
+ * its work item. If the thread is a polling loop, throwing would end the loop, and running the call
+ * would expose half-loaded state.
  */
 enum Admission {
 
@@ -26,19 +27,23 @@ enum Admission {
   /** The listeners of {@link LeadershipEvent.Revoked} are running. */
   REVOKING,
 
-  /** Takes the place of the last three after a start that failed or was cancelled. */
+  /**
+   * Replaces {@link #DRAINING}, {@link #SETTLING} and {@link #REVOKING} after a start that failed
+   * or was cancelled.
+   */
   ABORTING,
 
-  /** What the listeners have left running is finishing. */
+  /** Any work that the event listeners have left running is finishing. */
   CLOSED,
 
+  /** All work has ended, and this instance is a standby again. */
   ENDED;
 
   /** Where a call comes from. */
   enum Source {
     /**
-     * An event's listener or its work, or the rest of an admitted call. The listeners of all
-     * elections count, or else two could wait for each other.
+     * A {@link LeadershipEvent} listener, work that it has started, or the continuation of an
+     * admitted call. The listeners of all elections count, or else two listeners could deadlock.
      */
     OWN,
     /** A method of another election, whose handover is waiting for it. */
@@ -49,7 +54,7 @@ enum Admission {
     REQUEST,
     /** A periodic task that was scheduled in code, perhaps by a listener or a job. */
     TIMER,
-    /** A JMS or Kafka container, which may deliver until a listener stops it. */
+    /** A JMS or Kafka container, which may deliver until an event listener stops it. */
     MESSAGE,
     /** Anything else, which may be part of work that is already running. */
     OTHER
@@ -84,7 +89,7 @@ enum Admission {
     };
   }
 
-  /** What a method that runs in this stage is to another election, whose method it calls. */
+  /** Returns how another election classifies a call from a method that is running in this stage. */
   Source ofNestedCall() {
     return switch (this) {
       case STARTING, REVOKING, ABORTING, CLOSED -> Source.OWN;

@@ -19,8 +19,8 @@ import org.springframework.aop.interceptor.AsyncExecutionInterceptor;
 import org.springframework.aop.support.DefaultPointcutAdvisor;
 
 /**
- * Follows a call through the queue of the {@code @Async} executor, so that a handover and the
- * record of its job wait for it.
+ * Tracks a {@link LeaderOnly} call through the queue of the {@code @Async} executor, so that a
+ * handover waits for the call, and a job's run is not recorded as finished too early.
  */
 final class AsyncCalls implements MethodInterceptor {
 
@@ -61,7 +61,9 @@ final class AsyncCalls implements MethodInterceptor {
     }
   }
 
-  /** What {@code @Async} moved to this thread with the call, if anything. */
+  /**
+   * Returns the state that was attached to a call before it was queued, or null if there is none.
+   */
   static @Nullable Moved movedWith(MethodInvocation call) {
     return (Moved) ((ProxyMethodInvocation) call).getUserAttribute(ATTRIBUTE);
   }
@@ -91,7 +93,7 @@ final class AsyncCalls implements MethodInterceptor {
       Object result = call.proceed();
       if (result instanceof CompletableFuture<?> future) {
         future.whenComplete(
-            (value, failure) -> origin.releaseTicket()); // The caller may cancel it.
+            (value, failure) -> origin.releaseTicket()); // A cancelled task never runs.
       }
       return result;
     } catch (Throwable e) {

@@ -4,7 +4,10 @@ import java.lang.StackWalker.StackFrame;
 import java.util.Set;
 import java.util.function.Predicate;
 
-/** Finds out who has called this thread's code. Spring marks none of these kinds of caller. */
+/**
+ * Inspects the current stack to find out what kind of caller is running, such as a scheduler or a
+ * message listener container. Spring does not mark their threads in any other way.
+ */
 final class CallStack {
 
   private static final String SCHEDULED_METHOD =
@@ -18,7 +21,8 @@ final class CallStack {
   private CallStack() {}
 
   /**
-   * Whether this thread runs one of Spring's scheduled tasks, or a periodic task of an executor.
+   * Returns whether this thread runs one of Spring's scheduled tasks, or a periodic task of an
+   * executor.
    */
   static boolean hasScheduler() {
     return has(
@@ -30,7 +34,7 @@ final class CallStack {
     return has(frame -> frame.getClassName().equals(SCHEDULED_METHOD));
   }
 
-  /** Whether this thread is delivering a JMS or Kafka message. */
+  /** Returns whether this thread is delivering a JMS or Kafka message. */
   static boolean hasListenerContainer() {
     return has(
         frame ->

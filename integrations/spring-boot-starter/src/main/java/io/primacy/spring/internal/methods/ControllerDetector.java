@@ -31,6 +31,7 @@ final class ControllerDetector {
           "org.springframework.web.reactive.result.method.InvocableHandlerMethod",
           "org.springframework.web.reactive.function.server.support.HandlerFunctionAdapter");
 
+  /** Followed by an election's name, this is the request attribute for {@link #admittedToken}. */
   private static final String ADMITTED = "io.primacy.spring.admitted.";
 
   private ControllerDetector() {}
@@ -67,7 +68,7 @@ final class ControllerDetector {
     }
   }
 
-  /** The token under which this thread's request has begun work, if it has. */
+  /** Returns the token under which this thread's request has begun work, if it has. */
   static @Nullable FencingToken admittedWith(String election) {
     return HAS_CONTROLLERS
         ? (FencingToken) attribute(RequestContextHolder.getRequestAttributes(), ADMITTED + election)

@@ -22,10 +22,12 @@ import org.springframework.util.ReflectionUtils;
 
 /**
  * Publishes an event to all its listeners, and only then throws their exceptions. Spring stops at
- * the first one, so a failed flush would leave a consumer running on a standby.
+ * the first exception, so one failing listener of {@code Revoked} could keep another from stopping
+ * its work, which would then continue on a standby.
  *
  * <p>An error handler on the application's multicaster would affect all its events. So this class
- * asks that multicaster for the listeners, which takes its protected methods.
+ * asks that multicaster for the listeners, which requires calling its protected methods by
+ * reflection.
  */
 final class EveryListener implements ApplicationEventPublisher {
 
@@ -88,7 +90,10 @@ final class EveryListener implements ApplicationEventPublisher {
     }
   }
 
-  /** Returns null if the application delivers events in its own way. */
+  /**
+   * Returns a new multicaster with the event's listeners, or null if the application delivers
+   * events in its own way.
+   */
   private static @Nullable SimpleApplicationEventMulticaster copyOfMulticaster(
       ConfigurableApplicationContext context, PayloadApplicationEvent<?> event) {
     Object original =

@@ -14,9 +14,10 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One run of a job. It ends when the method has returned and its asynchronous work is done, or when
- * Primacy interrupts it. An interrupted run counts as unfinished even if the method returns
- * normally, because many methods respond to an interrupt that way.
+ * One run of a job, which is a scheduled method whose runs are recorded in the store. It ends when
+ * the method has returned and its asynchronous work is done, or when Primacy interrupts it. An
+ * interrupted run counts as unfinished even if the method returns normally, because many methods
+ * respond to an interrupt that way.
  */
 public final class JobCall {
 
@@ -34,6 +35,7 @@ public final class JobCall {
   private final Leadership leadership;
   private final CompletableFuture<Outcome> outcome = new CompletableFuture<>();
   private final CompletableFuture<?> recorded;
+  // Counts the method call itself, and each piece of its asynchronous work, until they end.
   private final AtomicInteger openParts = new AtomicInteger(1);
   private final Queue<Runnable> polls = new ConcurrentLinkedQueue<>();
   private volatile boolean failed;
@@ -94,7 +96,7 @@ public final class JobCall {
     }
   }
 
-  /** Has no effect on a run that has ended. */
+  /** Marks the run as interrupted. Has no effect on a run that has ended. */
   void interrupt() {
     outcome.complete(Outcome.INTERRUPTED);
   }
@@ -109,8 +111,8 @@ public final class JobCall {
   }
 
   /**
-   * Whether the run has ended and its outcome has been written, or the write has failed. Once the
-   * leadership is over, the write no longer counts, because the store may be down.
+   * Returns whether the run has ended and its outcome has been written, or the write has failed.
+   * Once the leadership is over, the write is not awaited, because the store may be down.
    */
   public boolean isSettled() {
     poll();

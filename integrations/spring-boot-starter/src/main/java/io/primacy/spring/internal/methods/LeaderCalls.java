@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 /** Runs the calls that {@link LeaderOnlyInterceptor} intercepts, in the right election. */
 public interface LeaderCalls {
 
-  /** The methods of an election, or of the first election if the name is empty. */
+  /** Returns the methods of an election, or of the first election if the name is empty. */
   LeaderMethods methods(String election);
 
   /** Runs an annotated method, inside the fence if it asks for one. */

@@ -31,7 +31,7 @@ public final class LeaderListeners {
     }
   }
 
-  /** Returns the first attempt of each listener, without waiting for it. */
+  /** Starts all listeners in the background, and returns a future for each first attempt. */
   List<Future<?>> start(Leadership granted) {
     stoppedByApplication = List.of();
     leadership = granted;
@@ -57,7 +57,10 @@ public final class LeaderListeners {
     return present != null && present.isHeld();
   }
 
-  /** A listener of {@link LeadershipEvent.Revoked} may not have waited for its container. */
+  /**
+   * Makes {@link #haveStopped} also cover the unmanaged containers that are stopping. A listener of
+   * {@link LeadershipEvent.Revoked} may have stopped a container without waiting for it.
+   */
   void includeThoseStoppedByTheApplication() {
     stoppedByApplication =
         registries.stream()
@@ -71,13 +74,16 @@ public final class LeaderListeners {
         && stoppedByApplication.stream().noneMatch(ListenerContainer::isStopping);
   }
 
-  /** Whether one of the containers is calling this method with a message. */
+  /** Returns whether one of the containers is calling this method with a message. */
   boolean isDelivering(Method method) {
     return managed.stream().anyMatch(each -> each.calls(method))
         && CallStack.hasListenerContainer();
   }
 
-  /** Whether this thread may have a message of a container that has outlived the leadership. */
+  /**
+   * Returns whether this thread may be delivering a message from a container that has outlived the
+   * leadership.
+   */
   boolean isDeliveringLate() {
     return !stoppedByApplication.isEmpty() && CallStack.hasListenerContainer() && !haveStopped();
   }

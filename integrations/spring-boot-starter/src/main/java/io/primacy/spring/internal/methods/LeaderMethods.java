@@ -25,12 +25,14 @@ public final class LeaderMethods {
 
   private static final Duration REDELIVERY_DELAY = Duration.ofSeconds(2);
 
+  /** The event whose listeners this thread is running, in any election. */
   private static final ThreadLocal<@Nullable LeadershipEvent> PUBLISHING = new ThreadLocal<>();
 
   private final String election;
   private final LeaderListeners listeners;
   private final SkippedCalls skipped;
-  private volatile @Nullable RunningWork work; // Null on a plain standby.
+  // Null on a standby, once all work of the last leadership has ended.
+  private volatile @Nullable RunningWork work;
 
   public LeaderMethods(String election) {
     this.election = election;
@@ -53,7 +55,7 @@ public final class LeaderMethods {
     return begun;
   }
 
-  /** Call this when all work of the leadership has ended. */
+  /** Returns to standby. Call this when all work of the leadership has ended. */
   void standBy() {
     work = null;
   }
@@ -61,7 +63,7 @@ public final class LeaderMethods {
   /**
    * Runs the listeners of an event.
    *
-   * @param limit how long they may take
+   * @param limit how long the listeners may take
    */
   void publish(ApplicationEventPublisher events, LeadershipEvent event, Duration limit) {
     Gate gate = requireNonNull(work).gate();
@@ -96,6 +98,10 @@ public final class LeaderMethods {
     }
   }
 
+  /**
+   * Runs a method if its call is admitted. A refused call either throws, or is skipped and returns
+   * null. A nested call counts as part of the outer call.
+   */
   public @Nullable Object run(Method method, Origin origin, Body body) throws Exception {
     Call outer = current();
     if (outer != null) {
@@ -116,7 +122,7 @@ public final class LeaderMethods {
       includeRequest(present);
       Object result = leadership.whileHeld(() -> body.run(leadership));
       if (call.wasInterrupted() && CallStack.hasListenerContainer()) {
-        // It may have returned early, so its message must not be acknowledged.
+        // The interrupted method may have returned early, so its message must not be acknowledged.
         throw NotLeadingException.during(election, leadership.token());
       }
       return result;
@@ -128,7 +134,10 @@ public final class LeaderMethods {
     }
   }
 
-  /* The request may make further calls, or commit a transaction around this one. */
+  /**
+   * Makes a handover wait for the current HTTP request, if there is one. The request may make
+   * further calls, or commit a transaction that encloses this call.
+   */
   private static void includeRequest(RunningWork present) {
     ControllerDetector.markAdmitted(
         present.leadership(),
@@ -159,7 +168,7 @@ public final class LeaderMethods {
     return CallStack.hasListenerContainer() ? Source.MESSAGE : Source.OTHER;
   }
 
-  /* Returns normally only if nobody would mistake that for work that was done. */
+  /** Refuses a call. Skips it instead of throwing only if nobody would mistake that for success. */
   private void refuse(Method method, Origin origin, boolean wasLeading) {
     if (origin.job() != null) {
       origin.job().interrupt();
@@ -173,7 +182,10 @@ public final class LeaderMethods {
     refuse(method, maySkip);
   }
 
-  /* Otherwise redeliveries could use up the message's attempts within milliseconds. */
+  /**
+   * Throws if the call delivers a message. Stops the container first, because redeliveries could
+   * otherwise use up the message's attempts within milliseconds.
+   */
   private void rejectMessage(Method method) {
     if (listeners.isDelivering(method)) {
       listeners.stopUnlessLeading(method);
@@ -184,19 +196,22 @@ public final class LeaderMethods {
   /**
    * Handles a call that was not admitted.
    *
-   * @param maySkip whether a plain standby skips it
-   * @throws NotLeadingException unless it is skipped
+   * @param maySkip whether a standby without running work would skip the call
+   * @throws NotLeadingException unless the call is skipped
    */
   void refuse(Method method, boolean maySkip) {
     RunningWork present = work;
     boolean isEnding = present != null && present.isOver();
     if (present != null && isEnding) {
-      present.abandonJobs(); // The call may come from a job's worker, which may hide the exception.
+      // The call may come from a job's worker thread, which may swallow the exception, so the
+      // running jobs are recorded as unfinished.
+      present.abandonJobs();
     }
     if (present != null && CallStack.hasListenerContainer()) {
       delayRedelivery(present);
     }
-    // An exception would cancel the periodic task of a plain executor for good.
+    // Work left over from the ending leadership must see the refusal. A scheduler is exempt,
+    // because an exception would cancel the periodic task of a plain executor for good.
     boolean mayBeWork =
         (isEnding || (present != null && Thread.currentThread().isInterrupted()))
             && !isListenerThatMustContinue()
@@ -211,16 +226,20 @@ public final class LeaderMethods {
     skipped.report(method);
   }
 
-  /* An exception would keep it from stopping its work, or end another election's leadership. */
+  /**
+   * Returns whether this thread runs an event listener that must not get an exception. A listener
+   * of {@code Revoked} would fail to stop its work, and a listener for another election would end
+   * that election's leadership.
+   */
   private boolean isListenerThatMustContinue() {
     LeadershipEvent event = PUBLISHING.get();
     return event instanceof LeadershipEvent.Revoked
         || (event != null && !event.leadership().election().equals(election));
   }
 
-  /*
-   * Brokers and error handlers give up after about ten immediate attempts. These must last until a
-   * listener of Revoked has stopped the container.
+  /**
+   * Delays the refusal of a message. Brokers and error handlers give up after about ten attempts,
+   * which must not be used up before a listener of {@code Revoked} has stopped the container.
    */
   private void delayRedelivery(RunningWork ending) {
     long deadline = System.nanoTime() + REDELIVERY_DELAY.toNanos();
@@ -271,7 +290,7 @@ public final class LeaderMethods {
    * Admits an {@code @Async} call before it is queued, because its caller does not learn of a later
    * refusal.
    *
-   * @return null if the executor's thread decides
+   * @return the decision, or null on a standby, where it is left to the executor's thread
    * @throws NotLeadingException if a controller or unfinished work makes a call that is refused
    */
   @Nullable Origin enqueue(Method method) {
@@ -290,11 +309,12 @@ public final class LeaderMethods {
       rejectMessage(method);
       refuse(method, false);
     }
-    // A refusal is final, because the executor's thread would pass for a job's worker.
+    // A refusal is not reconsidered on the executor's thread, which would be mistaken for a job's
+    // worker thread and could be admitted.
     return present == null ? null : new Origin(JobCall.take(), ticket, ticket == null);
   }
 
-  /** The call that this thread runs. */
+  /** Returns the call that this thread is running, which must exist. */
   public Call call() {
     return requireNonNull(current());
   }

@@ -57,14 +57,14 @@ public final class LeaderOnlyInterceptor implements MethodInterceptor {
   }
 
   /**
-   * Whether calls of the bean go through this interceptor. A scoped proxy delegates to a bean that
-   * has its own proxy.
+   * Returns whether calls of the bean go through this interceptor. A scoped proxy delegates to a
+   * bean that has its own proxy.
    */
   static boolean isGuarded(Object bean) {
     return bean instanceof ScopedObject || Proxies.hasAdvice(bean, LeaderOnlyInterceptor.class);
   }
 
-  /** Whether a method declares a reactive result that Primacy can guard. */
+  /** Returns whether a method declares a reactive result that Primacy can guard. */
   public static boolean isReactive(Method method) {
     return HAS_REACTOR && ReactiveWork.supports(method.getReturnType());
   }
@@ -78,7 +78,10 @@ public final class LeaderOnlyInterceptor implements MethodInterceptor {
     }
   }
 
-  /* Kept, because the application's threads may still call while its beans are destroyed. */
+  /*
+   * The bean is cached, because the application's threads may still call methods while the context
+   * is destroying its beans.
+   */
   private LeaderCalls calls() {
     LeaderCalls known = calls;
     if (known == null) {
@@ -116,7 +119,8 @@ public final class LeaderOnlyInterceptor implements MethodInterceptor {
     LeaderCalls instance = calls();
     LeaderMethods methods = instance.methods(annotation.value());
     if (isReactive(method) && LeaderOnlyAnnotations.isScheduled(method)) {
-      // Spring calls it only once, before any instance leads, and subscribes for each run.
+      // Spring calls a reactive @Scheduled method only once, before any instance leads, and
+      // subscribes for each run.
       return ReactiveWork.deferred(
           methods, method, () -> proceed(((ProxyMethodInvocation) call).invocableClone()));
     }

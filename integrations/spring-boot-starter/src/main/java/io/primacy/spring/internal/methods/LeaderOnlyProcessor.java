@@ -85,8 +85,9 @@ public final class LeaderOnlyProcessor extends AbstractBeanFactoryAwareAdvisingP
 
   /*
    * Rejects circular references to a guarded bean. Spring detects only some of them, and may then
-   * recreate the beans while the first ones' scheduled tasks keep running. Returning the proxy here
-   * would not help, because the scheduler and message listeners would then get the bare bean.
+   * recreate the beans while the scheduled tasks of the discarded instances keep running. Returning
+   * the proxy here would not help, because the scheduler and message listeners would then get the
+   * bare bean.
    */
   @Override
   public Object getEarlyBeanReference(Object bean, String name) {
@@ -121,7 +122,8 @@ public final class LeaderOnlyProcessor extends AbstractBeanFactoryAwareAdvisingP
       return super.postProcessAfterInitialization(bean, name);
     }
     if (original == null) {
-      requireGuardable(name, type); // Spring skips the previous step for a FactoryBean's product.
+      // Spring skips postProcessBeforeInitialization for a FactoryBean's product.
+      requireGuardable(name, type);
     }
     Object proxy = proxy(bean, name, type);
     if (!(proxy instanceof Advised advised) || !LeaderOnlyInterceptor.isGuarded(proxy)) {
@@ -233,7 +235,7 @@ public final class LeaderOnlyProcessor extends AbstractBeanFactoryAwareAdvisingP
     return found;
   }
 
-  /* Child contexts pass their events to this one. */
+  /* Checks the child contexts, whose events Spring also passes to this context. */
   @Override
   public void onApplicationEvent(ContextRefreshedEvent event) {
     if (event.getApplicationContext().getAutowireCapableBeanFactory()
@@ -242,7 +244,10 @@ public final class LeaderOnlyProcessor extends AbstractBeanFactoryAwareAdvisingP
     }
   }
 
-  /* A post-processor sees only the beans of its own context. */
+  /**
+   * Fails if a context without the starter has unguarded {@link LeaderOnly} beans. A post-processor
+   * sees only the beans of its own context.
+   */
   private static void requireStarterIn(ConfigurableListableBeanFactory factory) {
     if (factory.getBeanNamesForType(LeaderOnlyProcessor.class, false, false).length > 0) {
       return;

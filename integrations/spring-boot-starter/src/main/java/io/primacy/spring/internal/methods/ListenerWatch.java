@@ -11,8 +11,10 @@ import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Ends the deadlock between an event's listener and the calls that wait for it. Java does not tell
- * whom a thread is waiting for, so this is a guess, and is always logged.
+ * Breaks a deadlock between a {@code LeadershipEvent} listener and the calls that wait at the
+ * {@link Gate} for it to return. If the listener's thread stays blocked, it may be waiting for one
+ * of those calls, so they are let through. Java does not reveal what a thread is waiting for, so
+ * this is a heuristic, and is always logged.
  */
 final class ListenerWatch {
 
@@ -37,12 +39,15 @@ final class ListenerWatch {
     this.limit = limit;
   }
 
-  /** Once this is true, it stays so for the rest of the event. */
+  /**
+   * Returns whether calls from a source may run without waiting. Once this is true, it stays so for
+   * the rest of the event.
+   */
   boolean letsPass(Source source) {
     return passing.contains(source);
   }
 
-  /** Looks at the listener, on behalf of the call that is waiting on this thread. */
+  /** Checks whether the listener is stuck, on behalf of the call that is waiting on this thread. */
   void check(Object name, Source source) {
     Duration elapsed = Duration.ofNanos(System.nanoTime() - begun);
     if (isStuck(source, listener.getState(), LockSupport.getBlocker(listener), elapsed)
@@ -60,7 +65,11 @@ final class ListenerWatch {
     }
   }
 
-  /* A thread that computes or reads from a socket is RUNNABLE. One that sleeps may be polling. */
+  /**
+   * Returns whether the listener seems to be waiting for a call from the source. A {@code RUNNABLE}
+   * thread is computing or reading from a socket, so it is not. A sleeping thread may be polling
+   * for the call's result, but that is unlikely, so it gets more time.
+   */
   synchronized boolean isStuck(
       Source source, Thread.State state, @Nullable Object blocker, Duration elapsed) {
     Object seen = Objects.requireNonNullElse(blocker, state);

@@ -35,7 +35,10 @@ final class ManagedListener {
   private volatile Future<?> stopped = CompletableFuture.completedFuture(null);
   private volatile boolean connecting;
 
-  /* Without auto-startup, a container continues as the application left it. */
+  /*
+   * A container without auto-startup is restarted only if it was running when Primacy stopped it,
+   * and had not been started by a listener of Granted.
+   */
   private volatile boolean resumes;
   private volatile boolean startedWithGranted;
 
@@ -54,7 +57,10 @@ final class ManagedListener {
     return methods.contains(method);
   }
 
-  /** Keeps trying for as long as this instance leads. The result is that of the first attempt. */
+  /**
+   * Starts the container, and retries for as long as this instance leads. The result is that of the
+   * first attempt.
+   */
   synchronized Future<?> start() {
     attempt = thread.submit(this::startIfWanted);
     return attempt;
@@ -125,7 +131,10 @@ final class ManagedListener {
     }
   }
 
-  /** Whether it may still have a message. One that is waiting for its broker has none. */
+  /**
+   * Returns whether the stopped container may still be processing a message. A container that is
+   * still connecting to its broker has no message.
+   */
   boolean isStopping() {
     return !stopped.isDone() && !connecting;
   }

@@ -107,8 +107,8 @@ final class ProxyLimits {
   }
 
   /**
-   * Whether a subclass can override a method. For the JVM, the same package also means the same
-   * class loader.
+   * Returns whether a subclass can override a method. For the JVM, the same package also means the
+   * same class loader.
    */
   static boolean isVisible(Method method, Class<?> subclass) {
     Class<?> owner = method.getDeclaringClass();
@@ -117,7 +117,7 @@ final class ProxyLimits {
             && owner.getClassLoader() == subclass.getClassLoader());
   }
 
-  /** The message for a method that is not {@linkplain #isVisible visible}. */
+  /** Returns the message for a method that is not {@linkplain #isVisible visible}. */
   static String invisible(Method method, Class<?> bean) {
     return "@LeaderOnly has no effect on "
         + method

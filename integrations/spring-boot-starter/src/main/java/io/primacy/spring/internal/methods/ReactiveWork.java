@@ -22,14 +22,14 @@ final class ReactiveWork {
   private ReactiveWork() {}
 
   /**
-   * Whether a method may declare this return type. The guarded publisher cannot be of any other
-   * subtype.
+   * Returns whether a method may declare this return type. Other subtypes of {@code Publisher} are
+   * unsupported, because the result is replaced with a plain {@code Mono} or {@code Flux}.
    */
   static boolean supports(Class<?> type) {
     return type == Mono.class || type == Flux.class || type == Publisher.class;
   }
 
-  /** Whether a result is a publisher that {@link #guarded} can stand in for. */
+  /** Returns whether a result is a publisher that {@link #guarded} can stand in for. */
   static boolean canReplace(Object result, Method method) {
     Class<?> type = method.getReturnType();
     return supports(type)
@@ -58,7 +58,10 @@ final class ReactiveWork {
     return method.getReturnType() == Mono.class ? guarded.singleOrEmpty() : guarded;
   }
 
-  /* Subscribing counts as a running method, because the work may block the subscribing thread. */
+  /*
+   * Subscribes to work on the leader, and to standby otherwise. Subscribing counts as a running
+   * method, because the work may block the subscribing thread.
+   */
   private static Flux<Object> onLeader(
       LeaderMethods methods, Method method, Flux<Object> work, Flux<Object> standby) {
     return Flux.from(
@@ -75,6 +78,10 @@ final class ReactiveWork {
         });
   }
 
+  /**
+   * Ties a subscription to the leadership: a handover waits for it, and it fails with {@link
+   * NotLeadingException} if Primacy cancels it or the leadership ends first.
+   */
   private static Flux<Object> whileHeld(
       LeaderMethods methods, Method method, Flux<Object> work, Leadership leadership) {
     CompletableFuture<Boolean> subscription = new CompletableFuture<>();

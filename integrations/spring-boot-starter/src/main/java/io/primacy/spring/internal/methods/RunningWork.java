@@ -21,16 +21,23 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The calls, futures and job runs of one leadership. Work is <em>early</em> if it began before the
- * drain, or was started by such work. A drain cannot wait for the rest until new calls are held
- * back, because they may never stop coming.
+ * Tracks the calls, futures and job runs of one leadership, so that a handover can wait for them or
+ * interrupt them.
+ *
+ * <p>Work that is admitted during {@link Admission#DRAINING} is <em>late</em>, unless early work
+ * starts it directly. All other work is <em>early</em>. A handover first waits for the early work.
+ * It waits for the late work only once new calls are held back, because they might never stop
+ * coming.
  */
 public final class RunningWork {
 
   /* Applications configure the logging of interrupts under this name. */
   private static final Logger LOG = System.getLogger("io.primacy.spring.LeaderMethods");
 
-  /* Plain futures and listener containers do not reliably report their end. */
+  /*
+   * Waiting uses polling, because plain futures and listener containers do not reliably report
+   * their end.
+   */
   private static final long POLL_MILLIS = 10;
 
   /* The innermost call that a thread runs, in any election. */
@@ -43,7 +50,7 @@ public final class RunningWork {
   private final UnfinishedWork lateFutures;
   private final Map<String, JobCall> jobs = new ConcurrentHashMap<>(); // The latest run of each.
 
-  /* All guarded by this. The gate takes that lock inside its own. */
+  /* All guarded by this. Lock order: first the gate, then this. */
   private final Map<Thread, Call> running = new HashMap<>();
   // Weak, because an executor can discard a task without telling anybody.
   private final Set<Ticket> queued = Collections.newSetFromMap(new WeakHashMap<>());
@@ -65,7 +72,7 @@ public final class RunningWork {
       return leadership;
     }
 
-    /** What this call is to another election, whose method it calls. */
+    /** Returns how another election classifies a nested call that this call makes. */
     Source asSource() {
       return gate.stage().ofNestedCall();
     }
@@ -114,7 +121,7 @@ public final class RunningWork {
       this.early = early;
     }
 
-    /** Has no effect if the call has begun. */
+    /** Stops counting this work as pending. Has no effect if the call has begun. */
     void release() {
       synchronized (RunningWork.this) {
         queued.remove(this);
@@ -138,17 +145,17 @@ public final class RunningWork {
     return gate;
   }
 
-  /** Whether no call will be admitted any more, although work may still be running. */
+  /** Returns whether no call will be admitted any more, although work may still be running. */
   boolean isOver() {
     return gate.stage() == Admission.CLOSED || !leadership.isHeld();
   }
 
-  /** The innermost call that this thread runs, in any election. */
+  /** Returns the innermost call that this thread runs, in any election. */
   static @Nullable Call innermost() {
     return INNERMOST.get();
   }
 
-  /** The call that this thread runs. */
+  /** Returns the call that this thread runs under this leadership, or null. */
   synchronized @Nullable Call current() {
     return running.get(Thread.currentThread());
   }
@@ -182,7 +189,8 @@ public final class RunningWork {
         return addTicket(caller.early);
       }
     }
-    // An interrupted call must not wait for its own end.
+    // An interrupted call counts as OWN, which never waits at the gate. Otherwise the call would
+    // wait for its own end.
     Supplier<Source> actual = caller == null ? source : () -> Source.OWN;
     return gate.admit(name, actual, stage -> addTicket(stage != Admission.DRAINING));
   }
@@ -213,7 +221,10 @@ public final class RunningWork {
     return !running.isEmpty() || !queued.isEmpty();
   }
 
-  /** Checks the condition without the lock, because a future can run application code. */
+  /**
+   * Waits until a condition holds. Checks it without the lock, because a future can run application
+   * code.
+   */
   void await(BooleanSupplier condition) throws InterruptedException {
     while (!condition.getAsBoolean()) {
       synchronized (this) {
@@ -234,7 +245,9 @@ public final class RunningWork {
    * @param again whether to include calls that were already interrupted, and may be cleaning up
    */
   void interrupt(String why, boolean again) {
-    abandonJobs(); // First, so that an exception caused by the interrupt is no failure of the job.
+    // This comes first, so that an exception caused by the interrupt is not recorded as a failure
+    // of the job.
+    abandonJobs();
     List<Runnable> warnings = new ArrayList<>();
     synchronized (this) {
       running.forEach(

@@ -50,7 +50,10 @@ final class SkippedCalls {
     }
   }
 
-  /* If the @Scheduled method on the stack is another one, then that is the caller. */
+  /**
+   * Returns whether a scheduler calls the method, other than through a different {@code @Scheduled}
+   * method, which would then count as the caller.
+   */
   static boolean isCalledByScheduler(Method method) {
     return CallStack.hasScheduler()
         && (!CallStack.hasScheduledMethod() || LeaderOnlyAnnotations.isScheduled(method));

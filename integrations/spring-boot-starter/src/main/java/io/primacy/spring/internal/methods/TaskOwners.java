@@ -29,10 +29,10 @@ import org.springframework.scheduling.annotation.ScheduledAnnotationBeanPostProc
 import org.springframework.scheduling.config.Task;
 
 /**
- * Knows which of Spring's tasks call {@link LeaderOnly} methods. A task does not expose its bean,
- * so this class notes which tasks appear between {@link LeaderOnlyProcessor} and itself. Being an
- * unordered {@link MergedBeanDefinitionPostProcessor}, it runs after the post-processor for
- * {@code @Scheduled}.
+ * Maps Spring's scheduled tasks to their owners, the {@link LeaderOnly} methods that they call. A
+ * task does not expose its bean, so this class notes which tasks appear while a bean passes from
+ * {@link LeaderOnlyProcessor} to this post-processor. Being an unordered {@link
+ * MergedBeanDefinitionPostProcessor}, it runs after the post-processor for {@code @Scheduled}.
  */
 public final class TaskOwners
     implements MergedBeanDefinitionPostProcessor, DestructionAwareBeanPostProcessor {
@@ -94,7 +94,10 @@ public final class TaskOwners
     return bean;
   }
 
-  /* The tasks that Spring knows. Until it starts scheduling, these all come from annotations. */
+  /*
+   * Returns the tasks that Spring knows. Until it starts scheduling, these all come from
+   * annotations.
+   */
   private Set<Runnable> knownTasks() {
     return scheduling()
         .flatMap(processor -> processor.getScheduledTasks().stream())
@@ -141,8 +144,8 @@ public final class TaskOwners
   }
 
   /**
-   * The guarded method that a task calls. Spring schedules a lazy bean's tasks while it is still
-   * creating the bean.
+   * Returns the guarded method that a task calls. Also searches the bean that is being created,
+   * because Spring schedules a lazy bean's tasks before this post-processor runs.
    */
   public Optional<LeaderOnlyMethod> of(Runnable task) {
     Creation creation = CREATION.get();
@@ -188,7 +191,7 @@ public final class TaskOwners
             .isPresent();
   }
 
-  /** The type whose method Spring calls. For a JDK proxy, this is an interface. */
+  /** Returns the type whose method Spring calls. For a JDK proxy, this is an interface. */
   private Optional<Class<?>> declaringType(LeaderOnlyMethod found) {
     try {
       return Optional.of(

@@ -47,7 +47,8 @@ final class UnfinishedWork {
     if (work instanceof CompletableFuture<?> completable) {
       completable.whenComplete((value, failure) -> entries.remove(entry));
     } else {
-      entries.removeIf(each -> each.work.isDone()); // Other futures have no completion callback.
+      // Other futures have no completion callback, so finished entries are purged here.
+      entries.removeIf(each -> each.work.isDone());
     }
   }
 
