@@ -4,15 +4,18 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * Another process was found at the address that this voter advertises.
+ * Records that another process answered at the address that this voter advertises. While the claim
+ * stands, {@link AddressTracker} keeps this voter from joining the others.
  *
- * @param seenAt when it last answered, by the monotonic clock
+ * @param host the advertised IP address
+ * @param seenAt when the other process last answered, in nanoseconds on the monotonic clock
  */
 record AddressClaim(String host, long seenAt) {
 
   /**
-   * Outlasts a restart of that process. It must end, because the address may have passed to this
-   * machine, which often cannot reach itself behind NAT.
+   * How long a claim stands while nobody answers, which is long enough for the other process to
+   * restart. A claim must expire, because the address may have passed to this machine, which often
+   * cannot reach itself behind NAT.
    */
   static final Duration KEPT_FOR = Duration.ofMinutes(5);
 
@@ -23,7 +26,10 @@ record AddressClaim(String host, long seenAt) {
     NOBODY
   }
 
-  /** The claim that stands after a probe of {@code host}; empty if this voter may use it. */
+  /**
+   * Returns the claim that stands after a probe of {@code host}, or empty if this voter may use the
+   * address.
+   */
   static Optional<AddressClaim> after(
       Optional<AddressClaim> before, String host, Answer answer, long now) {
     return switch (answer) {

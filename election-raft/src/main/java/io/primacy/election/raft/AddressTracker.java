@@ -16,8 +16,8 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 
 /**
- * Follows a voter's own name, which can appear or change after the process has started, as a pod's
- * does. Thread-safe.
+ * Tracks the IP address that this voter's host name resolves to. The DNS entry can appear or change
+ * after the process has started, as a Kubernetes pod's does. Thread-safe.
  */
 final class AddressTracker {
 
@@ -34,7 +34,9 @@ final class AddressTracker {
   private volatile Optional<OwnAddress> current = Optional.empty();
 
   /**
-   * @param process what this voter reports as {@link VoterState#process}
+   * Creates a tracker, which has no address until the first {@link #update}.
+   *
+   * @param process the id that this voter reports as {@link VoterState#process}
    */
   AddressTracker(
       Stack stack,
@@ -50,9 +52,11 @@ final class AddressTracker {
   }
 
   /**
-   * Looks up the address, and moves the port for clients there. Can block.
+   * Resolves this voter's address, and rebinds the client port if the address has changed. Can
+   * block.
    *
-   * @throws UnknownHostException if the voter has to wait for its name
+   * @throws UnknownHostException if the voter has to wait until its host name resolves to a usable
+   *     address
    * @throws BackendException if it must not or cannot listen there
    */
   OwnAddress update() throws UnknownHostException {
@@ -75,8 +79,8 @@ final class AddressTracker {
 
   /**
    * Makes sure that no other voter answers at the advertised address. JGroups keeps one connection
-   * for each advertised address, so this voter would cut that one off and could take its place. Can
-   * block.
+   * for each advertised address, so this voter would disconnect the other voter and could take its
+   * place. Can block.
    *
    * @throws UnknownHostException if the voter has to wait for its address
    */
@@ -111,9 +115,9 @@ final class AddressTracker {
   }
 
   /**
-   * Checks in the background whether the voter should leave its address. A voter with a leader
-   * moves only from another machine's address to its own, so a wrong DNS answer cannot stop a
-   * working cluster.
+   * Checks in the background whether the voter should give up its address, and runs {@code leave}
+   * if so. A voter that has a Raft leader moves only from another machine's address to its own, so
+   * a wrong DNS answer cannot stop a working cluster.
    */
   void whenMoved(boolean hasLeader, Runnable leave) {
     Optional<OwnAddress> used = current;
@@ -151,7 +155,10 @@ final class AddressTracker {
     }
   }
 
-  /* A wildcard does not count, because with ip_nonlocal_bind, every address seems to be local. */
+  /*
+   * Listening on the wildcard address does not count, because with ip_nonlocal_bind, every address
+   * seems to be local.
+   */
   private static boolean listensWhereAdvertised(OwnAddress address) {
     return address.listening().equals(address.advertised());
   }

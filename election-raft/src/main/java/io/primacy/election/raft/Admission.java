@@ -36,6 +36,7 @@ final class Admission {
     return admitted;
   }
 
+  /** Remembers a vote that was cast before admission, for {@link #isFounderOf}. */
   void votedIn(long term) {
     if (!admitted && termsVotedIn.add(term) && termsVotedIn.size() > MAX_REMEMBERED_TERMS) {
       termsVotedIn.pollFirst();
@@ -43,8 +44,8 @@ final class Admission {
   }
 
   /**
-   * Whether this voter, not yet admitted, voted in the term that founded the cluster. Only that
-   * exact term counts, because new clusters begin at random terms.
+   * Returns whether this voter, not yet admitted, voted in the term in which the cluster wrote its
+   * first entry. Only that exact term counts, because new clusters begin at random terms.
    */
   boolean isFounderOf(ClusterId cluster) {
     return !admitted && cluster.isOfFounding() && termsVotedIn.contains(cluster.term());
@@ -65,11 +66,12 @@ final class Admission {
   }
 
   private synchronized void store() throws IOException {
+    // Only the existence of the file matters. Its content is never read.
     byte[] text = "has had everything there was\n".getBytes(StandardCharsets.UTF_8);
     DataDirectory.replace(log, FILE, text);
   }
 
-  /** Whether {@link #admit} is waiting for the disk. */
+  /** Returns whether {@link #admit} is waiting for the disk. */
   boolean isBeingStored() {
     return storing;
   }

@@ -33,9 +33,9 @@ record ClientEndpoint(String host, int port) {
   /**
    * Opens a connection.
    *
-   * @throws ConnectException if the connection is refused, or the socket has connected to itself.
-   *     That happens when no process listens on the port and the kernel chooses the same port as
-   *     the local one. The voter would then be unable to bind its port.
+   * @throws ConnectException if the connection is refused, or the socket has connected to itself. A
+   *     socket connects to itself when no process listens on the port and the kernel chooses the
+   *     same port as the local one. The voter would then be unable to bind its port.
    */
   Socket connect(int timeoutMillis) throws IOException {
     Socket socket = new Socket();

@@ -39,10 +39,10 @@ final class ClientListener implements AutoCloseable {
 
   private static final Logger LOG = System.getLogger(ClientListener.class.getName());
 
-  /** Each client uses two threads. */
+  /** The maximum number of connected clients, each of which uses two threads. */
   private static final int MAX_CLIENTS = 1000;
 
-  /** For unanswered requests and unsent answers. */
+  /** The memory budget in bytes for all clients' pending requests and unsent responses. */
   private static final long MAX_MEMORY =
       Math.min(32 * 1024 * 1024, Runtime.getRuntime().maxMemory() / 8);
 
@@ -84,7 +84,7 @@ final class ClientListener implements AutoCloseable {
       RaftThreads.daemon("raft-clients", () -> guard.checkAll(socket, socket::accept, this::greet))
           .start();
     } catch (OutOfMemoryError noThread) {
-      Util.close(socket); // The voter tries again.
+      Util.close(socket); // Frees the port for the voter's next attempt.
       throw noThread;
     }
     Util.close(listening);
@@ -122,6 +122,7 @@ final class ClientListener implements AutoCloseable {
     connections.forEach(ClientConnection::close);
   }
 
+  /** Performs the handshake with a new client, and returns the task that serves it. */
   private Runnable greet(Socket socket, Socket connection) throws IOException {
     ClientConnection client = begin(socket, connection);
     connections.add(client);
@@ -147,7 +148,10 @@ final class ClientListener implements AutoCloseable {
     };
   }
 
-  /* This fails if the certificate names no role or the connection has ended. */
+  /*
+   * Counts a new client and creates its connection. Throws if there are too many clients, the
+   * certificate names no role, or the connection has ended.
+   */
   private ClientConnection begin(Socket socket, Socket connection) throws IOException {
     Share share = join(socket.getInetAddress());
     try {
@@ -247,8 +251,9 @@ final class ClientListener implements AutoCloseable {
    */
   static final class AuditLog {
 
-    private static final Logger AUDIT = System.getLogger("primacy.audit"); // Shown by default.
-    private static final int MAX_CHANGES = 100; // In one minute.
+    // The default logging configuration shows this logger's messages.
+    private static final Logger AUDIT = System.getLogger("primacy.audit");
+    private static final int MAX_CHANGES = 100;
     private static final long MINUTE = TimeUnit.MINUTES.toNanos(1);
 
     private final String client;
@@ -262,7 +267,10 @@ final class ClientListener implements AutoCloseable {
       this.since = nanoTime.getAsLong();
     }
 
-    /* A client must not be able to hide other changes from the log by calling them renewals. */
+    /*
+     * Returns whether a write really looks like a renewal. A client must not be able to hide other
+     * changes from the log by calling them renewals.
+     */
     private static boolean leavesSessionOpen(String path, byte[] value) {
       return path.contains("/" + RecordKinds.SESSIONS + "/")
           && !new String(value, StandardCharsets.UTF_8).contains(" state=closed");
@@ -306,7 +314,8 @@ final class ClientListener implements AutoCloseable {
     /** The maximum number of unanswered calls per client. */
     private static final int MAX_CALLS = 2 * RemoteStore.MAX_CALLS;
 
-    private static final int MEMORY_PER_CALL = 512; // In addition to its frame.
+    /** The bytes that each call or watch is charged in addition to its path and value. */
+    private static final int MEMORY_PER_CALL = 512;
 
     private final ClientService voter;
     private final Socket connection;
@@ -322,7 +331,9 @@ final class ClientListener implements AutoCloseable {
     private long nextCallNumber; // Used by one thread only.
 
     /**
-     * @param socket the connection
+     * Wraps an accepted socket.
+     *
+     * @param socket the socket to read and write, with TLS if that is configured
      * @param connection the underlying plain socket; the same as {@code socket} without TLS
      * @param memory this client's memory budget, released when the connection closes
      * @param writeRefused receives the reason for each refused write
@@ -352,7 +363,7 @@ final class ClientListener implements AutoCloseable {
     /**
      * Waits for the first frame of the client.
      *
-     * @throws IOException if it is not a client of this cluster
+     * @throws IOException if the peer is not a client of this cluster
      */
     void handshake(String cluster) throws IOException {
       wire.start();

@@ -6,19 +6,25 @@ import io.primacy.election.spi.Registration;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
-/** What a voter does for the clients that connect to it. */
+/**
+ * The operations that a voter offers to remote clients, which reach it through {@link
+ * ClientListener}. A voter is <em>open</em> while it serves reads.
+ */
 interface ClientService {
 
-  /** Reads a record after the replica has reached a version. */
+  /**
+   * Reads a record once the {@linkplain #counter highest version} in this voter's replica has
+   * reached {@code floor}.
+   */
   CompletableFuture<ReplicatedRecords.Reading> read(String path, long floor);
 
   /** Writes a record. Under load, client writes are refused sooner than this process's own. */
   CompletableFuture<WriteResult> writeForClient(Command write);
 
-  /** What to tell a client, given whether reads are answered. */
+  /** Returns the state to report to a client, given whether this voter is open. */
   VoterState stateForClients(boolean open);
 
-  /** The highest version in the replica. */
+  /** Returns the highest version of any record in this voter's replica. */
   long counter();
 
   /**
@@ -27,9 +33,9 @@ interface ClientService {
    */
   Registration whenOpen(Consumer<Boolean> listener);
 
-  /** Whether reads are answered. */
+  /** Returns whether this voter serves reads. */
   boolean isOpen();
 
-  /** Registers a hint, which must not block. */
+  /** Calls {@code hint} whenever the record may have changed. The hint must not block. */
   Registration watch(String path, Hint hint);
 }

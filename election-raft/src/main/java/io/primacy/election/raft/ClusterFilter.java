@@ -25,7 +25,7 @@ final class ClusterFilter extends Protocol {
   private final ForeignVoters foreign;
   private final short electionId;
 
-  /** By voter, the process of an earlier release whose term fits this cluster. */
+  /** The processes that send no {@link LogOrigin} but have passed the term check, by voter name. */
   private final Map<String, Address> checked = new ConcurrentHashMap<>();
 
   ClusterFilter(Supplier<LogOrigin> own, ForeignVoters foreign, short electionId) {
@@ -75,9 +75,10 @@ final class ClusterFilter extends Protocol {
   }
 
   /*
-   * An earlier release sends no origin, but must be able to join after a rollback. If this cluster
-   * began at a random term, a voter that has counted its terms from 1 is from another one. It would
-   * adopt our term as soon as it joined, so only discovery passes until it has reported its own.
+   * Decides on a message from an earlier release, which sends no origin but must be able to join
+   * after a rollback. If this cluster began at a random term, a sender that has counted its terms
+   * from 1 belongs to another cluster. The sender would adopt this cluster's term as soon as it
+   * joined, so only its discovery messages pass until it has reported its own term.
    */
   private boolean passesByTerm(Message message, LogOrigin here) {
     Address sender = message.getSrc();
@@ -102,7 +103,10 @@ final class ClusterFilter extends Protocol {
     return fits;
   }
 
-  /* All releases answer a message about an earlier term with their current term. */
+  /*
+   * Sends a message with term -1, because all releases answer a message about an earlier term with
+   * their current term.
+   */
   private void askForTerm(Address voter) {
     if (getTransport().getPhysicalAddressFromCache(voter) != null) {
       down(

@@ -12,18 +12,21 @@ import org.jgroups.protocols.raft.LogEntry;
  * <p>A leader whose log has no id appends one before anything else. The entry is an ordinary write,
  * so earlier releases replicate it and keep it in their snapshots without knowing what it means.
  *
- * @param number chosen at random
- * @param index of the log entry that contains the id
- * @param term of that entry
+ * @param number the id itself, chosen at random
+ * @param index the index of the log entry that contains the id
+ * @param term the term of that entry
  */
 record ClusterId(long number, long index, long term) {
 
-  /** Not a valid path, so no client can write it and no namespace contains it. */
+  /**
+   * The path under which the id is stored. It is not a valid record path, so no client can write it
+   * and no namespace contains it.
+   */
   static final String PATH = "cluster id";
 
   static final int BYTES = 3 * Long.BYTES;
 
-  /** Earlier releases count terms from 1, and never get this far. */
+  /** The lower bound of random terms. Earlier releases count terms from 1, and never reach it. */
   private static final long LOWEST_RANDOM_TERM = 1L << 32;
 
   private static final long HIGHEST_RANDOM_TERM = 1L << 62;
@@ -34,20 +37,23 @@ record ClusterId(long number, long index, long term) {
   }
 
   /**
-   * The first term of a new cluster. Raft considers entries with the same index and term equal. If
-   * all clusters began at term 1, the uncommitted entries of an interrupted founding would pass for
-   * those of the next one, instead of being replaced.
+   * Returns the first term for a new cluster. Raft considers entries with the same index and term
+   * equal. If all clusters began at term 1, the uncommitted entries of an interrupted attempt to
+   * found a cluster would pass for those of the next attempt, instead of being replaced.
    */
   static long randomTerm() {
     return RANDOM.nextLong(LOWEST_RANDOM_TERM, HIGHEST_RANDOM_TERM);
   }
 
-  /** Whether a term was counted from a {@link #randomTerm}. */
+  /** Returns whether a term was counted from a {@link #randomTerm}. */
   static boolean isRandom(long term) {
     return term >= LOWEST_RANDOM_TERM;
   }
 
-  /** The id that a log entry writes, if any. A log holds only formats that are known here. */
+  /**
+   * Returns the id that a log entry writes, if any. The entry's format needs no check, because a
+   * log holds only formats that this release reads.
+   */
   static Optional<ClusterId> in(LogEntry entry) {
     try {
       Command command = Command.decode(entry.command(), entry.offset(), entry.length());
@@ -73,7 +79,7 @@ record ClusterId(long number, long index, long term) {
     return Command.write(new RequestId(number, 1), PATH, 0, encode());
   }
 
-  /** Whether the log began with this id, rather than gaining it in an upgrade. */
+  /** Returns whether the log began with this id, rather than gaining it in an upgrade. */
   boolean isOfFounding() {
     return index == 1;
   }

@@ -40,7 +40,7 @@ record Command(Kind kind, RequestId id, String author, String path, long expecte
     }
   }
 
-  /** Whether a path consists of a valid namespace, kind and name. */
+  /** Returns whether a path consists of a valid namespace, kind and name. */
   static boolean isPath(String path) {
     String[] parts = path.split("/", -1);
     return parts.length == 3 && Arrays.stream(parts).allMatch(Names::isValid);
@@ -58,9 +58,11 @@ record Command(Kind kind, RequestId id, String author, String path, long expecte
     return new Command(kind, id, writer, path, expected, value);
   }
 
-  /** The number of encoded bytes. */
+  /** Returns the number of encoded bytes. */
   int length() {
     int texts = bytes(author).length + bytes(path).length + 2 * Short.BYTES;
+    // The format and the kind take a byte each; the request id and the expected version, three
+    // longs.
     return 2 + 3 * Long.BYTES + texts + value.length + CHECKSUM;
   }
 
@@ -68,7 +70,7 @@ record Command(Kind kind, RequestId id, String author, String path, long expecte
     return text.getBytes(StandardCharsets.UTF_8);
   }
 
-  /** Encodes it in a format of at least {@link Formats#UNANNOUNCED}. */
+  /** Encodes this command in a format of at least {@link Formats#UNANNOUNCED}. */
   byte[] encode(int format) {
     byte[] writer = bytes(author);
     byte[] place = bytes(path);
@@ -81,18 +83,20 @@ record Command(Kind kind, RequestId id, String author, String path, long expecte
     return out.array();
   }
 
-  /** A command's format, even if this release does not know it; 1 if the bytes are damaged. */
+  /**
+   * Returns a command's format, even if this release does not know it; 1 if the bytes are damaged.
+   */
   static int format(byte[] bytes, int offset, int length) {
     return isWhole(bytes, offset, length) ? bytes[offset] : 1;
   }
 
-  /** The format of a log entry's command; 1 if it has none. */
+  /** Returns the format of a log entry's command; 1 if it has none. */
   static int format(LogEntry entry) {
     return entry.internal() ? 1 : format(entry.command(), entry.offset(), entry.length());
   }
 
   /**
-   * Reads what {@link #encode} wrote, in a format that is known here.
+   * Reads what {@link #encode} wrote, in a format that this release knows.
    *
    * @throws IllegalArgumentException if the bytes are damaged
    */
@@ -127,7 +131,7 @@ record Command(Kind kind, RequestId id, String author, String path, long expecte
     return new String(bytes, StandardCharsets.UTF_8);
   }
 
-  /** Whether the checksum matches. */
+  /** Returns whether the checksum matches. */
   static boolean isWhole(byte[] bytes, int offset, int length) {
     return length > CHECKSUM
         && ByteBuffer.wrap(bytes, offset, length).getInt(offset + length - CHECKSUM)
@@ -155,7 +159,7 @@ record Command(Kind kind, RequestId id, String author, String path, long expecte
    * @param path the path of the record; empty for a barrier
    * @param version the new version; 0 if nothing was written
    * @param current the existing record, if its version was not the expected one
-   * @param counter the highest version at that time
+   * @param counter the highest version of any record when the command was applied
    */
   record WriteResult(
       RequestId id, String path, long version, Optional<StoredRecord> current, long counter) {

@@ -26,9 +26,10 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Limits what an unauthenticated connection can cost. Each connection is checked on its own thread
- * and with a timeout, so a slow one does not delay others. Concurrent checks are limited per
- * address, and there is also a total limit from which members' addresses are exempt.
+ * Limits what an unauthenticated connection can cost. To check a connection means to run its TLS
+ * handshake and its {@link Greeting}. Each connection is checked on its own thread and with a
+ * timeout, so a slow one does not delay others. Concurrent checks are limited per address, and
+ * there is also a total limit from which members' addresses are exempt.
  */
 final class ConnectionGuard {
 
@@ -43,7 +44,7 @@ final class ConnectionGuard {
   private final EventLoop loop;
   private final Map<String, List<InetAddress>> members = new ConcurrentHashMap<>(); // By host.
   private final Map<InetAddress, Integer> checks = new HashMap<>(); // Guarded by this.
-  private final Set<Socket> sockets = ConcurrentHashMap.newKeySet(); // Being checked.
+  private final Set<Socket> sockets = ConcurrentHashMap.newKeySet();
   private final CountDownLatch closed = new CountDownLatch(1);
   private final RefusalLog refusals = new RefusalLog();
 
@@ -53,7 +54,7 @@ final class ConnectionGuard {
     Socket accept() throws IOException;
   }
 
-  /** Identifies the other side. */
+  /** The protocol's own handshake, which identifies the peer. */
   @FunctionalInterface
   interface Greeting {
 
@@ -61,17 +62,19 @@ final class ConnectionGuard {
      * Runs on the connection's thread, after the TLS handshake. The connection is closed when the
      * timeout expires.
      *
-     * @param socket the connection
+     * @param socket the socket to read and write, with TLS if that is configured
      * @param connection the underlying plain socket; the same as {@code socket} without TLS
-     * @return runs next on that thread, without a time limit
+     * @return the task that runs next on that thread, without a time limit
      * @throws IOException with the reason if the other side is refused
      */
     Runnable greet(Socket socket, Socket connection) throws IOException;
   }
 
   /**
-   * @param tls required for each connection if present
-   * @param limit for the TLS handshake and the greeting together
+   * Creates a guard, and resolves the members' host names.
+   *
+   * @param tls if present, the TLS configuration that each connection must use
+   * @param limit the timeout for the TLS handshake and the greeting together
    * @param loop closes a socket when its timeout expires
    */
   ConnectionGuard(
@@ -84,10 +87,10 @@ final class ConnectionGuard {
   }
 
   /**
-   * Checks all connections until the socket is closed.
+   * Accepts and checks connections until the server socket is closed.
    *
    * @param source accepts a connection of {@code listening}
-   * @return the exception with which it ended
+   * @return the exception that ended the loop
    */
   IOException checkAll(ServerSocket listening, Source source, Greeting greeting) {
     while (true) {
@@ -146,8 +149,8 @@ final class ConnectionGuard {
   }
 
   /**
-   * Whether an address belongs to a member or to this machine. Can look up host names, because
-   * members can get new addresses.
+   * Returns whether an address belongs to a member or to this machine. Can look up host names,
+   * because members can get new addresses.
    */
   boolean isMember(InetAddress address) {
     if (isKnown(address) || isOfThisMachine(address)) {
@@ -172,9 +175,9 @@ final class ConnectionGuard {
       next = greeting.greet(tls.isPresent() ? tls.get().accept(socket) : socket, socket);
     } catch (IOException | RuntimeException e) {
       if (e instanceof EOFException || e.getCause() instanceof EOFException) {
-        close(socket); // Just a port probe, such as voters make; not worth logging.
+        close(socket); // Voters probe each other's ports, which is not worth logging.
       } else if (closed.getCount() == 0) {
-        close(socket); // This voter has cut the greeting short itself, because it closes.
+        close(socket); // This voter is shutting down, and aborted the greeting itself.
       } else {
         refuse(socket, e);
       }
@@ -216,7 +219,10 @@ final class ConnectionGuard {
     refusals.report(refusal, socket.getInetAddress(), socket.getLocalPort(), reason);
   }
 
-  /* Forgets a member's former address, which may belong to anybody now. */
+  /*
+   * Resolves the members' host names. A new address replaces the former one, which may have passed
+   * to another machine.
+   */
   private void findMembers() {
     for (String host : hosts) {
       try {

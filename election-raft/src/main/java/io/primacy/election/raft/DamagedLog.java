@@ -3,7 +3,7 @@ package io.primacy.election.raft;
 import io.primacy.election.spi.BackendException;
 import java.nio.file.Path;
 
-/** The error for a log, a snapshot or metadata that cannot be read. */
+/** Creates the exception for a voter's log, a snapshot or metadata that cannot be read. */
 final class DamagedLog {
 
   private DamagedLog() {}

@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class Formats {
 
-  /** The newest format that this version reads. */
+  /** The newest format that this release reads. */
   static final int NEWEST = 2;
 
   /**
@@ -39,8 +39,8 @@ final class Formats {
   private Formats() {}
 
   /**
-   * The format of the next command: the newest one that all voters have announced. A voter that is
-   * not connected could come back with an earlier release, so no format newer than {@link
+   * Returns the format of the next command: the newest one that all voters have announced. A voter
+   * that is not connected could come back with an earlier release, so no format newer than {@link
    * #UNANNOUNCED} is adopted while it is away. A format that is in use stays in use, because each
    * voter must read it anyway.
    *
@@ -57,12 +57,12 @@ final class Formats {
     return Math.max(inUse, common);
   }
 
-  /** The address part that announces a format. */
+  /** Returns a random JGroups address that announces the given format. */
   static Address announcement(int newest) {
     return ExtendedUUID.randomUUID().put(ANNOUNCEMENT, new byte[] {(byte) newest});
   }
 
-  /** The formats that voters announce, by name. */
+  /** Returns the formats that voters announce, by name. */
   static Map<String, Integer> announced(List<Address> voters) {
     return voters.stream()
         .collect(Collectors.toMap(Utils::extractRaftId, Formats::announced, Math::min));
@@ -78,9 +78,9 @@ final class Formats {
   }
 
   /**
-   * Whether a voter may receive the log. One that announces nothing would skip commands in a newer
-   * format but still acknowledge them. A voter that does announce a format stops at such a command,
-   * which is safe.
+   * Returns whether a voter may receive the log. A voter that announces nothing would skip commands
+   * in a newer format but still acknowledge them. A voter that does announce a format stops at such
+   * a command, which is safe.
    *
    * @param inUse the newest format of all applied commands
    */
@@ -92,7 +92,7 @@ final class Formats {
     return format >= 1 && format <= newest;
   }
 
-  /** The error message for an unknown format, with the remedy. */
+  /** Returns the error message for an unknown format, with the remedy. */
   static String unknown(String what, int format) {
     return what
         + " has format "

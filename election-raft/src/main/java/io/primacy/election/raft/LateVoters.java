@@ -17,9 +17,12 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
 
 /**
- * The voters that may have missed the founding of the cluster. Such a voter looks like one that has
- * lost its log, so it gets its {@link Admission} only while a majority of other voters runs. A
- * founder that closed before then would leave the rest without a leader. Thread-safe.
+ * Delays the shutdown of a voter that founded the cluster until the voters that started late have
+ * caught up. Thread-safe.
+ *
+ * <p>A voter that missed the founding looks like one that has lost its log, so it gets its {@link
+ * Admission} only while enough other voters are running to form a majority. If a founder closed
+ * before then, the remaining voters could not elect a Raft leader.
  */
 final class LateVoters {
 
@@ -31,13 +34,16 @@ final class LateVoters {
 
   LateVoters(VoterAddress self, List<VoterAddress> possiblyLate, Duration callTimeout) {
     this.self = self;
-    // A backend must close within the call timeout, and leaving the group needs the rest of it.
+    // A backend must close within the call timeout, and leaving the group needs the last quarter.
     this.limit = callTimeout.multipliedBy(3).dividedBy(4);
     unconfirmed.addAll(possiblyLate);
     unconfirmed.remove(self);
   }
 
-  /** A voter that has once been up to date never delays closing, even if it is silent by then. */
+  /**
+   * Stops tracking a voter once it is seen up to date. That voter then never delays the shutdown,
+   * even if it stops responding.
+   */
   void observed(VoterStatus status) {
     if (status.state() == VoterStatus.State.UP_TO_DATE) {
       unconfirmed.removeIf(voter -> voter.id().equals(status.name()));
@@ -45,9 +51,9 @@ final class LateVoters {
   }
 
   /**
-   * Blocks until the running ones are admitted, or until the limit.
+   * Blocks until all late voters that are running have been admitted, or until the timeout.
    *
-   * @param admission see {@link VoterProbe#awaitAdmission}
+   * @param admission starts the wait for one voter; see {@link VoterProbe#awaitAdmission}
    */
   void await(Function<VoterAddress, CompletableFuture<Boolean>> admission) {
     Map<String, CompletableFuture<Boolean>> waits = new TreeMap<>();

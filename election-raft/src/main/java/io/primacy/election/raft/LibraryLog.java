@@ -19,8 +19,8 @@ final class LibraryLog implements Log {
   }
 
   /**
-   * Must be called before JGroups is used. Does nothing if the application has set another log
-   * factory.
+   * Installs this class as the log of JGroups. Must be called before JGroups is used. Does nothing
+   * if the application has set another log factory.
    */
   static synchronized void install() {
     if (LogFactory.getCustomLogFactory() == null) {

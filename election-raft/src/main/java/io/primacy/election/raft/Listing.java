@@ -15,8 +15,9 @@ import java.util.regex.Pattern;
 
 /**
  * Lists the paths of all records, page by page. A page is read like a record, so the protocol needs
- * no new message: a voter of an earlier release answers that there is no such record. Records are
- * never deleted and keep their order, so a page can begin at a position.
+ * no new message: a voter of an earlier release simply answers that there is no such record.
+ * Records are never deleted and keep their order, so a page is identified by the position of its
+ * first path.
  */
 final class Listing {
 
@@ -25,7 +26,7 @@ final class Listing {
 
   private Listing() {}
 
-  /** The path of the page that starts at this position. */
+  /** Returns the path of the page that starts at this position. */
   static String place(int position) {
     return PLACE + position;
   }
@@ -34,7 +35,10 @@ final class Listing {
     return path.startsWith(PLACE) && PAGE.matcher(path).matches();
   }
 
-  /** As many paths as fit into a record, one per line. The page after the last path is empty. */
+  /**
+   * Returns a page with as many paths as fit into a record, one per line. The page after the last
+   * path is empty.
+   */
   static StoredRecord page(String place, Collection<String> paths) {
     int position = Integer.parseInt(place.substring(PLACE.length()));
     ByteArrayOutputStream page = new ByteArrayOutputStream();
@@ -49,7 +53,8 @@ final class Listing {
   }
 
   /**
-   * Reads all pages. Empty if a voter cannot list.
+   * Reads pages until the last one, or until more than {@code limit} paths are found. Completes
+   * with empty if the voter's release cannot list records.
    *
    * @param read reads one page within a time limit
    */
@@ -74,7 +79,8 @@ final class Listing {
               if (!paths.isEmpty() && found.size() <= limit) {
                 return from(found, read, limit);
               }
-              // Removed only here, because its position counts on voters of all releases.
+              // The cluster id is not a real record. It is removed only after the last page,
+              // because voters of all releases count it in their positions.
               found.remove(ClusterId.PATH);
               return CompletableFuture.completedFuture(Optional.of(Set.copyOf(found)));
             });

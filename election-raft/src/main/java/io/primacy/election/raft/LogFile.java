@@ -14,11 +14,12 @@ import java.nio.file.StandardOpenOption;
 import org.jgroups.protocols.raft.LogEntry;
 
 /**
- * The format of the entries on disk, which is the library's, and the recovery of a log before it is
- * opened.
+ * Encodes and decodes log entries in the file format of JGroups-raft, and checks and recovers a log
+ * before {@link DurableLog} opens it.
  *
- * <p>An entry in {@code entries.raft}: magic 1, length, term, index, internal, length of the
- * command, command.
+ * <p>An entry in {@code entries.raft} consists of the magic byte 1, its total length (int), its
+ * term (long), its index (long), the "internal" flag (byte), the length of the command (int), and
+ * the command.
  */
 final class LogFile {
 
@@ -50,8 +51,8 @@ final class LogFile {
    * entry was never acknowledged, because entries are acknowledged only after they are written.
    *
    * @param newest the newest {@linkplain Formats format} that this voter reads
-   * @throws BackendException if it is damaged in another way, or a later version has written a part
-   *     of it; nothing is changed in that case
+   * @throws BackendException if the log is damaged in another way, or a newer release has written a
+   *     part of it; nothing is changed in that case
    */
   static void recover(Path directory, int newest) {
     Path entries = directory.resolve(ENTRIES);
@@ -91,7 +92,7 @@ final class LogFile {
     return new LogEntry(term, command).internal(internal);
   }
 
-  /** Whether an entry begins at a position, in a log that was checked. */
+  /** Returns whether an entry begins at a position, in a log that was checked. */
   static boolean beginsAt(ByteBuffer log, int at) {
     return log.limit() - at >= HEADER && log.get(at) == 1;
   }
@@ -155,7 +156,8 @@ final class LogFile {
   }
 
   /*
-   * Applies to uncommitted entries too, because this voter may have acknowledged them.
+   * Rejects an entry in an unknown format. This applies to uncommitted entries too, because this
+   * voter may have acknowledged them.
    */
   private void requireKnown(LogEntry entry) {
     int format = Command.format(entry);
@@ -166,8 +168,9 @@ final class LogFile {
   }
 
   /*
-   * The checksum covers only the command. But terms never fall within a log, a voter stores a term
-   * before any entry of it, and the members never change, which is what internal entries are for.
+   * Checks the header for damage, because the checksum covers only the command. Terms never
+   * decrease within a log, and never exceed the stored term, which a voter writes first. Internal
+   * entries cannot occur, because they change the membership, which is fixed.
    */
   private void requirePossible(LogEntry entry) {
     if (entry.term() < lastTerm || (metadata.hasChecksum() && entry.term() > metadata.term())) {
@@ -177,7 +180,9 @@ final class LogFile {
     if (entry.internal()) {
       throw DamagedLog.exception(directory, "entry " + lastIndex + " has an impossible type");
     }
-    if (entry.length() > 0) { // After a crash, the term of a snapshot's placeholder is an estimate.
+    // An empty entry is a snapshot's placeholder. Its term is ignored, because after a crash it is
+    // only an estimate.
+    if (entry.length() > 0) {
       lastTerm = entry.term();
     }
   }
@@ -208,8 +213,9 @@ final class LogFile {
   }
 
   /*
-   * An entry is written over zeros. So an interrupted write leaves a short file, zeros up to the
-   * end, or a sector of zeros. Any other entry may have been acknowledged before it was damaged.
+   * Returns whether an unreadable entry is a torn write. Entries overwrite preallocated zeros, so
+   * an interrupted write leaves a short file, zeros up to the end, or a sector of zeros. Any other
+   * unreadable entry may have been acknowledged before it was damaged.
    */
   private boolean isTornAt(int at) {
     if (bytes.limit() - at <= HEADER) {
@@ -217,7 +223,9 @@ final class LogFile {
     }
     int length = bytes.getInt(at + HEADER - Integer.BYTES);
     boolean hasLength = length > 0 && totalAt(bytes, at) == HEADER + length;
-    long end = (long) at + HEADER + (hasLength ? length : 1); // No command begins with a zero.
+    // If the length is unusable, only the command's first byte is checked, which is never zero in a
+    // complete entry.
+    long end = (long) at + HEADER + (hasLength ? length : 1);
     if (end > bytes.limit() || isZero((int) end - 1, bytes.limit())) {
       return true;
     }

@@ -14,11 +14,14 @@ import org.jgroups.stack.Protocol;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Chooses the coordinator of a merged view. A coordinator excludes the voters that it cannot reach,
- * so when one link is cut, the view settles only under a voter that reaches both ends. The library
- * chooses by address, which lets the two ends take that voter from each other for ever.
+ * Chooses the coordinator when JGroups merges views (membership lists) after a network partition.
  *
- * <p>The coordinator only calls elections. This class has no say in whose log wins them.
+ * <p>A coordinator excludes the voters that it cannot reach. If only the link between voters A and
+ * B is down, the view is therefore stable only if its coordinator is a <em>bridge</em>: a voter
+ * that reaches both. JGroups chooses by address instead, so A and B could keep pulling the bridge
+ * out of each other's view forever.
+ *
+ * <p>The coordinator only starts Raft elections. This class has no influence on who wins them.
  */
 final class MergeOrder extends Protocol {
 
@@ -26,7 +29,10 @@ final class MergeOrder extends Protocol {
 
   private MergeOrder() {}
 
-  /** Sets the policy of {@code membership}. The result belongs below it in the stack. */
+  /**
+   * Installs the merge policy in {@code membership}, and returns a protocol that must be placed
+   * below {@code membership} in the stack.
+   */
   static MergeOrder of(GMS membership) {
     MergeOrder order = new MergeOrder();
     membership.setMembershipChangePolicy(
@@ -39,7 +45,10 @@ final class MergeOrder extends Protocol {
     return order;
   }
 
-  /* The library tells a policy only who takes part, but not from which views they come. */
+  /*
+   * Remembers the views that are being merged, because JGroups passes only their members to the
+   * policy.
+   */
   @Override
   public @Nullable Object up(Event event) {
     if (event.getType() == Event.MERGE) {
@@ -49,8 +58,9 @@ final class MergeOrder extends Protocol {
   }
 
   /**
-   * The members of the merged view, with its coordinator first. Unless a group is known to bridge a
-   * cut, the largest one comes first, and among equals one without the leader of the merge.
+   * Returns the members of the merged view, with its coordinator first. The order prefers a group
+   * that starts with a bridge, then one that has lost no members, then the larger one, and finally
+   * one without the leader of the merge.
    *
    * @param views what some of the voters saw before the merge
    * @param self the leader of the merge
@@ -69,13 +79,19 @@ final class MergeOrder extends Protocol {
         .toList();
   }
 
-  /* Its first member reaches both this voter and a coordinator that this voter does not. */
+  /*
+   * Returns whether the group's first member is a bridge: it reaches both this voter and a
+   * coordinator that this voter cannot reach.
+   */
   private static boolean bridges(
       Collection<Address> group, Map<Address, View> views, List<Address> reached) {
     return viewOf(group, views).filter(view -> !reached.contains(view.getCoord())).isPresent();
   }
 
-  /* The end that has just lost such a voter must not take it back, even if it has more voters. */
+  /*
+   * Returns whether the group lacks members of its previous view. The side that has just lost the
+   * bridge must not take it back, even if that side has more voters.
+   */
   private static boolean hasLostMembers(Collection<Address> group, Map<Address, View> views) {
     return viewOf(group, views).filter(view -> !group.containsAll(view.getMembers())).isPresent();
   }

@@ -18,9 +18,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * What a voter stores besides its entries: the term, its vote in that term, and the commit index.
  *
- * <p>The file {@code metadata.raft} begins like the library's: commit index, term, length of the
- * vote, vote. It ends with a checksum, and has the size of one sector, which a disk writes as a
- * whole.
+ * <p>The file {@code metadata.raft} begins like that of JGroups-raft: commit index, term, length of
+ * the vote, vote. It ends with a checksum, and has the size of one sector, which a disk writes
+ * atomically.
  *
  * @param hasChecksum whether it was read from a file with a checksum
  */
@@ -51,7 +51,7 @@ record Metadata(long commitIndex, long term, @Nullable Address vote, boolean has
   private static final int CHECKSUM_AT = SIZE - Integer.BYTES;
   private static final int SHORTEST = 2 * Long.BYTES;
 
-  /** Whether the file exists and has content. */
+  /** Returns whether the file exists and has content. */
   static boolean isIn(Path log) {
     return log.resolve(FILE).toFile().length() >= SHORTEST;
   }
@@ -93,7 +93,9 @@ record Metadata(long commitIndex, long term, @Nullable Address vote, boolean has
     file.write(out.array());
   }
 
-  /** Stores that the log has a format newer than {@link Formats#UNANNOUNCED} from now on. */
+  /**
+   * Records on disk that the log has a format newer than {@link Formats#UNANNOUNCED} from now on.
+   */
   static void markNewFormat(RandomAccessFile file) throws IOException {
     if (file.length() < SIZE_WITH_NEW_FORMAT) {
       file.setLength(SIZE_WITH_NEW_FORMAT);
@@ -101,7 +103,7 @@ record Metadata(long commitIndex, long term, @Nullable Address vote, boolean has
     }
   }
 
-  /** Stores that the file has a checksum from now on. */
+  /** Records on disk that the file has a checksum from now on. */
   static void markChecksum(Path log) throws IOException {
     DataDirectory.replace(log, MARK, MARK_TEXT);
   }
@@ -112,7 +114,7 @@ record Metadata(long commitIndex, long term, @Nullable Address vote, boolean has
     return (int) crc.getValue();
   }
 
-  /* An incomplete vote counts as none, as in the library. */
+  /* An incomplete vote counts as none, as in JGroups-raft. */
   private static @Nullable Address readVote(ByteBuffer in) throws IOException {
     int length = in.remaining() < Integer.BYTES ? 0 : in.getInt();
     if (length <= 0 || length > in.remaining()) {

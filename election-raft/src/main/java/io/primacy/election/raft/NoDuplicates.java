@@ -15,8 +15,9 @@ import org.jgroups.util.ExtendedUUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Refuses a second process with the same id. The library also refuses the first process when it
- * repeats its request because the answer was late; this class does not.
+ * Keeps a second process with the same voter id out of the JGroups view. Unlike {@link NO_DUPES},
+ * it does not refuse the first process when that process repeats its join request after a late
+ * response.
  */
 final class NoDuplicates extends NO_DUPES {
 
@@ -25,9 +26,10 @@ final class NoDuplicates extends NO_DUPES {
   private volatile @Nullable Address reported;
 
   /*
-   * A second process that started while it was cut off arrives by a merge, not by a join. Both
-   * would then leave, and a replaced voter could take the place of its successor. Larger groups
-   * still merge, because they may each have a leader.
+   * Removes lone duplicates from a merge. A duplicate that started during a network partition
+   * arrives by a merge, not by a join. If it were merged, both processes would leave the view, and
+   * a voter that was replaced could rejoin ahead of its successor. Views with several members still
+   * merge, because each may have a Raft leader.
    */
   @Override
   public @Nullable Object up(Event event) {
@@ -45,6 +47,7 @@ final class NoDuplicates extends NO_DUPES {
         report(process);
       }
     }
+    // With fewer than two views, nothing is left to merge.
     return views.size() < 2 ? null : super.up(new Event(Event.MERGE, views));
   }
 

@@ -39,12 +39,12 @@ import org.jspecify.annotations.Nullable;
 /**
  * A TCP transport that sends to each voter independently of the others.
  *
- * <p>The library sends all messages through one thread, and holds a lock on all connections while
- * it connects. Both block when a machine has lost power, because it neither accepts nor refuses a
- * connection. The remaining voters then cannot communicate either. The library's bundler with one
+ * <p>JGroups sends all messages through one thread, and holds a lock on all connections while it
+ * connects. Both block when a machine has lost power, because it neither accepts nor refuses a
+ * connection. The remaining voters then cannot communicate either. The JGroups bundler with one
  * thread for each destination solves only the first problem.
  *
- * <p>Public because the library instantiates it for a stack file that names TCP.
+ * <p>Public because JGroups instantiates it for a stack file that names TCP.
  *
  * @hidden Internal: not for applications.
  */
@@ -67,16 +67,16 @@ public final class ParallelTcp extends TCP {
   }
 
   /**
-   * Sets the listener for threads of the library that end with an error. Some of them, such as the
-   * one that accepts connections, are never replaced. Must be called before the channel connects.
+   * Sets the listener for JGroups threads that end with an error. Some of them, such as the one
+   * that accepts connections, are never replaced. Must be called before the channel connects.
    */
   void whenThreadFails(Consumer<Throwable> listener) {
     threadFailed = listener;
   }
 
   /**
-   * Checks each connection before the library gets it, and accepts only members. Must be called
-   * before the channel connects.
+   * Checks each connection before JGroups gets it, and accepts only members. Must be called before
+   * the channel connects.
    *
    * @param shown the same TLS configuration as the guard's
    */
@@ -133,7 +133,7 @@ public final class ParallelTcp extends TCP {
   }
 
   /**
-   * Closes the connections to non-members. The library's version would drop a concurrently added
+   * Closes the connections to non-members. The inherited method would drop a concurrently added
    * connection without closing it, and the other voter would then refuse the next connection.
    */
   @Override
@@ -149,7 +149,7 @@ public final class ParallelTcp extends TCP {
   }
 
   /**
-   * Suspects a voter whose last connection has closed. The library's protocol for this, FD_SOCK2,
+   * Suspects a voter whose last connection has closed. The JGroups protocol for this, FD_SOCK2,
    * needs another port, which has neither TLS nor limits.
    */
   @Override
@@ -161,8 +161,10 @@ public final class ParallelTcp extends TCP {
   }
 
   /*
-   * The others disconnect a voter that has left their view, often before their response to it is
-   * sent. If a connection has closed for another reason, they notice this voter's closed ports.
+   * Treats a closed connection as the response to this voter's leave request, if one is pending.
+   * The other voters often disconnect a leaving voter before they have sent that response. If the
+   * connection closed for another reason, they still notice the departure from this voter's closed
+   * ports.
    */
   private void finishLeaving() {
     GMS membership = stack == null ? null : stack.findProtocol(GMS.class);
@@ -233,7 +235,7 @@ public final class ParallelTcp extends TCP {
 
   /*
    * Accepts a voter's connection. If both sides connect at the same time, the connection from the
-   * higher address wins, as in the library.
+   * higher address wins, as in JGroups.
    */
   private Runnable greet(Socket socket, ConnectionGuard checking) throws IOException {
     if (!(socket instanceof SSLSocket) && !checking.isMember(socket.getInetAddress())) {
@@ -246,8 +248,8 @@ public final class ParallelTcp extends TCP {
       RaftTls.requireVoter(socket);
       TcpConnection connection = new TcpConnection(socket, server);
       if (socket instanceof SSLSocket) {
-        // As the library does for its own connections. Otherwise closing waits until a hung voter
-        // reads.
+        // Close without lingering, as JGroups does for its own connections. Otherwise closing waits
+        // until a hung voter reads.
         socket.setSoLinger(true, 0);
       }
       Address from = connection.peerAddress();
@@ -297,9 +299,7 @@ public final class ParallelTcp extends TCP {
     @Override
     public ServerSocket createServerSocket(String service) throws IOException {
       return new ServerSocket() {
-        /**
-         * Never returns a socket, because the guard's threads hand the connections to the library.
-         */
+        /** Never returns a socket, because the guard's threads hand the connections to JGroups. */
         @Override
         public Socket accept() throws IOException {
           throw checking.checkAll(this, super::accept, (socket, below) -> greet(socket, checking));
@@ -308,7 +308,7 @@ public final class ParallelTcp extends TCP {
     }
   }
 
-  /** Creates the same threads as the library, and reports those that end with an error. */
+  /** Creates the same threads as JGroups, and reports those that end with an error. */
   private final class ObservedThreads extends LazyThreadFactory {
 
     ObservedThreads() {
@@ -346,6 +346,7 @@ public final class ParallelTcp extends TCP {
 
     void add(byte[] message, ExecutorService threads) {
       synchronized (this) {
+        // A full queue drops the message, which the protocols above retransmit.
         if (bytes > 0 && bytes + message.length > MAX_BYTES_WAITING) {
           return;
         }
@@ -413,7 +414,8 @@ public final class ParallelTcp extends TCP {
         }
         ParallelTcp.super.send(to, message, 0, message.length);
       } finally {
-        // As in use(), because the library reconnects on its own if the connection has just closed.
+        // JGroups reconnects on its own if the connection has just closed, so a connection can
+        // outlive the server here too; see register().
         if (!server.running()) {
           server.closeConnection(to);
         }
@@ -450,7 +452,10 @@ public final class ParallelTcp extends TCP {
       super(to, server);
     }
 
-    /* The library has no time limit for the TLS handshake, and a machine can fail during it. */
+    /*
+     * Connects with a read timeout, because JGroups has no timeout for the TLS handshake, and a
+     * machine can fail during it.
+     */
     void open(int handshakeMillis) throws Exception {
       sock.setSoTimeout(handshakeMillis);
       connect(peerAddress());

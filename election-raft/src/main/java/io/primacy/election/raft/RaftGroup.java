@@ -29,19 +29,22 @@ import org.jgroups.stack.Protocol;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Connects this voter to the others. Tries to join until it succeeds, and sends commands to the
- * leader.
+ * Manages the JGroups channel that connects this voter to the other voters. Keeps trying to join
+ * them, rejoins with a new channel after a failure, and sends commands to the Raft leader.
  */
 final class RaftGroup {
 
   private static final Logger LOG = System.getLogger(RaftGroup.class.getName());
 
-  /** The same in all versions, so that they form one cluster. */
+  /**
+   * The suffix of the JGroups cluster name. It must be the same in all releases, so that they form
+   * one cluster.
+   */
   private static final String CLUSTER_SUFFIX = "/2";
 
   /**
-   * How often tick() may find this voter on the same task before it counts as stuck. This takes at
-   * least as long as the others wait for a silent voter.
+   * How many times in a row tick() may find this voter on the same task before it counts as stuck.
+   * This takes at least as long as the others wait for a silent voter.
    */
   private static final int MAX_OBSERVATIONS = 3;
 
@@ -70,12 +73,14 @@ final class RaftGroup {
   /** The Raft leader among the voters, as opposed to the leader of an application's election. */
   record Leader(Address address, long term) {}
 
-  /** A connected channel, and the latch that ends it. */
+  /** A connected channel, and the latch that tells the joining thread to leave it. */
   private record Joined(
       JChannel channel, SafeRaft raft, SafeElection election, CountDownLatch over) {}
 
   /**
-   * @param leaderMayHaveChanged called often, on threads of the library
+   * Creates the group, which does not connect before {@link #start}.
+   *
+   * @param leaderMayHaveChanged called often, on JGroups threads
    */
   RaftGroup(
       Stack stack,
@@ -103,7 +108,10 @@ final class RaftGroup {
   }
 
   /**
-   * @param loop gets an error that no retry can cure, which ends the node's elections
+   * Starts the thread that joins the other voters.
+   *
+   * @param loop the event loop on which an unrecoverable error is rethrown, which ends the node's
+   *     elections
    */
   void start(Executor loop) {
     errors = loop;
@@ -142,7 +150,7 @@ final class RaftGroup {
     }
   }
 
-  /* The format of a command that is sent or appended now. */
+  /* Returns the format of a command that is sent or appended now. */
   private int format(View connected) {
     return Formats.next(
         machine.records().format(), stack.names(), Formats.announced(connected.getMembers()));
@@ -177,8 +185,8 @@ final class RaftGroup {
   }
 
   /*
-   * Identifies the current work that needs the disk; 0 if there is none. Terms, votes and the
-   * admission are not stored by the library's runner, so they get negative numbers.
+   * Returns an id for the disk operation in progress, or 0 if there is none. Terms, votes and the
+   * admission are not stored by the task thread of JGroups-raft, so they get negative numbers.
    */
   private long task(SafeRaft raft) {
     if (admission.isBeingStored()) {
@@ -192,7 +200,9 @@ final class RaftGroup {
     return "the disk with its log is not responding (" + log.directory() + ")";
   }
 
-  /** Whether this voter does not apply entries at the moment, usually because of its disk. */
+  /**
+   * Returns whether this voter does not apply entries at the moment, usually because of its disk.
+   */
   boolean isStuck() {
     return stuck;
   }
@@ -217,7 +227,7 @@ final class RaftGroup {
     LOG.log(Level.ERROR, "The voter " + stack.self().id() + " cannot serve: " + obstacle);
   }
 
-  /** Why this voter is not serving, or which voters it sees. */
+  /** Describes why this voter is not serving, or which voters it sees. */
   String describeVoters() {
     Joined now = joined;
     View view = now == null ? null : now.channel().getView();
@@ -249,8 +259,9 @@ final class RaftGroup {
   }
 
   /**
-   * The remedy if a majority is connected and yet does not serve, as a sentence without its full
-   * stop. An admitted voter gives it too, because it cannot tell whether the others are admitted.
+   * Returns advice on which voters to start if a majority is connected and yet does not serve, as a
+   * sentence without its full stop. A voter that has its {@link Admission} gives the advice too,
+   * because it cannot tell whether the other voters have theirs.
    */
   Optional<String> votersToStart() {
     List<String> missing = new ArrayList<>(stack.names());
@@ -267,12 +278,12 @@ final class RaftGroup {
     return connected().size() > stack.members().size() / 2;
   }
 
-  /** Whether this voter has {@linkplain #fail left} the others until its next start. */
+  /** Returns whether this voter has {@linkplain #fail left} the others until its next start. */
   boolean hasFailed() {
     return failed;
   }
 
-  /** The voters in this voter's view, sorted. */
+  /** Returns the voters in this voter's view, sorted. */
   List<String> connected() {
     JChannel channel = channel();
     View view = channel == null ? null : channel.getView();
@@ -281,7 +292,10 @@ final class RaftGroup {
         : view.getMembers().stream().map(Utils::extractRaftId).sorted().toList();
   }
 
-  /** A voter at the address where it is connected, which a cached name may not show yet. */
+  /**
+   * Returns the voter with the IP address at which it is connected, because a cached DNS entry may
+   * be stale. Returns the argument if that voter is not connected.
+   */
   VoterAddress locate(VoterAddress voter) {
     JChannel channel = channel();
     View view = channel == null ? null : channel.getView();
@@ -371,6 +385,7 @@ final class RaftGroup {
         new SafeElection(raft, admission, stack.failureTimeout().multipliedBy(2));
     inbox.raft = raft;
     List<Protocol> protocols = new ArrayList<>(stack.protocols(raft, election, address));
+    // Position 1 is directly above the transport.
     protocols.add(1, new ClusterFilter(machine.records()::origin, foreign, election.getId()));
     JChannel channel = new JChannel(tap.apply(protocols));
     try {
