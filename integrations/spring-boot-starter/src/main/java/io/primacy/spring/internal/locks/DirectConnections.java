@@ -12,14 +12,20 @@ import java.util.Optional;
 import java.util.concurrent.ThreadLocalRandom;
 import javax.sql.DataSource;
 
-/** Opens connections outside a pool that have been shown to reach the pool's fence table. */
+/**
+ * Opens unpooled connections with a pool's URL and credentials, so that {@link LockEntries} can
+ * reach the fence table even if the pool is exhausted. Each connection is verified to use the same
+ * database, schema and role as the pool.
+ */
 final class DirectConnections {
 
   private static final ApplicationDataSource.Kind ANY_DATABASE =
       new ApplicationDataSource.Kind(
           "a database", "", url -> true, List.of(), type -> Optional.empty());
 
-  private static final int CONNECT_SECONDS = 2; // Less than other threads wait for an entry.
+  /** Shorter than the time for which other threads wait while this thread enters the fence. */
+  private static final int CONNECT_SECONDS = 2;
+
   private static final int ANSWER_MILLIS = 30_000;
 
   private static final String POSTGRES_IDENTITY =
@@ -31,7 +37,7 @@ final class DirectConnections {
   private final ApplicationDataSource settings;
   private final String loginUrl;
 
-  /* All as a connection of the pool reports them. */
+  /* What a pooled connection reports, for comparison with other connections. */
   private final boolean isPostgres;
   private final String url;
   private final String schema;
@@ -46,7 +52,10 @@ final class DirectConnections {
     identity = identityOf(pooled);
   }
 
-  /** Empty if the pool's URL and credentials lead to another server, table or role. */
+  /**
+   * Returns an instance for a pool, or empty if the pool's URL and credentials lead to another
+   * server, table or role.
+   */
   static Optional<DirectConnections> beside(DataSource pool) throws SQLException {
     try (Connection pooled = pool.getConnection()) {
       boolean autoCommit = pooled.getAutoCommit();
@@ -65,7 +74,11 @@ final class DirectConnections {
     }
   }
 
-  /* A copy of the database has the same names and ids, but not the same locks. */
+  /**
+   * Returns whether both connections reach the same server, by taking an advisory lock on one and
+   * testing it on the other. A copy of the database would have the same names and ids, but not the
+   * same locks.
+   */
   private boolean shareLocks(Connection pooled, Connection direct) throws SQLException {
     long key = ThreadLocalRandom.current().nextLong();
     if (isPostgres) {
@@ -77,7 +90,10 @@ final class DirectConnections {
         && text(pooled, "select is_free_lock(?)", name).equals("0");
   }
 
-  /** Empty if the caller has been routed elsewhere, or the pool has been reconfigured. */
+  /**
+   * Opens a connection to the caller's database. Returns empty if the caller was routed to a
+   * different URL or schema, or if the pool has been reconfigured.
+   */
   Optional<Connection> openFor(Connection caller) throws SQLException {
     return url.equals(caller.getMetaData().getURL()) && schema.equals(schemaOf(caller))
         ? open()
@@ -89,6 +105,7 @@ final class DirectConnections {
     if (!login.url().equals(loginUrl)) {
       return Optional.empty();
     }
+    // PostgreSQL's driver expects seconds, whereas those of MySQL and MariaDB expect milliseconds.
     int connectTimeout = isPostgres ? CONNECT_SECONDS : CONNECT_SECONDS * 1000;
     int socketTimeout = isPostgres ? ANSWER_MILLIS / 1000 : ANSWER_MILLIS;
     login.options().putIfAbsent("connectTimeout", String.valueOf(connectTimeout));
@@ -110,7 +127,10 @@ final class DirectConnections {
     }
   }
 
-  /* Neither statement fixes a snapshot, which would lack the last writes of a former holder. */
+  /*
+   * This also runs in the caller's transaction, so it uses statements that take no snapshot. A
+   * snapshot from before the fence is entered could miss the previous lock holder's last writes.
+   */
   private static String schemaOf(Connection connection) throws SQLException {
     return text(connection, isPostgres(connection) ? "show search_path" : "select database()");
   }

@@ -12,8 +12,9 @@ import org.springframework.aop.support.AopUtils;
 import org.springframework.util.ClassUtils;
 
 /**
- * Presents locks as the {@code DistributedLock} of Spring Integration 7, which a registry may be
- * injected with. The starter is compiled against version 6, which lacks that type.
+ * Presents locks as the {@code DistributedLock} of Spring Integration 7, because an application may
+ * inject the registry as {@code LockRegistry<DistributedLock>}. The starter is compiled against
+ * version 6, which lacks that type, so this class uses a dynamic proxy.
  */
 final class DistributedLocks {
 

@@ -10,8 +10,9 @@ import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 
 /**
- * Checks a transaction's locks after all {@code beforeCommit} callbacks. Spring skips a callback
- * that another one registers, as happens when an event listener uses a lock.
+ * Checks a transaction's locks after all {@code beforeCommit} callbacks. A plain callback is not
+ * enough, because Spring skips any callback that is registered while the callbacks are running, as
+ * happens when an event listener uses a lock.
  */
 public final class LateCommitChecks implements TransactionExecutionListener {
 
@@ -31,7 +32,7 @@ public final class LateCommitChecks implements TransactionExecutionListener {
     if (bean instanceof PlatformTransactionManager
         && bean instanceof ConfigurableTransactionManager manager
         && !manager.getTransactionExecutionListeners().contains(INSTANCE)) {
-      // Other threads may be iterating over the present listeners.
+      // The list is copied, because other threads may be iterating over it.
       List<TransactionExecutionListener> listeners =
           new CopyOnWriteArrayList<>(manager.getTransactionExecutionListeners());
       listeners.add(INSTANCE);

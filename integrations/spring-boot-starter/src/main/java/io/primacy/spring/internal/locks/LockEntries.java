@@ -18,8 +18,9 @@ import org.springframework.jdbc.datasource.DelegatingDataSource;
 import org.springframework.jdbc.datasource.SingleConnectionDataSource;
 
 /**
- * Enters the lock fence for callers that are inside a transaction. They may have filled the pool,
- * so the fence gets a connection outside it where possible.
+ * Enters the {@link LockFence}, which shuts out a lock's former holders, on behalf of {@code
+ * LockGuard}. That can need a second connection while the caller's transaction holds one. Such
+ * callers may have exhausted the pool, so the second connection is unpooled where possible.
  */
 public final class LockEntries {
 
@@ -57,7 +58,7 @@ public final class LockEntries {
     }
   }
 
-  /* Without the message, which can contain the URL and its password. */
+  /* The exception's message is not logged, because it can contain the URL and its password. */
   private static void warn(Exception failure) {
     warn(
         failure instanceof SQLException e
@@ -93,7 +94,10 @@ public final class LockEntries {
     }
   }
 
-  /** One call of {@link #enter}. Most need no connection; the others reuse one for all steps. */
+  /**
+   * One call of {@link #enter}. Most calls need no connection, so the unpooled connection is opened
+   * lazily, and then reused for all steps.
+   */
   private final class Attempt {
     private final Connection caller;
     private boolean hasTried;

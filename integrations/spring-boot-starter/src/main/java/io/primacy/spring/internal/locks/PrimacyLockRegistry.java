@@ -7,14 +7,18 @@ import java.util.UUID;
 import java.util.concurrent.locks.Lock;
 import org.springframework.integration.support.locks.LockRegistry;
 
-/** A set of locks as Spring Integration's {@link LockRegistry}. It keeps nothing for free keys. */
+/**
+ * Adapts a set of locks to Spring Integration's {@link LockRegistry}. It keeps no state for
+ * unlocked keys.
+ */
 public record PrimacyLockRegistry(Locks locks) implements LockRegistry {
 
   public static final String SET = "registry";
 
   @Override
   public Lock obtain(Object lockKey) {
-    // The text of another object may differ between nodes, which would then not exclude each other.
+    // Only strings are accepted. Another object's toString() may differ between nodes, which would
+    // then lock different keys.
     if (!(lockKey instanceof String key)) {
       throw new IllegalArgumentException(
           "The key of a lock must be a String, not "
@@ -25,7 +29,10 @@ public record PrimacyLockRegistry(Locks locks) implements LockRegistry {
         locks.asLock(key.length() <= Locks.LONGEST_TEXT ? key : shortened(key)));
   }
 
-  /** Spring Integration's components choose the keys, and its registries accept any length. */
+  /**
+   * Shortens a long key to a prefix and a hash. The key cannot be rejected, because Spring
+   * Integration's components choose their own keys, and its registries accept any length.
+   */
   private static String shortened(String key) {
     return key.substring(0, Locks.LONGEST_TEXT / 2)
         + "#"

@@ -19,14 +19,17 @@ import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 
 /**
- * Frees a transaction's keys as soon as it is over: before the application's callbacks and event
- * listeners, which may want the same keys, or take long.
+ * Releases a transaction's locks as soon as the transaction is over. This runs before the
+ * application's callbacks and event listeners, which may need the same locks, or be slow.
  */
 public final class TransactionEnd implements TransactionSynchronization {
 
   private static final Logger LOG = System.getLogger("io.primacy.spring.TransactionEnd");
 
-  /** The transaction still has its connection, so a slow store must not hold it up for long. */
+  /**
+   * How long to wait for the store to confirm the releases. Short, because the transaction still
+   * holds its connection.
+   */
   private static final Duration RELEASE_LIMIT = Duration.ofSeconds(2);
 
   private final Queue<IntConsumer> actions = new ArrayDeque<>();
@@ -36,10 +39,10 @@ public final class TransactionEnd implements TransactionSynchronization {
   private TransactionEnd() {}
 
   /**
-   * Watches this thread's transaction. Spring still calls it active during its {@code afterCommit}
-   * callbacks, so only a watched one is known to be over there.
+   * Starts to track this thread's transaction. Spring still reports a transaction as active during
+   * its {@code afterCommit} callbacks, so only tracking reveals that it is over by then.
    *
-   * @return empty if there is none, or it is over
+   * @return empty if there is no transaction, or it is over
    */
   static Optional<TransactionEnd> watch() {
     boolean isActive =
@@ -48,7 +51,10 @@ public final class TransactionEnd implements TransactionSynchronization {
     return isActive ? Optional.of(ofThread()).filter(end -> !end.isOver) : Optional.empty();
   }
 
-  /** Requires a transaction. If it is over, actions run after its {@code afterCommit} callbacks. */
+  /**
+   * Returns the instance for this thread's transaction, which must exist. If the transaction is
+   * already over, actions run after its {@code afterCommit} callbacks.
+   */
   public static TransactionEnd ofThread() {
     for (TransactionSynchronization each :
         TransactionSynchronizationManager.getSynchronizations()) {
@@ -61,7 +67,9 @@ public final class TransactionEnd implements TransactionSynchronization {
     return end;
   }
 
-  /** The action receives the status of {@link #afterCompletion}. */
+  /**
+   * Adds an action to run when the transaction ends, with the status of {@link #afterCompletion}.
+   */
   public void then(IntConsumer action) {
     actions.add(action);
   }
@@ -82,8 +90,8 @@ public final class TransactionEnd implements TransactionSynchronization {
   }
 
   /*
-   * In a JTA transaction that Spring did not begin, this comes before the real commit. Only a local
-   * transaction still has its connection bound here.
+   * Releases early only in a local transaction, which still has its connection bound here. In a JTA
+   * transaction that Spring did not begin, this callback comes before the real commit.
    */
   @Override
   public void afterCommit() {
@@ -107,7 +115,10 @@ public final class TransactionEnd implements TransactionSynchronization {
     awaitReleases();
   }
 
-  /* Without this, the client's next request could reach another node before the release does. */
+  /*
+   * Waits for the store to confirm the releases. Otherwise the client's next request could reach
+   * another node before the release does.
+   */
   private void awaitReleases() {
     CompletableFuture<?>[] confirmations =
         released.stream()

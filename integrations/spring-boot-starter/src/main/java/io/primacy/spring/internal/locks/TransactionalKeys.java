@@ -12,11 +12,12 @@ import org.springframework.dao.CannotAcquireLockException;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 
 /**
- * {@link Locks#asLock} for {@link TransactionalLocks}: inside a transaction, {@code unlock} takes
- * effect when it has ended. Until then, the same thread can lock the key again.
+ * Implements {@link Locks#asLock} for {@link TransactionalLocks}: inside a transaction, {@code
+ * unlock} takes effect only when the transaction has ended. Until then, the same thread can lock
+ * the key again.
  *
- * <p>Code that only ever holds one key thus holds several, and two such transactions can deadlock.
- * So a thread with a deferred {@code unlock} does not wait forever.
+ * <p>As a result, code that locks one key at a time can end up holding several, and two such
+ * transactions can deadlock. So a thread with a deferred {@code unlock} does not wait forever.
  */
 final class TransactionalKeys {
 
@@ -24,13 +25,13 @@ final class TransactionalKeys {
 
   static final Duration DEADLOCK_LIMIT = Duration.ofSeconds(30);
 
-  /** How many calls of {@code unlock} each thread has deferred, in all sets. */
+  /** How many calls of {@code unlock} each thread has deferred, across all sets of locks. */
   private static final Map<Thread, Integer> DEFERRED = new ConcurrentHashMap<>();
 
   private final Locks locks;
   private final Duration deadlockLimit;
 
-  /** How often each thread may still call {@code unlock}. */
+  /** The hold count of each thread and key, not counting deferred unlocks. */
   private final Map<Owner, Integer> holds = new ConcurrentHashMap<>();
 
   TransactionalKeys(Locks locks, Duration deadlockLimit) {
@@ -157,7 +158,10 @@ final class TransactionalKeys {
     }
   }
 
-  /** Not a record: Spring keeps these in a set, and each call of {@code unlock} must count. */
+  /**
+   * A deferred unlock. It is not a record, because Spring keeps synchronizations in a set, and each
+   * call of {@code unlock} must count.
+   */
   private static final class Unlock implements LateCommitChecks.Check {
 
     private final Thread thread = Thread.currentThread();
@@ -177,7 +181,10 @@ final class TransactionalKeys {
       requireHeld();
     }
 
-    /** Locking it again needs no I/O, and throws if it was lost. That prevents the commit. */
+    /**
+     * Throws if the lock was lost, which prevents the commit. A reentrant {@code tryLock} detects
+     * the loss without I/O.
+     */
     void requireHeld() {
       if (lock.tryLock()) {
         lock.unlock();

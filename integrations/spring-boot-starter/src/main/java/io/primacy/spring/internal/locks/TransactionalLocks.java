@@ -12,8 +12,9 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.locks.Lock;
 
 /**
- * Locks whose release waits for the end of the thread's transaction. A {@code @Transactional}
- * method releases its locks before Spring commits, so the next holder would not see its writes.
+ * Locks whose release waits for the end of the thread's transaction. Otherwise a
+ * {@code @Transactional} method would release its locks before Spring commits, and the next holder
+ * would not see its writes.
  */
 public final class TransactionalLocks implements Locks {
 
@@ -43,7 +44,8 @@ public final class TransactionalLocks implements Locks {
     TransactionEnd.watch();
     CompletableFuture<Optional<HeldLock>> answer =
         locks.tryLockAsync(wanted, owner, wait).toCompletableFuture();
-    // A stage made by thenApply would neither pass on a cancellation nor release a late lock.
+    // thenApply is not enough: it would neither propagate a cancellation nor release a lock that is
+    // granted afterwards.
     CompletableFuture<Optional<HeldLock>> result = new CompletableFuture<>();
     answer.whenComplete(
         (lock, failure) -> {
@@ -76,7 +78,10 @@ public final class TransactionalLocks implements Locks {
       lock.close();
     }
 
-    /* A guarded transaction has a pin of its own, which handles a commit with an unknown outcome. */
+    /*
+     * A pin keeps the keys locked after the release. A commit with an unknown outcome is not
+     * handled here: a transaction under LockGuard has its own pin for that.
+     */
     private void pinUntilTheTransactionEnds() {
       TransactionEnd.watch().ifPresent(end -> end.holdBack(lock));
     }
