@@ -20,8 +20,9 @@ import org.springframework.jdbc.datasource.TransactionAwareDataSourceProxy;
 import org.springframework.util.function.SingletonSupplier;
 
 /**
- * Wraps the data source beans of an application that has fenced methods. It comes before the
- * post-processors of other libraries, so that it is closest to the pool.
+ * Wraps the data source beans of an application that has fenced methods, so that the fence sees
+ * their statements. This post-processor runs before the post-processors of other libraries, so that
+ * its wrapper is closest to the pool.
  */
 public final class DataSourceFences
     implements SmartInstantiationAwareBeanPostProcessor, PriorityOrdered {
@@ -29,7 +30,9 @@ public final class DataSourceFences
   private static final Logger LOG = System.getLogger("io.primacy.spring.DataSourceFences");
 
   private final Supplier<Boolean> isNeeded;
-  private final Map<String, String> obstacles = new ConcurrentSkipListMap<>(); // By bean.
+
+  /** Why a data source could not be wrapped, by bean name. */
+  private final Map<String, String> obstacles = new ConcurrentSkipListMap<>();
 
   public DataSourceFences(ConfigurableListableBeanFactory beans, Environment environment) {
     isNeeded =
@@ -90,7 +93,10 @@ public final class DataSourceFences
     }
   }
 
-  /* These hand out the connections of another data source, which is the one to wrap. */
+  /**
+   * Returns whether a bean only hands out the connections of another data source, which is the one
+   * to wrap.
+   */
   private static boolean isView(Object bean) {
     return bean instanceof DataSourceProxy.Fenced
         || bean instanceof ScopedObject

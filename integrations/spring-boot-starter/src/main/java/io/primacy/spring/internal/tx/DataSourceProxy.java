@@ -26,8 +26,9 @@ import org.springframework.util.ReflectionUtils;
 final class DataSourceProxy implements MethodInterceptor {
 
   /**
-   * Lets the proxy share its transactions with code that holds the data source itself. Public only
-   * because the proxy's class is in the pool's package.
+   * Marks the proxy. As an {@link InfrastructureProxy}, it shares its transactions with code that
+   * holds the unwrapped data source. Public only because the proxy's class is in the pool's
+   * package.
    */
   public interface Fenced extends InfrastructureProxy, RawTargetAccess {
     /* Declared again, or Spring would replace the result with the proxy. */
@@ -43,7 +44,9 @@ final class DataSourceProxy implements MethodInterceptor {
   }
 
   /**
-   * @throws RuntimeException if there can be no proxy, or it would not behave like the bean
+   * Creates the proxy for a data source.
+   *
+   * @throws RuntimeException if the proxy cannot be created, or would not behave like the bean
    */
   static Object of(DataSource target) {
     if (!Proxy.isProxyClass(target.getClass())) {
@@ -54,7 +57,7 @@ final class DataSourceProxy implements MethodInterceptor {
     factory.setProxyTargetClass(true);
     factory.addInterface(Fenced.class);
     factory.addAdvice(interceptor);
-    // Only in the same class loader can it override package-private methods.
+    // The proxy needs the target's class loader to override package-private methods.
     Object proxy = factory.getProxy(target.getClass().getClassLoader());
     interceptor.copyFieldsTo(proxy);
     return proxy;
@@ -90,8 +93,8 @@ final class DataSourceProxy implements MethodInterceptor {
   }
 
   /*
-   * Spring Boot's pool metrics read a private field of HikariCP, which is set with the first
-   * connection. A proxy's own fields would be empty.
+   * Copies the target's fields, which would otherwise be empty in the proxy. Spring Boot's pool
+   * metrics read a private field of HikariCP, which is set with the first connection.
    */
   private void copyFieldsTo(Object proxy) {
     if (target.getClass().equals(proxy.getClass().getSuperclass())) {
@@ -110,7 +113,9 @@ final class DataSourceProxy implements MethodInterceptor {
     }
     Object[] arguments = call.getArguments();
     if (arguments.length == 1 && arguments[0] instanceof FencedConnection fenced) {
-      arguments[0] = fenced.unfenced(); // A pool evicts only the connections that it knows.
+      // Unwraps the argument of a method such as evictConnection, because a pool recognizes only
+      // its own connections.
+      arguments[0] = fenced.unfenced();
     }
     Object result = call.proceed();
     if (!(result instanceof Connection connection) || !method.getReturnType().isInterface()) {

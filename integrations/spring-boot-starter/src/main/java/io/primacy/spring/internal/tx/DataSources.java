@@ -31,7 +31,7 @@ final class DataSources {
     return unwrap(source, LazyConnectionDataSourceProxy.class) != null;
   }
 
-  /** Whether it might choose a database or a schema for each connection. */
+  /** Returns whether a data source might choose a database or a schema for each connection. */
   static boolean mayRoute(DataSource source) {
     if (source instanceof LazyConnectionDataSourceProxy lazy) {
       DataSource target = lazy.getTargetDataSource();
@@ -43,7 +43,9 @@ final class DataSources {
     return PLAIN.stream().noneMatch(owner::startsWith);
   }
 
-  /** Returns null if there is no such object, or the wrapper does not support the question. */
+  /**
+   * Unwraps a JDBC object. Returns null if it wraps no such type, or does not support unwrapping.
+   */
   static <T> @Nullable T unwrap(Wrapper wrapper, Class<T> type) {
     if (type.isInstance(wrapper)) {
       return type.cast(wrapper);

@@ -18,15 +18,23 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.dao.DataAccessException;
 import org.springframework.transaction.TransactionException;
 
-/** A call of a fenced method, which is bound to its thread while it runs. */
+/**
+ * One call of a {@code @LeaderOnly(fenced = true)} method. The scope is bound to the thread while
+ * the method runs, and tells each {@link FencedConnection} which fences to check.
+ */
 public final class FenceScope implements FencedConnection.Caller {
 
-  /** The fence that a leadership has entered. */
+  /**
+   * The fence that a leadership has entered by storing its token, and the reporter of its
+   * rejections.
+   */
   record Fence(FenceEntry entry, FenceStop stop) {}
 
   private static final ThreadLocal<@Nullable FenceScope> CURRENT = new ThreadLocal<>();
 
-  /* Stacked wrappers recognize each other by this instance. */
+  /*
+   * This must be a single instance, because nested connection wrappers recognize each other by it.
+   */
   private static final Supplier<FencedConnection.@Nullable Caller> CALLER = FenceScope::caller;
 
   private static final int MAX_CAUSES = 20;
@@ -70,7 +78,10 @@ public final class FenceScope implements FencedConnection.Caller {
     return FencedDataSource.wrap(connection, CALLER);
   }
 
-  /** Runs Primacy's own statements, which are not the work of this thread's fenced method. */
+  /**
+   * Runs a task outside any scope. This is for Primacy's own statements, which are not the work of
+   * this thread's fenced method.
+   */
   public static void outside(Runnable task) {
     FenceScope scope = CURRENT.get();
     CURRENT.set(null);
@@ -96,7 +107,8 @@ public final class FenceScope implements FencedConnection.Caller {
     if (fence != null && hasLostConnection) {
       return fence.stop.afterLostConnection(leadership, failure, mayHaveCommitted);
     }
-    // JPA and MyBatis wrap whatever a connection throws. The application's own exceptions stay.
+    // Unwraps the fence's refusal, because JPA and MyBatis wrap whatever a connection throws. The
+    // application's own exceptions are left as they are.
     Throwable cause = failure;
     for (int i = 0; i < MAX_CAUSES && cause != null && isOfDataAccess(failure); i++) {
       if (cause instanceof NotLeadingException refusal && refusal.equals(lastRefusal)) {
@@ -129,13 +141,19 @@ public final class FenceScope implements FencedConnection.Caller {
     return entries;
   }
 
-  /* Only the transactions of the default transaction manager must be guarded. */
+  /*
+   * A guard is mandatory only for the default transaction manager, where ManagedTransactions
+   * enforces it.
+   */
   @Override
   public boolean requiresGuard() {
     return false;
   }
 
-  /* Unchecked, so that code which retries or skips after an SQL error does not carry on. */
+  /*
+   * Throws an unchecked exception instead of returning an SQLException, so that code which retries
+   * or skips after an SQL error does not carry on.
+   */
   @Override
   public SQLException refusal(FenceEntry entry, Exception reason) {
     NotLeadingException refusal =

@@ -38,7 +38,9 @@ final class FenceStop {
   NotLeadingException stopped(Leadership leadership, Exception cause) {
     if (cause instanceof StaleTokenException stale
         && stale.highest().value() < stale.token().value()) {
-      return ended(leadership, cause); // Nobody has taken over, and the fence has logged the loss.
+      // The database has lost this leader's token, which the fence has already logged. No other
+      // node has taken over.
+      return ended(leadership, cause);
     }
     NotLeadingException stop = NotLeadingException.fenced(election.name(), leadership.token());
     if (reportedToken.getAndSet(leadership.token().value()) != leadership.token().value()) {
@@ -55,7 +57,8 @@ final class FenceStop {
    * connections, but a database outage looks the same.
    *
    * @param mayHaveCommitted whether the connection was lost during a commit
-   * @return the same failure if no later leader has entered
+   * @return the exception to throw, which is {@code failure} itself unless a later leader is known
+   *     to have entered the fence
    */
   Exception afterLostConnection(
       Leadership leadership, Exception failure, boolean mayHaveCommitted) {
@@ -66,7 +69,10 @@ final class FenceStop {
     return mayHaveCommitted ? inDoubt(leadership, failure) : stopped(leadership, failure);
   }
 
-  /* The commit may have arrived before the next leader entered, with only its answer lost. */
+  /*
+   * Reports an unknown outcome: the commit may have arrived before the next leader entered the
+   * fence, and only its response was lost.
+   */
   private NotLeadingException inDoubt(Leadership leadership, Exception cause) {
     LOG.log(
         Level.WARNING,
@@ -84,8 +90,8 @@ final class FenceStop {
   }
 
   /*
-   * Uses another thread, because this one has often been interrupted, and a connection pool can
-   * block for a long time.
+   * Reads the fence's highest token on another thread, because the calling thread has often been
+   * interrupted, and a connection pool can block for a long time.
    */
   private Optional<FencingToken> highestToken() {
     CompletableFuture<Optional<FencingToken>> result = new CompletableFuture<>();

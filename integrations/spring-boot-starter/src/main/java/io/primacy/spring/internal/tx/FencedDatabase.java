@@ -39,7 +39,9 @@ public record FencedDatabase(
   private static final Logger LOG = System.getLogger("io.primacy.spring.FencedDatabase");
 
   /**
-   * What needs the fence, and what to remove from an application to do without it; for messages.
+   * Describes a feature that needs the fence, for error messages.
+   *
+   * @param removable what to remove from the application to do without the feature
    */
   public record Feature(String name, String removable) {}
 
@@ -98,9 +100,10 @@ public record FencedDatabase(
     }
   }
 
-  /*
-   * A transaction shows only the pool that a scope such as @RefreshScope holds at present. The
-   * managers for JDBC, JPA and Hibernate all have this property, but no common type with it.
+  /**
+   * Returns the manager's data source if it is scoped, as with {@code @RefreshScope}, where {@link
+   * #sourceOf} would find only the current pool. Uses reflection, because the managers for JDBC,
+   * JPA and Hibernate have no common type that declares this property.
    */
   private static Optional<DataSource> scopedSourceOf(PlatformTransactionManager manager) {
     BeanWrapper bean = new BeanWrapperImpl(manager);
@@ -111,7 +114,10 @@ public record FencedDatabase(
         : Optional.empty();
   }
 
-  /* The manager binds the connection to the thread, with the data source as the key. */
+  /**
+   * Finds the data source by running an empty transaction, in which the manager binds a connection
+   * to the thread with the data source as the key.
+   */
   private static Optional<DataSource> sourceOf(PlatformTransactionManager manager) {
     return Optional.ofNullable(
         new TransactionTemplate(manager)

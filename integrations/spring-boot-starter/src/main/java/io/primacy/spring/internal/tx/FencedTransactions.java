@@ -53,7 +53,7 @@ public final class FencedTransactions implements NodeExtension {
    *
    * @param fenced the elections with fenced methods
    * @param beans contains the transaction managers; fenced methods use the default one
-   * @throws IllegalStateException if its transactions cannot be guarded
+   * @throws IllegalStateException if the default manager's transactions cannot be guarded
    */
   public FencedTransactions(Elections elections, Set<String> fenced, ListableBeanFactory beans) {
     this.elections = elections;

@@ -33,7 +33,10 @@ final class LostConnection {
 
   private LostConnection() {}
 
-  /** Whether the connection is lost. An unresponsive connection is aborted and counts as lost. */
+  /**
+   * Returns whether the connection is lost. An unresponsive connection is aborted and counts as
+   * lost.
+   */
   static boolean isLost(Connection connection) {
     try {
       if (connection.isClosed()) {
@@ -62,8 +65,8 @@ final class LostConnection {
   }
 
   /*
-   * After a failed rollback, the transaction is no longer active, so Spring does not try again.
-   * This uses reflection, because JPA is optional.
+   * Attempts the rollback here, where its failure can be ignored. Afterwards the transaction is no
+   * longer active, so Spring does not try again. This uses reflection, because JPA is optional.
    */
   private static void endJpaTransaction(@Nullable Object holder) {
     try {

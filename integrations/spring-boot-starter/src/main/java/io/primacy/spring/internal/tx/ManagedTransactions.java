@@ -21,7 +21,9 @@ import org.springframework.transaction.support.TransactionTemplate;
 
 /**
  * Makes sure that no transaction of the default transaction manager commits without a guard once a
- * fenced method has taken part in it, even if its data source could not be wrapped.
+ * fenced method has taken part in it, even if its data source could not be wrapped. To
+ * <em>guard</em> a transaction is to check the leader's token against the fence inside that
+ * transaction.
  */
 final class ManagedTransactions implements TransactionExecutionListener {
 
@@ -37,7 +39,10 @@ final class ManagedTransactions implements TransactionExecutionListener {
   private final Map<ConnectionHolder, Detached> detached =
       Collections.synchronizedMap(new WeakHashMap<>());
 
-  /** A wrapper that only this class uses, so it must be told when the transaction ends. */
+  /**
+   * A fenced wrapper that only this class uses. The commit does not pass through it, so it must be
+   * told when the transaction ends.
+   */
   private static final class Detached {
     private final FencedConnection connection;
     private boolean isCommitting;
@@ -55,7 +60,7 @@ final class ManagedTransactions implements TransactionExecutionListener {
     this.isLazy = DataSources.isLazy(source);
   }
 
-  /** Whether the manager's connections come from a wrapped data source. */
+  /** Returns whether the manager's connections come from a wrapped data source. */
   boolean hasFencedConnections() {
     return new TransactionTemplate(manager)
             .execute(status -> DataSources.unwrap(holder().getConnection(), FencedConnection.class))
@@ -68,7 +73,8 @@ final class ManagedTransactions implements TransactionExecutionListener {
       return;
     }
     boolean readOnly = TransactionSynchronizationManager.isCurrentTransactionReadOnly();
-    // It may be reading a second database, or be over and calling its listeners.
+    // The active transaction may not be open in the fence's database: it may be reading a second
+    // database, or be over and calling its listeners.
     boolean mayBeAbsent = readOnly || !TransactionSynchronizationManager.isSynchronizationActive();
     if (!mayBeAbsent || isOpen(readOnly)) {
       guard(scope, readOnly);
@@ -82,9 +88,10 @@ final class ManagedTransactions implements TransactionExecutionListener {
     return !holder().getConnection().getAutoCommit();
   }
 
-  /*
-   * Guarding at once keeps a former leader from even starting its work. But it would also make a
-   * lazy router connect before the application has chosen the database.
+  /**
+   * Guards the current transaction, normally at once, which keeps a former leader from even
+   * starting its work. With a lazy routing data source, the guard is deferred, because it would
+   * connect before the application has chosen the database.
    */
   private void guard(FenceScope scope, boolean readOnly) throws SQLException {
     ConnectionHolder holder = holder();
@@ -127,8 +134,9 @@ final class ManagedTransactions implements TransactionExecutionListener {
   }
 
   /*
-   * Just throwing would leave the transaction open, and the next one on this thread would join it.
-   * So roll back first, or close the connection so that it cannot commit.
+   * Guards a new transaction. If that fails, just throwing would leave the transaction open, and
+   * the next one on this thread would join it. So roll back first, or close the connection so that
+   * it cannot commit.
    */
   @Override
   public void afterBegin(TransactionExecution transaction, @Nullable Throwable failure) {
@@ -139,8 +147,8 @@ final class ManagedTransactions implements TransactionExecutionListener {
     try {
       guard(scope, transaction.isReadOnly());
     } catch (NotLeadingException stopped) {
-      // Both the exception and the rollback would resume a suspended transaction, so do this only
-      // if there is none.
+      // Both the exception and the rollback would resume a suspended transaction, so roll back and
+      // throw only if no transaction is suspended.
       if (transaction instanceof DefaultTransactionStatus status
           && status.getSuspendedResources() == null) {
         manager.rollback(status);
@@ -154,8 +162,8 @@ final class ManagedTransactions implements TransactionExecutionListener {
   }
 
   /*
-   * Throwing here causes a rollback, except for a TransactionException: after that, the next use of
-   * the connection would commit the transaction.
+   * Throws to cause a rollback, but must never throw a TransactionException. Spring does not roll
+   * back after that type, and the next use of the connection would commit the transaction.
    */
   @Override
   public void beforeCommit(TransactionExecution transaction) {
