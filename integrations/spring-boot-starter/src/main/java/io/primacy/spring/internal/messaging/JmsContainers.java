@@ -25,7 +25,10 @@ import org.springframework.jms.listener.AbstractJmsListeningContainer;
 import org.springframework.jms.listener.DefaultMessageListenerContainer;
 import org.springframework.jms.listener.MessageListenerContainer;
 
-/** Hands the container of each {@code @JmsListener} with {@link LeaderOnly} to its election. */
+/**
+ * Hands the container of each {@code @JmsListener} with {@link LeaderOnly} to its election, which
+ * runs the container only while this instance leads.
+ */
 public final class JmsContainers implements JmsListenerConfigurer, ListenerContainer.Registry {
 
   private final ListenerEndpoints endpoints;
@@ -88,7 +91,7 @@ public final class JmsContainers implements JmsListenerConfigurer, ListenerConta
 
   private static void prepare(DefaultMessageListenerContainer container, Guarded guarded) {
     if (acknowledgesFirst(container)) {
-      // Spring would discard a message that arrives during a handover.
+      // Without this setting, Spring would discard a message that arrives during a handover.
       container.setAcceptMessagesWhileStopping(true);
       guarded.warn(
           "its session acknowledges a message before the method runs. Set"
@@ -110,7 +113,8 @@ public final class JmsContainers implements JmsListenerConfigurer, ListenerConta
 
   private static boolean acknowledgesFirst(DefaultMessageListenerContainer container) {
     int mode = container.getSessionAcknowledgeMode();
-    // With JTA, the session itself is not transacted. The manager has no public getter.
+    // With JTA, the session itself is not transacted, so the transaction manager is checked too. It
+    // has no public getter.
     DirectFieldAccessor fields = new DirectFieldAccessor(container);
     return !container.isSessionTransacted()
         && (mode == Session.AUTO_ACKNOWLEDGE || mode == Session.DUPS_OK_ACKNOWLEDGE)

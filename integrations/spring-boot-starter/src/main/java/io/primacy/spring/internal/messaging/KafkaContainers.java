@@ -24,7 +24,10 @@ import org.springframework.kafka.config.MultiMethodKafkaListenerEndpoint;
 import org.springframework.kafka.listener.AbstractMessageListenerContainer;
 import org.springframework.kafka.listener.MessageListenerContainer;
 
-/** Hands the container of each {@code @KafkaListener} with {@link LeaderOnly} to its election. */
+/**
+ * Hands the container of each {@code @KafkaListener} with {@link LeaderOnly} to its election, which
+ * runs the container only while this instance leads.
+ */
 public final class KafkaContainers implements KafkaListenerConfigurer, ListenerContainer.Registry {
 
   private static final String AUTO_COMMIT = "enable.auto.commit";
@@ -84,7 +87,8 @@ public final class KafkaContainers implements KafkaListenerConfigurer, ListenerC
               + AUTO_COMMIT
               + " (spring.kafka.consumer.enable-auto-commit) to false.");
     } else {
-      // The rest of a poll can take longer than the drain limit, so leave it to the next leader.
+      // The remaining records of a poll can take longer than the drain limit, so leave them to the
+      // next leader.
       container.getContainerProperties().setStopImmediate(true);
     }
     managed.add(container);
@@ -92,7 +96,9 @@ public final class KafkaContainers implements KafkaListenerConfigurer, ListenerC
     return true;
   }
 
-  /* Spring turns Kafka's default off, so only an explicit value counts. */
+  /*
+   * Kafka enables auto-commit by default, but Spring disables it, so only an explicit value counts.
+   */
   private static boolean commitsAutomatically(
       MessageListenerContainer container, KafkaListenerContainerFactory<?> factory) {
     Object value =

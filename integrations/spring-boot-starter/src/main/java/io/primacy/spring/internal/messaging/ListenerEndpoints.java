@@ -56,8 +56,8 @@ final class ListenerEndpoints {
   }
 
   /**
-   * Returns a stand-in for a registry, for its registrar. A container does not expose its method,
-   * so registration is the only moment at which the two can be connected.
+   * Returns a proxy of a registry that intercepts the registration of containers. A container does
+   * not expose its method, so registration is the only moment at which the two can be connected.
    *
    * @param register gets each endpoint and its factory, and returns whether it has registered them
    */
@@ -74,12 +74,16 @@ final class ListenerEndpoints {
     return type.cast(proxy.getProxy(registry.getClass().getClassLoader()));
   }
 
-  /** An application without leader-only listeners keeps its registries as they are. */
+  /**
+   * Returns whether any JMS or Kafka listener has {@link LeaderOnly}. If not, the registries are
+   * left unproxied.
+   */
   boolean exist() {
     return LeaderOnlyScanner.find(beans).stream()
         .anyMatch(found -> MessageListeners.isManaged(found.method()));
   }
 
+  /** Returns the endpoint if all its handlers have {@link LeaderOnly} for the same election. */
   Optional<Guarded> guarded(@Nullable Object bean, List<Method> handlers) {
     if (bean == null) {
       return Optional.empty();

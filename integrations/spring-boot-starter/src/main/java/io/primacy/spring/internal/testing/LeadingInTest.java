@@ -64,18 +64,19 @@ public final class LeadingInTest implements NodeExtension {
     notifyAll();
   }
 
-  /** Whether this instance leads all its elections within the limit. */
+  /** Waits until this instance leads all its elections. Returns false on timeout. */
   public synchronized boolean awaitAll() {
     return await(() -> leading.containsAll(node == null ? List.of() : node.names()));
   }
 
-  /** Whether this instance leads no election within the limit. */
+  /** Waits until this instance leads no election. Returns false on timeout. */
   public synchronized boolean awaitNone() {
     return await(leading::isEmpty);
   }
 
   /**
-   * Only warns, and only once, because a test that does not need the leadership must still pass.
+   * Like {@link #awaitAll}, but only warns on timeout, because a test that does not need the
+   * leadership must still pass. After one timeout, later calls do not wait.
    */
   public synchronized void awaitAllOrWarn() {
     if (!gaveUp && !awaitAll()) {

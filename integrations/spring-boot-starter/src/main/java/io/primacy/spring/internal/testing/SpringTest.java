@@ -24,7 +24,7 @@ public final class SpringTest implements ContextCustomizer {
   /** The default application name. Only outside tests is a name required. */
   private static final Map<String, Object> NAME = Map.of("spring.application.name", "test");
 
-  /** Spring's test framework finds it in spring.factories. Nothing else calls it. */
+  /** Spring's test framework finds this factory in spring.factories. Nothing else calls it. */
   static final class Factory implements ContextCustomizerFactory {
 
     @Override

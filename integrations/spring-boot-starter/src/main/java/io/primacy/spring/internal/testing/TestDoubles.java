@@ -19,7 +19,10 @@ public final class TestDoubles {
 
   private TestDoubles() {}
 
-  /** Called only in tests, before any bean is created. */
+  /**
+   * Starts to record the beans that Spring creates. Called only in tests, before any bean is
+   * created.
+   */
   static void trackIn(ConfigurableListableBeanFactory beans) {
     TestDoubles doubles = new TestDoubles();
     beans.registerSingleton(BEAN, doubles);
@@ -33,7 +36,7 @@ public final class TestDoubles {
         });
   }
 
-  /** Whether this is a test, and the bean exists although Spring has not created it. */
+  /** Returns whether this is a test, and the bean exists although Spring has not created it. */
   public static boolean contains(ConfigurableListableBeanFactory beans, String bean) {
     return beans.getSingleton(BEAN) instanceof TestDoubles doubles
         && beans.containsSingleton(bean)
