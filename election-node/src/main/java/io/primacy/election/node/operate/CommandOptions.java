@@ -33,11 +33,17 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** The options that all commands for operators share, and the output in text or JSON. */
+/**
+ * The options that all operator commands share. Also opens the store that they name, and prints a
+ * command's output as text or JSON.
+ */
 public final class CommandOptions {
 
   private static final String LOG = "primacy.log";
+
+  /** The commands for which {@link CronNamespace} does not choose a namespace. */
   private static final Set<String> SEE_ALL_NAMESPACES = Set.of("status", "locks", "move");
+
   private static final int DEFAULT_WAIT = 10;
   private static final int LONGEST_WAIT = 3600;
 
@@ -63,13 +69,16 @@ public final class CommandOptions {
     this.store = new StoreOptions();
   }
 
-  /** The same as {@code --config FILE} on a command line. */
+  /** Creates the options for the command line {@code --config FILE}. */
   CommandOptions(Path config, PrintWriter out) {
     this.store = new StoreOptions(config);
     this.out = out;
   }
 
-  /** The store that the command line or the environment names. Reads none of its records. */
+  /**
+   * Returns the configuration of the store that the command line or the environment names. Reads
+   * none of its records.
+   */
   CommandConfig store() {
     if (wait < 1 || wait > LONGEST_WAIT) {
       throw usage("--wait " + wait + ": write 1 to " + LONGEST_WAIT + " seconds.");
@@ -78,7 +87,7 @@ public final class CommandOptions {
     return store.read(System.getenv());
   }
 
-  /** The namespaces that the command may refer to. */
+  /** Returns the namespaces that the command may refer to. */
   Namespaces namespaces() {
     return namespaces(store());
   }
@@ -97,14 +106,19 @@ public final class CommandOptions {
         .orElse(all);
   }
 
-  /** What follows is about a namespace that the command has chosen, and another one might not. */
+  /**
+   * Adds this namespace to the commands that later output suggests, if the store has several
+   * namespaces. Without it, a suggested command might choose another one.
+   */
   void adviseIn(String namespace, Namespaces all) {
     if (all.contents().filter(StoreContents::isShared).isPresent()) {
       advice = Advice.in(namespace);
     }
   }
 
-  /** All output passes here, so that the commands which it suggests work as they are. */
+  /**
+   * Adds the namespace to the commands that a text suggests, so that they can be run as printed.
+   */
   private String completeAdvice(String text) {
     return advice.complete(store.completeAdvice(text));
   }
@@ -150,7 +164,7 @@ public final class CommandOptions {
   }
 
   /**
-   * Limits the log to errors, because a command reports the store's answers itself. Has no effect
+   * Limits the log to errors, because a command reports the store's responses itself. Has no effect
    * after the first log message.
    */
   public static void logErrorsOnly() {
@@ -167,7 +181,7 @@ public final class CommandOptions {
     return Ansi.AUTO;
   }
 
-  /** An error in the command line. */
+  /** Returns an exception for an invalid command line. */
   ParameterException usage(String sentence) {
     return new ParameterException(requireNonNull(spec).commandLine(), sentence);
   }
@@ -195,14 +209,16 @@ public final class CommandOptions {
   }
 
   /**
-   * Whether output could not be written. System.out swallows errors, so the writer that wraps it
-   * does not see them.
+   * Returns whether output could not be written. System.out swallows errors, so the writer that
+   * wraps it does not see them.
    */
   boolean hasLostOutput() {
     return out().checkError() || System.out.checkError();
   }
 
-  /** Prints to standard error, so that people also see it if a script reads the result. */
+  /**
+   * Prints a warning to standard error, so that it is visible even if a script reads the output.
+   */
   void warn(String sentence) {
     PrintWriter err =
         spec == null
@@ -212,7 +228,7 @@ public final class CommandOptions {
     err.flush();
   }
 
-  /** Prints progress. With {@code --json} there is none. */
+  /** Prints a progress message, unless {@code --json} is set. */
   void printProgress(String text) {
     if (!output.json()) {
       out().println(completeAdvice(text));
@@ -239,7 +255,7 @@ public final class CommandOptions {
     @Option(names = "--yes", description = "Do not ask for a confirmation.")
     private boolean yes;
 
-    /** The validated name and reason. */
+    /** Returns the operator's name and reason, after validating them. */
     Actor actor(CommandOptions options) {
       return actor(options, by, reason);
     }

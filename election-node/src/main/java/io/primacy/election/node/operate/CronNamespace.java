@@ -7,8 +7,9 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Keeps commands unambiguous when {@code exec --url} has added the default namespace to the store
- * of an application. Otherwise one new cron job would break every script without --namespace.
+ * Chooses the namespace for a command when an application shares its store with cron jobs. A job
+ * that runs under {@code exec --url} adds the default namespace to the store. Without this class,
+ * that second namespace would break every script that omits {@code --namespace}.
  */
 final class CronNamespace {
 
@@ -17,7 +18,9 @@ final class CronNamespace {
   private CronNamespace() {}
 
   /**
-   * The namespace that a command means; empty for any other store, or if both match.
+   * Returns the default namespace if only it contains any of the names, and the application's
+   * namespace if the default one contains none. Returns empty if both match, or unless the store
+   * holds exactly one application plus {@code exec} nodes in the default namespace.
    *
    * @param names the elections and nodes on the command line
    */

@@ -19,7 +19,7 @@ import java.util.Optional;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Mixin;
 
-/** What the commands that set and clear directives have in common. */
+/** The base class of the commands that set and clear directives. */
 abstract class DirectiveCommand implements Callable<Integer> {
 
   @Mixin final CommandOptions options = new CommandOptions();
@@ -41,8 +41,8 @@ abstract class DirectiveCommand implements Callable<Integer> {
   }
 
   /**
-   * Reads elections, skipping unreadable records. The command still changes the others, and reports
-   * the unreadable ones at the end.
+   * Reads elections, skipping unreadable records. The command still changes the readable elections,
+   * and reports the unreadable ones at the end.
    */
   final List<ElectionView> readable(OperatorSession operator, List<String> elections) {
     return operator.views(elections, this::reportLater);
@@ -75,12 +75,15 @@ abstract class DirectiveCommand implements Callable<Integer> {
     options.print(text, object);
   }
 
-  /** Ends whatever else goes with a directive, and describes that in phrases and in the JSON. */
+  /**
+   * Lets a subclass clear further state along with a directive, such as a cool-down. Returns a
+   * phrase for each change, and also adds the changes to {@code json}.
+   */
   List<String> alsoEnd(OperatorSession operator, String election, ObjectNode json) {
     return List.of();
   }
 
-  /** Checks what can be checked without the configuration. */
+  /** Validates the arguments, as far as that is possible without the configuration. */
   void checkArguments() {}
 
   abstract void execute(OperatorSession operator);

@@ -28,7 +28,7 @@ public final class DirectiveCommands {
 
   private DirectiveCommands() {}
 
-  /** One election, or all. */
+  /** The arguments that select either one election or all of them. */
   static final class ElectionSelection {
 
     @Parameters(arity = "0..1", paramLabel = "ELECTION", description = "The election.")

@@ -28,7 +28,7 @@ import picocli.CommandLine.Parameters;
     mixinStandardHelpOptions = true)
 public final class DrainCommand extends DirectiveCommand {
 
-  /** Each round reads the records of all shards. */
+  /** The interval is long, because each poll reads the records of all shards. */
   private static final Duration SHARD_POLLING = Duration.ofSeconds(1);
 
   @Parameters(
@@ -81,7 +81,8 @@ public final class DrainCommand extends DirectiveCommand {
     requireLeaders(operator, withoutSuccessor, name);
     if (startTimeout > 0) {
       previews.forEach(preview -> awaitWork(operator, preview, name));
-      // Last, so that a script which tolerates failing shards has had the elections checked.
+      // Check the shards last, so that the elections have been checked even for a script that
+      // tolerates failing shards.
       awaitShards(operator, ShardDrain.of(name, views, now));
     }
     if (seen) {
@@ -92,7 +93,7 @@ public final class DrainCommand extends DirectiveCommand {
   private static void awaitHandovers(
       OperatorSession operator, List<SuccessionPreview> previews, String name) {
     try {
-      // An idle election may name a dead node for good.
+      // Skip idle elections: nobody takes them over, so they may name a dead leader for ever.
       previews.stream()
           .map(SuccessionPreview::election)
           .filter(election -> election.idle().isEmpty())
@@ -138,14 +139,16 @@ public final class DrainCommand extends DirectiveCommand {
     }
     options.printProgress("Checking the shards of " + String.join(", ", drain.groups()) + " ...");
     long end = System.nanoTime() + Duration.ofSeconds(startTimeout).toNanos();
-    boolean wasDone = false; // A shard has its new owner a moment before its start can fail.
+    // Success must be seen in two polls in a row, because a shard has its new owner a moment before
+    // its start can fail.
+    boolean wasDone = false;
     while (true) {
       ClusterSnapshot snapshot = operator.snapshots().everything(drain.groups(), List.of());
       boolean isLate = System.nanoTime() - end >= 0;
       Optional<String> pending = drain.pending(snapshot);
       Optional<String> problem = drain.failure(snapshot).or(() -> pending.filter(any -> isLate));
       if (problem.isPresent()) {
-        // The runbook's prepare_stop looks for the first sentence.
+        // Keep the first sentence as it is: the runbook's prepare_stop script matches it.
         throw new CommandException(
             ExitCode.NO, "Not all shards work. " + problem.get() + remedy(drain.node()));
       }
@@ -174,7 +177,7 @@ public final class DrainCommand extends DirectiveCommand {
     if (trouble.isPresent()) {
       throw new CommandException(ExitCode.NO, before.election() + ": " + trouble.get() + remedy);
     }
-    // The successor of an earlier drain has the present token.
+    // After an earlier drain, the successor already leads, so the current token must count too.
     long afterToken = before.token().orElseThrow().value() - (isRepeated ? 1 : 0);
     Optional<WorkStart> start;
     try {
@@ -194,7 +197,10 @@ public final class DrainCommand extends DirectiveCommand {
     }
   }
 
-  /** Whether an earlier drain keeps this node from work that it could do. */
+  /**
+   * Returns whether the command repeats an earlier drain, which keeps this node from work that it
+   * could do.
+   */
   private static boolean isRepeated(SuccessionPreview preview, String name) {
     return !preview.isLedBy(name)
         && preview.view().directives().isDrained(name)
@@ -220,7 +226,7 @@ public final class DrainCommand extends DirectiveCommand {
         .flatMap(preview.failedWork()::of);
   }
 
-  /** The elections that this node leads and that no other node could take over. */
+  /** Returns the elections that this node leads and that no other node could take over. */
   private static List<String> withoutSuccessor(List<SuccessionPreview> previews, String name) {
     return previews.stream()
         .filter(preview -> preview.isLedBy(name))

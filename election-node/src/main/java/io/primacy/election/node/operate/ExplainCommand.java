@@ -149,7 +149,7 @@ public final class ExplainCommand implements Callable<Integer> {
           + ago(elected.wallMillis());
     }
 
-    /** What happened to the recorded leader, if there is one. */
+    /** Describes what happened to the recorded leader, if there is one. */
     private String whatHappened(LeaderState state) {
       String leader = preview.view().leader().map(Holder::node).orElse("");
       return switch (state) {

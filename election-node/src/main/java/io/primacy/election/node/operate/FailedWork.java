@@ -14,18 +14,27 @@ import java.util.stream.Stream;
 /** Describes the failed work in one election, in the same words for all commands. */
 record FailedWork(ElectionSnapshot election) {
 
-  /** One failure, or one on each node of a pair, can be an outage of something that they need. */
+  /**
+   * The number of recent failures that make a crash loop. One failure, or one on each of two nodes,
+   * can be just an outage of a shared dependency.
+   */
   private static final int CRASH_LOOP = 3;
 
-  /** The longest back-off, and the minute of work that ends a failure. */
+  /**
+   * How long a failure counts as recent: the longest backoff, plus the minute of work that clears a
+   * failure.
+   */
   private static final Duration RECENT = Duration.ofMinutes(2);
 
-  /** Each failure, and then the remedy. */
+  /** Returns a message for each failure, followed by the remedy. */
   List<String> all() {
     return withRemedy(election.view().candidates());
   }
 
-  /** Like {@link #all}, but for the nodes that cannot be relied on as this node's successors. */
+  /**
+   * Like {@link #all}, but only for the other nodes that must be expected to fail if they take
+   * over.
+   */
   List<String> ofSuccessors(String node) {
     return withRemedy(
         election.view().candidates().stream()
@@ -44,12 +53,14 @@ record FailedWork(ElectionSnapshot election) {
         .map(failure -> what(candidate.node(), failure) + effect(candidate, failure));
   }
 
-  /** The failure without its effect on failback, which shards do not have. */
+  /** Describes a failure without its effect on failback, which shards do not have. */
   Optional<String> cause(Candidate candidate) {
     return election.failure(candidate).map(failure -> what(candidate.node(), failure));
   }
 
-  /** Whether work has failed, and the leader, if there is one, is only trying again. */
+  /**
+   * Returns whether nobody works because of a failure: there is no leader, or it is only retrying.
+   */
   boolean isOutage() {
     return election.view().candidates().stream()
         .anyMatch(
@@ -59,7 +70,9 @@ record FailedWork(ElectionSnapshot election) {
                     : election.failedToStart(each) || backsOff(each));
   }
 
-  /** Whether a candidate becomes eligible again when the cool-down after its failure ends. */
+  /**
+   * Returns whether a candidate becomes eligible again when the cool-down after its failure ends.
+   */
   boolean backsOff(Candidate candidate) {
     return election.failure(candidate).isPresent()
         && election.coolDown(candidate).filter(CoolDown::afterFailure).isPresent()
@@ -107,7 +120,7 @@ record FailedWork(ElectionSnapshot election) {
 
   private String effect(Candidate candidate, WorkFailure failure) {
     if (isOutage()) {
-      return ""; // Each retry would move the end of the wait.
+      return ""; // Name no end of the wait, because each retry moves it.
     }
     if (leads(candidate)) {
       return " A minute of work clears this.";
@@ -122,7 +135,8 @@ record FailedWork(ElectionSnapshot election) {
   }
 
   /**
-   * Present if the work fails faster than it can prove itself, on one node or on several in turn.
+   * Describes a crash loop, if the work keeps failing before it has run for a minute, whether on
+   * one node or on several in turn.
    */
   Optional<String> crashLoop() {
     long recent =

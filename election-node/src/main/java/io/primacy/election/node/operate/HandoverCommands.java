@@ -20,10 +20,14 @@ public final class HandoverCommands {
 
   private HandoverCommands() {}
 
-  /** Reads the election's sessions, but only if a node that does no work could take over. */
+  /**
+   * Reads the election's sessions, but only if a node that does no work could take over; see {@link
+   * IdleLeader}.
+   */
   private static Optional<SuccessionPreview> withIdleNode(
       OperatorSession operator, ElectionView view) {
-    // A session that cannot be read must not prevent a handover.
+    // Avoid operator.preview, which fails on an unreadable session. That must not prevent a
+    // handover.
     return IdleLeader.mayFollowIn(view)
         ? Optional.of(new SuccessionPreview(operator.snapshots().election(view.election())))
         : Optional.empty();
@@ -175,7 +179,7 @@ public final class HandoverCommands {
         .orElse(" has no leader");
   }
 
-  /** Prints the outcome with the leader afterwards, and returns the exit code. */
+  /** Prints the outcome and the resulting leader, and returns the exit code. */
   private static int print(
       CommandOptions options,
       OperatorSession operator,

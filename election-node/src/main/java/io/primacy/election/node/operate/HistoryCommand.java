@@ -78,7 +78,7 @@ public final class HistoryCommand implements Callable<Integer> {
   }
 
   /**
-   * The history as tables.
+   * Formats the history as tables.
    *
    * @param certificates the verified name for each actor, if the store verifies certificates
    */
@@ -96,7 +96,7 @@ public final class HistoryCommand implements Callable<Integer> {
       return view.cleared().isEmpty() ? changes : changes + nl + cleared().render(ansi, 0);
     }
 
-    /** The last changes of leader, oldest first. */
+    /** Returns a table of the last changes of leader, oldest first. */
     Table table(int most) {
       Table table =
           new Table("when", "token#", "from", "to", "cause", "no leader", heading()).compact();
@@ -114,7 +114,7 @@ public final class HistoryCommand implements Callable<Integer> {
       return table;
     }
 
-    /** The directives that were cleared last. */
+    /** Returns a table of the most recently cleared directives. */
     Table cleared() {
       Table table = new Table("when", "cleared", heading()).compact();
       for (Cleared cleared : details.view().cleared()) {
@@ -130,7 +130,10 @@ public final class HistoryCommand implements Callable<Integer> {
       return certificates.isEmpty() ? "requested by (" + STATED + ")" : "requested by";
     }
 
-    /* A caller can state any name. Some stores verify a certificate. */
+    /**
+     * Formats an operator's name and reason. Anybody can claim any name, so the name in the
+     * certificate is added if the store has verified one.
+     */
     private String text(Actor by) {
       String verified =
           certificates.isEmpty() ? "" : " (" + certificates.getOrDefault(by, STATED) + ")";

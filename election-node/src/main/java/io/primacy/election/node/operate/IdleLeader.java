@@ -7,14 +7,16 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Detects when a node started by {@code run}, which does no work, keeps an application from
- * leading.
+ * Detects when an <em>idle node</em> keeps an application from leading. An idle node was started by
+ * {@code primacy run}, so it is a candidate but does no work.
  */
 final class IdleLeader {
 
   private IdleLeader() {}
 
-  /** The finding and advice, if such a node is certainly the leader. */
+  /**
+   * Returns the problem and its remedy, if an idle node certainly leads while an application waits.
+   */
   static Optional<String> in(SuccessionPreview election) {
     return leader(election)
         .filter(NodeCommand.RUN::started)
@@ -31,9 +33,9 @@ final class IdleLeader {
   }
 
   /**
-   * Like {@link #in}, but when it is only a possibility: nodes of earlier releases do not publish
-   * which command started them, and an application may have no name. Also reports such a node on
-   * standby.
+   * Like {@link #in}, but for a leader that only may be idle: nodes of earlier releases do not
+   * publish which command started them, and an application may have no name. Also reports an idle
+   * node on standby.
    */
   static Optional<String> possibleIn(SuccessionPreview election) {
     List<Candidate> alive =
@@ -63,15 +65,18 @@ final class IdleLeader {
   }
 
   /*
-   * Old nodes publish neither their work's state nor their command, so such a leader may be a plain
-   * 'primacy run'.
+   * Nodes of earlier releases publish neither their work's state nor their command, so such a
+   * leader may be a plain 'primacy run'.
    */
   private static boolean isCommandUnknown(SuccessionPreview election, Candidate leader) {
     return election.election().work().isEmpty()
         && NodeCommand.work(leader, election.sessions()).isEmpty();
   }
 
-  /** Warns if stopping a leader would stop the work, because such a node would take over. */
+  /**
+   * Returns a warning if stopping the leader would stop the work, because an idle node would take
+   * over.
+   */
   static Optional<String> after(SuccessionPreview election, String node) {
     return election.successorOf(node).flatMap(next -> after(election, node, next));
   }
@@ -97,8 +102,8 @@ final class IdleLeader {
   }
 
   /**
-   * Whether such a node competes with nodes of another kind. Only then is it worth reading the
-   * sessions.
+   * Returns whether an idle node competes with nodes of another kind. Only then is it worth reading
+   * the sessions.
    */
   static boolean mayFollowIn(ElectionView view) {
     return view.candidates().stream().map(NodeCommand.RUN::started).distinct().count() > 1;

@@ -18,7 +18,8 @@ import java.util.stream.Stream;
 import picocli.CommandLine.Help.Ansi;
 
 /**
- * A set of locks as text and as JSON.
+ * Formats a set of locks as text or JSON. A <em>claim</em> is a node's request for a key, which
+ * either holds the key or waits for it.
  *
  * @param now the wall clock of this machine, in milliseconds
  */
@@ -56,7 +57,7 @@ record LockReport(String namespace, LockSetView view, long now) {
         claim.owner());
   }
 
-  /** Any text is a key, and a table would hide an empty one or the spaces around it. */
+  /** Quotes a key that is empty or has spaces at either end, which a table would otherwise hide. */
   private static String visible(String key) {
     return key.isEmpty() || !key.equals(key.strip()) ? '"' + key + '"' : key;
   }

@@ -15,7 +15,10 @@ final class LockSets {
 
   private LockSets() {}
 
-  /** The set that a record with claims belongs to: {@code coins} for {@code coins.17}. */
+  /**
+   * Returns the set that a lock record belongs to, such as {@code coins} for {@code coins.17}. Each
+   * set is spread over numbered records.
+   */
   static Optional<String> ofRecord(String record) {
     Matcher matcher = RECORD.matcher(record);
     return matcher.matches() && Integer.parseInt(matcher.group(2)) < RecordKinds.LOCK_BUCKETS

@@ -17,10 +17,15 @@ import java.util.Optional;
  */
 record LostLeaders(ElectionSnapshot election) {
 
+  /** A leader that survives this long has shown that it works. */
   private static final Duration PROVEN_AFTER = Duration.ofMinutes(1);
+
   private static final Duration RECENT = Duration.ofHours(1);
 
-  /** Includes nodes that are no candidates at the moment, because they may be restarting. */
+  /**
+   * Returns a message for each such node. Includes nodes that are not candidates at the moment,
+   * because they may be restarting.
+   */
   List<String> all() {
     return election.view().transitions().stream()
         .flatMap(change -> change.node().stream())
@@ -39,7 +44,7 @@ record LostLeaders(ElectionSnapshot election) {
             .formatted(node, ages.size(), Texts.length(ages.get(0))));
   }
 
-  /** How long ago each was, the latest first. */
+  /** Returns the age of each of the node's consecutive early losses, the latest first. */
   private List<Duration> lossesInARow(String node) {
     List<Transition> history = election.view().transitions();
     Duration soon = PROVEN_AFTER.plus(lease(node));
@@ -69,7 +74,10 @@ record LostLeaders(ElectionSnapshot election) {
     return change.cause().equals("claim") && change.from().equals(Optional.of(node));
   }
 
-  /* Only the sessions of candidates are read, so theirs stand in for a missing one. */
+  /**
+   * Returns the node's lease. Only the sessions of candidates are read, so their longest lease
+   * stands in for that of any other node.
+   */
   private Duration lease(String node) {
     return Optional.ofNullable(election.sessions().get(node))
         .map(NodeView::lease)

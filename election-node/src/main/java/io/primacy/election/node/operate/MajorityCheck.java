@@ -7,7 +7,12 @@ import io.primacy.election.internal.VoterTexts;
 import java.util.List;
 import java.util.regex.Pattern;
 
-/** Whether a store keeps the majority of its voters if a node stops, and why. */
+/**
+ * The result of checking whether a store keeps a majority of its voters if a node stops.
+ *
+ * @param harmless whether the node may stop
+ * @param sentence the explanation for the operator
+ */
 record MajorityCheck(boolean harmless, String sentence) {
 
   static MajorityCheck of(VoterGroup group, String node) {
@@ -18,7 +23,8 @@ record MajorityCheck(boolean harmless, String sentence) {
               + ". Check yourself that a majority would remain, and then add --ignore-voters.");
     }
     List<VoterStatus> matching = votersOf(group, node);
-    // A silent voter, or one of an earlier release, does not name its node, so it may be this one.
+    // A voter that does not respond, or runs an earlier release, does not name its node. It could
+    // therefore belong to the node that is to stop.
     List<VoterStatus> possiblyThisNode =
         matching.isEmpty() && !VoterReport.isWell(group)
             ? group.voters().stream().filter(voter -> voter.node().isEmpty()).toList()
@@ -48,14 +54,17 @@ record MajorityCheck(boolean harmless, String sentence) {
             : explanation + " All leaders would stop.");
   }
 
-  /** Whether a node has this configured name, or took a free one such as {@code payments-2}. */
+  /**
+   * Returns whether a node has the configured name, or a numbered variant such as {@code
+   * payments-2}.
+   */
   static boolean isInstanceOf(String configured, String node) {
     return node.matches(Pattern.quote(configured) + "(-\\d+)?");
   }
 
   /**
-   * The voters whose node name matches this node. A voter that names no node is matched by its own
-   * name.
+   * Returns the voters whose node name matches this node. A voter that names no node is matched by
+   * its own name.
    */
   private static List<VoterStatus> votersOf(VoterGroup group, String node) {
     return group.voters().stream()

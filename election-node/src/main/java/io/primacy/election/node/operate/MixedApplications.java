@@ -13,7 +13,7 @@ final class MixedApplications {
 
   private MixedApplications() {}
 
-  /** What was found and what to do; empty if all nodes can belong to one application. */
+  /** Returns the problem and its remedy, or empty if all nodes can belong to one application. */
   static Optional<String> in(ElectionView view, Map<String, NodeView> sessions) {
     List<NodeView> known =
         Stream.concat(

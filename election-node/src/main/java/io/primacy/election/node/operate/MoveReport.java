@@ -12,21 +12,23 @@ import java.util.function.Supplier;
 /**
  * The phase of a move to another store and its next step, for {@code status} and {@code doctor}.
  *
- * @param json the same as {@code text}
+ * @param json the same information as {@code text}
  * @param verdict bad if the move is stuck, or cannot take place
  * @param phase empty if it cannot be read
  */
 record MoveReport(String text, ObjectNode json, Verdict verdict, Optional<StoreMove.Phase> phase) {
 
-  /** Empty if the command is not configured for a move. */
+  /** Reads the state of the move. Returns empty if the command is not configured for a move. */
   static Optional<MoveReport> read(OperatorSession operator, Supplier<VoterReport> voters) {
     try {
       return operator.pendingMove().map(MoveReport::of);
     } catch (CommandException e) {
-      // The elections can be well although the new store is not, so the rest is still shown.
+      // The elections can be healthy while the new store is not, so report the problem instead of
+      // failing the command.
       String why = String.valueOf(e.getMessage());
       ObjectNode json = Json.object().put("phase", "blocked").put("next_step", why);
-      // A new embedded store has no majority until enough nodes have been restarted with it.
+      // A new embedded store has no majority until enough nodes have been restarted with it. If
+      // such a store is still unused, the move is being prepared.
       boolean isUnused = voters.get().groups().stream().anyMatch(group -> !group.inUse());
       Optional<StoreMove.Phase> phase =
           isUnused ? Optional.of(StoreMove.Phase.PREPARING) : Optional.empty();
@@ -42,7 +44,7 @@ record MoveReport(String text, ObjectNode json, Verdict verdict, Optional<StoreM
         Optional.of(move.phase()));
   }
 
-  /** Names the store that holds the records, which during a move is not the configured one. */
+  /** Names the store that holds the records, which during a move need not be the configured one. */
   static String storeInUse(ElectionsConfig config, Optional<MoveReport> move) {
     String to = config.provider().name();
     String from = config.moveFrom().orElse(config).provider().name();

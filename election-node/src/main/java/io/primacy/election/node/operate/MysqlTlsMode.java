@@ -3,8 +3,9 @@ package io.primacy.election.node.operate;
 import java.util.regex.Pattern;
 
 /**
- * Gives a MySQL or MariaDB URL the TLS mode that it has in an application. The bundled driver would
- * otherwise demand a trusted certificate, which no default installation has.
+ * Adds an explicit {@code sslMode} to a MySQL or MariaDB URL, so that it behaves in a command as it
+ * does in an application. The bundled driver would otherwise demand a trusted certificate, which no
+ * default installation has.
  */
 final class MysqlTlsMode {
 
@@ -21,7 +22,8 @@ final class MysqlTlsMode {
       return with(url, "DISABLED");
     }
     boolean demandsTls = has(url, "(use|require)SSL=(true|yes|1)");
-    // Never weaken a URL that asks for verification. MariaDB's useSsl does, but MySQL's does not.
+    // Never weaken a URL that asks for verification. MariaDB's useSsl implies verification, but
+    // MySQL's does not.
     if (has(
             url,
             "verifyServerCertificate=(true|yes)|serverSslCert|trust|ssl|tls=|keyStore|localSocket|pipe=")
@@ -31,7 +33,10 @@ final class MysqlTlsMode {
     return with(url, demandsTls ? "REQUIRED" : "PREFERRED");
   }
 
-  /** Whether the mode may accept an unverified server, although the URL does not ask for that. */
+  /**
+   * Returns whether {@link #makeExplicit} chooses a mode that accepts an unverified server,
+   * although the URL does not ask for that.
+   */
   static boolean isImplied(String url) {
     return !has(url, "ssl-?mode=") && has(makeExplicit(url), "sslMode=(PREFERRED|REQUIRED)");
   }

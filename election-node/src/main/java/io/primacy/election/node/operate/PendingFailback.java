@@ -14,7 +14,10 @@ final class PendingFailback {
 
   private PendingFailback() {}
 
-  /** Empty if there is no such candidate, or if a pause, a drain or its health explains it. */
+  /**
+   * Returns the explanation. Returns empty if no candidate outranks the leader, or if a pause, a
+   * drain or a failed health check already explains why it does not lead.
+   */
   static Optional<String> in(ElectionSnapshot election) {
     ElectionView view = election.view();
     Optional<Candidate> leader = view.leader().flatMap(holder -> view.candidate(holder.node()));

@@ -7,7 +7,10 @@ import java.util.Optional;
 /** Notices when nodes keep taking new names. Each name leaves a session record behind for good. */
 final class PiledUpNames {
 
-  /** Several times more nodes than run in one namespace, and far below the limit of a recovery. */
+  /**
+   * The warning threshold for one namespace. It is several times the number of nodes that run in a
+   * namespace, and far below the number of records that a recovery can handle.
+   */
   static final int MANY = 2_000;
 
   private static final int MANY_IN_STORE = 10_000;
@@ -15,7 +18,8 @@ final class PiledUpNames {
   private PiledUpNames() {}
 
   /**
-   * Looks at the whole store, because a recovery delays all its namespaces.
+   * Returns a finding if there are too many names. Checks the whole store, because a slow recovery
+   * delays all its namespaces.
    *
    * @param counts the number of node names in each namespace
    */

@@ -23,8 +23,8 @@ final class RecordSizes {
   private RecordSizes() {}
 
   /**
-   * Reads the raw record, because a view has neither its size nor the lines written by later
-   * versions.
+   * Returns a finding for each election whose record is nearly full. Reads the raw records, because
+   * a view has neither the size nor the lines that newer releases have written.
    */
   static List<Finding> check(OperatorSession operator, List<ElectionView> views) {
     List<Finding> findings = new ArrayList<>();

@@ -66,7 +66,9 @@ public final class RecoveryCommands {
         Clock clock = Clock.systemUTC();
         List<ElectionView> views = operator.views(operator.names());
         String known = operator.requireSeenNode(node, views);
-        long leading = // After a forged write, a recorded leader may have no session in the store.
+        // Take the incarnation from the elections too, because after a forged write the recorded
+        // leader may have no session in the store.
+        long leading =
             views.stream()
                 .flatMap(view -> view.leader().stream())
                 .filter(leader -> leader.node().equals(known))
@@ -243,7 +245,7 @@ public final class RecoveryCommands {
     private DamagedRecordException find(OperatorSession operator) {
       try {
         if (session == null) {
-          // The configuration names no shards, but each has an election of its own.
+          // Accept any election that exists: each shard has one, which no configuration lists.
           String name = CommandException.requireValid("election", String.valueOf(election));
           ElectionView view = operator.current(name);
           throw readable("Election " + (view.exists() ? name : operator.requireElection(name)));
@@ -282,7 +284,7 @@ public final class RecoveryCommands {
               : "");
     }
 
-    /* A store truncates an oversized record when it reads it. */
+    /* A store returns only the first MAX_BYTES + 1 bytes of an oversized record. */
     private static boolean isCut(StoredRecord stored) {
       return stored.value().length == StoredRecord.MAX_BYTES + 1;
     }

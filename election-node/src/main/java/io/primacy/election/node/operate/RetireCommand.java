@@ -35,7 +35,8 @@ public final class RetireCommand implements Callable<Integer> {
   public Integer call() {
     try (OperatorSession operator = options.open()) {
       Actor actor = confirmation.actor(options);
-      // The file need not list it: an unused election has usually been removed from there.
+      // Do not require the configuration file to list the election, because an unused one has
+      // usually been removed from it.
       ElectionSnapshot found =
           operator.preview(CommandException.requireValid("election", election)).election();
       if (!found.view().exists()) {

@@ -7,12 +7,17 @@ import java.util.Optional;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
 
-/** Reads a duration from the command line: as in a setting, or a bare number of seconds. */
+/**
+ * Parses a command-line duration, which is either a number with a unit or a plain number of
+ * seconds.
+ */
 public final class Seconds implements ITypeConverter<Integer> {
 
   static final String FORM = "a number of seconds, or a number followed by ms, s, m or h";
 
-  /** Empty if the text is not a duration. Each option checks its own range. */
+  /**
+   * Returns the duration, or empty if the text is not a duration. Each option checks its own range.
+   */
   static Optional<Duration> parse(String text) {
     try {
       return Optional.of(

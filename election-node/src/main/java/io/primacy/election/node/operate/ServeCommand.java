@@ -27,7 +27,7 @@ public final class ServeCommand implements Callable<Integer> {
   private static final int LAST_PORT = 65_535;
 
   /**
-   * Listing a whole store costs more than reading a few elections, and its result rarely changes.
+   * How long a listing is reused. Listing a whole store is costly, and the result rarely changes.
    */
   private static final Duration LIST_EVERY = Duration.ofSeconds(5);
 
@@ -77,6 +77,7 @@ public final class ServeCommand implements Callable<Integer> {
                 .put("event", "http")
                 .put("namespace", namespace)
                 .put("address", http.address()));
+        // Blocks until the process is stopped, unless the elections fail first.
         throw operator.elections().failed().toCompletableFuture().join();
       } finally {
         server.close();
@@ -89,7 +90,8 @@ public final class ServeCommand implements Callable<Integer> {
       return StatusPageServer.open(
           http, operator.elections(), operator.commandConfig().elections(), () -> names(operator));
     } catch (ConfigurationException e) {
-      // The server's errors name file settings, but this command has options instead.
+      // The server's errors name file settings, but this command has options instead, so translate
+      // them.
       throw new ConfigurationException(
           e.problems().stream()
               .map(

@@ -65,7 +65,10 @@ final class ShardDiagnosis {
                     .formatted(member.node(), group.ownedBy(member.node()), why));
   }
 
-  /** Only a note, because it is normal while a new list of named shards is rolled out. */
+  /**
+   * Describes the members whose number of shards differs from the plan. This is only worth a note,
+   * because it is normal while a new list of named shards is rolled out.
+   */
   private static Optional<String> differentLists(ShardGroupSnapshot group) {
     List<String> others =
         group.membersWithOtherCount().stream()
@@ -109,7 +112,7 @@ final class ShardDiagnosis {
         && (work.isOutage() || work.crashLoop().isPresent());
   }
 
-  /** The worst findings about the work of shards. */
+  /** Returns the worst findings about the work of shards. */
   static List<Finding> troubledShards(List<ElectionSnapshot> shards) {
     List<Finding> all =
         shards.stream()

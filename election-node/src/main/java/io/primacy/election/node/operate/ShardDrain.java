@@ -17,7 +17,7 @@ import java.util.stream.Stream;
 /**
  * Decides whether the shards of a drained node's groups work without it. Pure functions.
  *
- * @param groups those of which the node is a member
+ * @param groups the shard groups of which the node is a member
  * @param since failures before this wall-clock time are ignored while a node can take the shard
  */
 record ShardDrain(String node, List<String> groups, long since) {
@@ -29,6 +29,9 @@ record ShardDrain(String node, List<String> groups, long since) {
   private static final Duration MAX_LOOK_BACK = Duration.ofMinutes(1);
 
   /**
+   * Creates the check for the node's groups. If it is already drained, failures count from that
+   * earlier drain, but for at most {@link #MAX_LOOK_BACK}.
+   *
    * @param before the elections before the drain
    */
   static ShardDrain of(String node, List<ElectionView> before, long now) {
@@ -78,8 +81,8 @@ record ShardDrain(String node, List<String> groups, long since) {
   }
 
   /**
-   * Names the sick members that now run shards. Only a warning, because their work may not need
-   * what the check tests.
+   * Returns a warning for each member that runs shards although its health check fails. This is not
+   * an error, because the shards may not need what the check tests.
    */
   List<String> warnings(ClusterSnapshot snapshot) {
     List<String> warnings = new ArrayList<>();
@@ -114,7 +117,9 @@ record ShardDrain(String node, List<String> groups, long since) {
 
   private Optional<String> moving(ShardGroupSnapshot group) {
     if (!group.membersWithOtherCount().isEmpty()) {
-      return Optional.empty(); // The plan can give a shard to a node that will never start it.
+      // Do not wait while the members list different shards, because the plan can then give a shard
+      // to a node that will never start it.
+      return Optional.empty();
     }
     for (ShardGroupView.Problem problem : group.view().problems()) {
       String shard = group.name() + "." + problem.shard();

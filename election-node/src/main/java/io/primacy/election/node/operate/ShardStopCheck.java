@@ -17,7 +17,11 @@ record ShardStopCheck(ShardGroupSnapshot group, String node) {
   /** The most shards that are listed by name. */
   private static final int MAX_NAMED = 10;
 
-  /** Present if even the last planner may stop, because a rollback needs that and no work ends. */
+  /**
+   * Returns a verdict that lets the node stop even if it is the group's last possible
+   * <em>planner</em>, the node that assigns the shards. This applies if no shard works and starts
+   * have failed on this node: stopping then ends no work, and a rollback requires it.
+   */
   Optional<StopVerdict> needsNoPlanner() {
     boolean failsHere =
         group.troubled().stream()
@@ -36,7 +40,8 @@ record ShardStopCheck(ShardGroupSnapshot group, String node) {
   }
 
   /**
-   * One for the group, and one for each shard that is paused or whose standby is likely to fail.
+   * Returns one verdict for the group, and one for each shard that is paused or whose standby is
+   * likely to fail.
    */
   List<StopVerdict> findings() {
     List<StopVerdict> shards =

@@ -27,12 +27,13 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /**
- * Reads snapshots for a command, which answers only once and therefore has to be sure who is alive.
- * If a node is dead or its clock is wrong, the first read takes up to half a lease.
+ * Reads snapshots of elections for a command. A command reports only once, so this class rereads
+ * the sessions until it is certain which nodes are alive. If a node is dead or its clock is wrong,
+ * the first snapshot takes up to half a lease.
  */
 final class Snapshots {
 
-  /** Applies the command's time limit to each read, and turns failures into its errors. */
+  /** Applies the command's time limit to each read, and turns failures into command errors. */
   interface Store extends SnapshotReader.Calls {
     <T> T await(CompletionStage<T> reads);
   }
@@ -57,13 +58,16 @@ final class Snapshots {
   }
 
   /**
-   * @param named those that the command line or the file names
+   * Reads elections with their sessions, shards and jobs.
+   *
+   * @param named the elections that the command line or the configuration file names, which are
+   *     always expected to have a leader
    */
   ClusterSnapshot everything(Collection<String> elections, Collection<String> named) {
     return judge(store.await(reader.everything(elections)), named);
   }
 
-  /** Without shards and jobs. */
+  /** Reads elections with their sessions, but without shards and jobs. */
   ClusterSnapshot elections(Collection<String> elections) {
     return judge(store.await(reader.elections(elections)), elections);
   }
@@ -77,13 +81,16 @@ final class Snapshots {
     return records.judge(names, sessions(nodes, records::addDamaged), Instant.now());
   }
 
-  /** Fails if the record of the election is damaged, but not if a session is. */
+  /** Reads one election. Fails if its record is damaged, but tolerates a damaged session record. */
   ElectionSnapshot election(String name) {
     ClusterSnapshot snapshot = elections(List.of(name));
     return snapshot.elections().stream().findFirst().orElseThrow(() -> snapshot.damaged().get(0));
   }
 
-  /** For a caller whose own request is going to report a failure of the store. */
+  /**
+   * Like {@link #election}, but returns empty on failure. This suits a caller whose own pending
+   * request will report the failure.
+   */
   Optional<ElectionSnapshot> electionIfPossible(String name) {
     try {
       return Optional.of(election(name));
@@ -102,12 +109,12 @@ final class Snapshots {
     return readUntil(RenewalTimes::areSure, nodes, unreadable);
   }
 
-  /** Does not find out who is alive. */
+  /** Reads sessions once, without waiting to find out which nodes are alive. */
   Map<String, NodeView> sessionsAtOnce(Collection<String> nodes) {
     return readUntil(times -> true, nodes, damaged -> {});
   }
 
-  /** How far the clocks of these nodes are behind that of this machine, if they are running. */
+  /** Returns how far the clock of each running node is behind that of this machine. */
   Map<String, Duration> clocksBehind(Collection<String> nodes) {
     Map<String, Duration> behind = new TreeMap<>();
     for (String node : readUntil(RenewalTimes::areMeasured, nodes, damaged -> {}).keySet()) {
