@@ -12,17 +12,17 @@ import java.util.Set;
 import java.util.function.LongSupplier;
 
 /**
- * Connects the kit with a running store: provides settings and time limits, and injects faults. If
- * the store has servers, extend {@link ContainersHarness} or {@link ServersHarness} instead, which
- * inject most faults.
+ * Connects the compatibility kit with a running store: provides settings and time limits, and
+ * injects faults for the kit's tests, which are called <i>rules</i>. If the store has servers,
+ * extend {@link ContainersHarness} or {@link ServersHarness} instead, which inject most faults.
  *
  * <p>One instance serves a whole run. Each rule uses its own namespaces and the nodes {@code a},
  * {@code b}, {@code c} and {@code desk}; some rules open the node {@code a} twice. The node {@code
  * d} is cut off for a minute while other rules run.
  *
- * <p>If {@link #rulesAtOnce} allows several rules at the same time, the nodes of the second one are
- * named {@code a1}, {@code b1} and so on. Rules that inject faults of servers always run alone. The
- * kit calls the method of a fault only if {@link #faults} contains the fault.
+ * <p>If {@link #rulesAtOnce} allows several rules at the same time, the nodes of the second rule
+ * are named {@code a1}, {@code b1} and so on. Rules that inject faults into servers always run
+ * alone. The kit calls the method of a fault only if {@link #faults} contains the fault.
  */
 public interface BackendHarness {
 
@@ -31,59 +31,59 @@ public interface BackendHarness {
    */
   default void start() throws Exception {}
 
-  /** The tested provider. Must return the same object every time. */
+  /** Returns the provider under test. Must return the same object every time. */
   ElectionProvider provider();
 
-  /** The settings below {@code election.<provider>.} for a node. */
+  /** Returns the settings below {@code election.<provider>.} for a node. */
   default Map<String, String> settings(String node) {
     return Map.of();
   }
 
   /**
-   * Settings that are well-formed but can never work, for example the name of a missing file. The
-   * kit replaces one value of {@link #settings} at a time. It also tries an invalid value for every
-   * setting.
+   * Returns settings that are well-formed but can never work, for example the name of a missing
+   * file. The kit replaces one value of {@link #settings} at a time. It also tries an invalid value
+   * for every setting.
    */
   default Map<String, String> unusableSettings() {
     return Map.of();
   }
 
-  /** The longest time to wait for an expected event. */
+  /** Returns the longest time to wait for an expected event. */
   default Duration eventually() {
     return Duration.ofSeconds(10);
   }
 
-  /** How long to watch for an event that must not happen. The kit uses at least 100 ms. */
+  /** Returns how long to watch for an event that must not happen. The kit uses at least 100 ms. */
   default Duration quietly() {
     return Duration.ofMillis(300);
   }
 
   /**
-   * The lease of all elections, and the call timeout of store rules. The call timeout of election
-   * rules is a quarter of the lease.
+   * Returns the lease of all elections. Store rules, which call the backend directly, also use it
+   * as their call timeout. Election rules, which run whole nodes, use a quarter of it.
    */
   default Duration lease() {
     return Duration.ofSeconds(1);
   }
 
   /**
-   * The number of rules that the store can serve at the same time, if JUnit runs tests in parallel.
-   * Configure many more JUnit threads, because a waiting rule occupies one.
+   * Returns the number of rules that the store can serve at the same time, if JUnit runs tests in
+   * parallel. Configure many more JUnit threads, because a waiting rule occupies one.
    */
   default int rulesAtOnce() {
     return 1;
   }
 
   /**
-   * Whether the versions of the store are timestamps from a hybrid logical clock: the store chooses
-   * them, and they increase even if the clock of a server goes back. The kit cannot set the clocks
-   * of servers, so it refuses any other time-based versions.
+   * Returns whether the versions of the store are timestamps from a hybrid logical clock: the store
+   * chooses them, and they increase even if the clock of a server goes back. The kit cannot set the
+   * clocks of servers, so it refuses any other time-based versions.
    */
   default boolean hasHybridClock() {
     return false;
   }
 
-  /** The clock and threads of all clients and nodes. */
+  /** Returns the clock and threads of all clients and nodes. */
   default Environment environment() {
     return Environment.system();
   }
@@ -93,12 +93,17 @@ public interface BackendHarness {
     return Elections.open(config, environment);
   }
 
-  /** Additional information for the report, for example the versions of client and server. */
+  /**
+   * Returns additional information for the report, for example the versions of client and server.
+   */
   default Map<String, String> about() {
     return Map.of();
   }
 
-  /** The faults that this harness supports. Rules that need other faults end as not claimed. */
+  /**
+   * Returns the faults that this harness supports. A rule that needs any other fault gets the
+   * verdict "not claimed".
+   */
   default Set<Fault> faults() {
     return Set.of();
   }
@@ -161,10 +166,10 @@ public interface BackendHarness {
   }
 
   /**
-   * The faults of each single server, or an empty list if the harness cannot inject them. READ-6
-   * and a part of CALL-8 need them together with {@link Fault#FREEZE_ONE_SERVER}, and CALL-9 uses
-   * them to measure the client's reconnect backoff. The kit also calls this method while servers
-   * are stopped.
+   * Returns a fault injector for each server, or an empty list if the harness cannot target
+   * individual servers. The rule READ-6 and a part of CALL-8 need them together with {@link
+   * Fault#FREEZE_ONE_SERVER}, and CALL-9 uses them to measure the client's reconnect backoff. The
+   * kit also calls this method while servers are stopped.
    */
   default List<ServerFaults> faultsOfEachServer() {
     return List.of();
@@ -193,8 +198,8 @@ public interface BackendHarness {
   }
 
   /**
-   * The number of repetitions in leak tests, which detect a leak of one thread or file per ten
-   * repetitions. {@code -Dtck.cycles} changes the default of 100. The kit runs at least 20.
+   * Returns the number of repetitions in leak tests, which detect a leak of one thread or file per
+   * ten repetitions. {@code -Dtck.cycles} changes the default of 100. The kit runs at least 20.
    */
   default int cycles() {
     return Integer.getInteger("tck.cycles", 100);

@@ -84,7 +84,8 @@ public abstract class ContainersHarness implements BackendHarness {
   protected abstract GenericContainer<?> container(Server server) throws Exception;
 
   /**
-   * The provider's settings for a node. Take the servers' addresses from {@link #connect(String)}.
+   * Returns the provider's settings for a node. Take the servers' addresses from {@link
+   * #connect(String)}.
    */
   @Override
   public abstract Map<String, String> settings(String node);
@@ -92,7 +93,10 @@ public abstract class ContainersHarness implements BackendHarness {
   @Override
   public abstract void deleteRecord(String namespace, RecordKey key) throws Exception;
 
-  /** The servers' name and version, for the report. By default, the name and ID of the image. */
+  /**
+   * Returns the servers' name and version, for the report. By default, the name and ID of the
+   * image.
+   */
   protected String version() throws Exception {
     if (servers.isEmpty()) {
       return "no image";
@@ -102,16 +106,17 @@ public abstract class ContainersHarness implements BackendHarness {
   }
 
   /**
-   * Whether a server can serve clients. By default, whether it accepts a connection and keeps it.
+   * Returns whether a server can serve clients. By default, checks that the server accepts a
+   * connection and keeps it open.
    */
   protected boolean isReady(Server server) throws Exception {
     return server.managed.acceptsConnections();
   }
 
   /**
-   * The server that leads the others right now, which the faults of one server then strike. If you
-   * do not override this, or return {@code super.leader()}, the kit strikes each server in turn,
-   * which takes longer.
+   * Returns the server that currently leads the others, which becomes the target of single-server
+   * faults. If you do not override this, or return {@code super.leader()}, the kit targets each
+   * server in turn, which takes longer.
    */
   protected Server leader() throws Exception {
     return group.guessLeader();
@@ -125,17 +130,22 @@ public abstract class ContainersHarness implements BackendHarness {
     return servers;
   }
 
-  /** The addresses of all servers for a node, as {@code host:port,host:port}. */
+  /**
+   * Returns the addresses through which a node reaches all servers, as {@code host:port,host:port}.
+   */
   protected final String connect(String node) {
     return group.network(node).connect();
   }
 
-  /** The addresses of all servers without proxies, for the tools of an operator. */
+  /** Returns the addresses of all servers without proxies, for the tools of an operator. */
   protected final String connect() {
     return members(Server::address);
   }
 
-  /** Describes all servers, separated by commas, as the configuration of many clusters requires. */
+  /**
+   * Formats each server with the given function, and joins the results with commas. Many clusters
+   * need such a member list in their configuration.
+   */
   protected final String members(Function<Server, String> description) {
     return servers.stream().map(description).collect(joining(","));
   }
@@ -146,9 +156,9 @@ public abstract class ContainersHarness implements BackendHarness {
   }
 
   /**
-   * All faults that can be injected. {@link #compactLog}, {@link #refuseWrites} and {@link
-   * #fillDisks} count if the vendor overrides them. {@link #powerOffOneServer} needs Linux and an
-   * engine on this machine.
+   * Returns all faults that can be injected. {@link #compactLog}, {@link #refuseWrites} and {@link
+   * #fillDisks} are included if the vendor overrides them. {@link #powerOffOneServer} needs Linux
+   * and an engine on this machine.
    */
   @Override
   public Set<Fault> faults() {
@@ -205,7 +215,10 @@ public abstract class ContainersHarness implements BackendHarness {
     group.awaitReady();
   }
 
-  /* A container's wait strategy may need a quorum, so they cannot start one after the other. */
+  /*
+   * A container's wait strategy may need a quorum, so the containers cannot start one after the
+   * other.
+   */
   private static void runTogether(List<Callable<Server>> starts) throws Exception {
     ExecutorService threads = Executors.newCachedThreadPool();
     try {
@@ -240,8 +253,8 @@ public abstract class ContainersHarness implements BackendHarness {
   }
 
   /**
-   * Pauses containers. If you override {@link #freezeOneServer}, the list is empty unless you
-   * override this method, too.
+   * Returns fault injectors that freeze a server by pausing its container. If you override {@link
+   * #freezeOneServer}, the list is empty unless you override this method, too.
    */
   @Override
   public List<ServerFaults> faultsOfEachServer() {
@@ -258,7 +271,10 @@ public abstract class ContainersHarness implements BackendHarness {
     return group.network(node).disturb(fault);
   }
 
-  /** Override this if the client encodes values: call this method with the encoded content. */
+  /**
+   * Counts the requests that contain the given bytes. If the client encodes values, override this
+   * method and pass the encoded content to {@code super}.
+   */
   @Override
   public LongSupplier countRequests(String node, byte[] content) {
     return group.network(node).countRequests(content);
@@ -293,44 +309,51 @@ public abstract class ContainersHarness implements BackendHarness {
               ServerLog.create(provider.name(), number), ContainersHarness.this::engine, port);
     }
 
-    /** The number of the server, from 1. */
+    /** Returns the server's number, starting at 1. */
     public int number() {
       return number;
     }
 
-    /** The host name under which the other containers reach it: {@code server1} and so on. */
+    /**
+     * Returns the host name under which the other containers reach this server: {@code server1} and
+     * so on.
+     */
     public String name() {
       return ContainerNetwork.hostName(number);
     }
 
-    /** Where the tests reach its port for clients without a proxy, as {@code host:port}. */
+    /**
+     * Returns the address at which tests reach this server's client port without a proxy, as {@code
+     * host:port}.
+     */
     public String address() {
       return host() + ":" + port();
     }
 
-    /** The host of {@link #address}. */
+    /** Returns the host of {@link #address}. */
     public String host() {
       return engine().host();
     }
 
-    /** The port of {@link #address}. It differs from the port inside the container. */
+    /** Returns the port of {@link #address}. It differs from the port inside the container. */
     public int port() {
       return managed.address().getPort();
     }
 
-    /** The running container. Its mapped ports stay valid across restarts. */
+    /** Returns the running container. Its mapped ports stay valid across restarts. */
     public GenericContainer<?> container() {
       return managed.container();
     }
 
     /**
-     * Runs a program in the container to its end, and returns its standard output.
+     * Runs a program in the container until it exits, and returns its standard output.
      *
      * @throws IOException if its exit code is not 0; the message contains the output
      */
     public String run(String... command) throws IOException, InterruptedException {
       ExecResult result = container().execInContainer(command);
-      if (result.getExitCode() != 0) { // Omits the arguments, which may include a password.
+      // The message omits the arguments, which may include a password.
+      if (result.getExitCode() != 0) {
         throw new IOException(
             "%s failed on %s: %s"
                 .formatted(command[0], this, (result.getStdout() + result.getStderr()).strip()));

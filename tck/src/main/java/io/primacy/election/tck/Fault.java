@@ -81,12 +81,18 @@ public enum Fault {
           COMPACT_LOG);
   private static final int DELAYS_PER_LEASE = 64;
 
-  /** Whether it affects all nodes that use the store, not only one node or namespace. */
+  /**
+   * Returns whether this fault affects all nodes that use the store, rather than one node or
+   * namespace.
+   */
   boolean disturbsAllNodes() {
     return OF_SERVERS.contains(this);
   }
 
-  /** The delay in each direction. A request and its response take an eighth of the call timeout. */
+  /**
+   * Returns the delay that {@link #DELAY} adds in each direction. A request and its response
+   * together take an eighth of the call timeout.
+   */
   public Duration delay(Duration lease) {
     return lease.dividedBy(DELAYS_PER_LEASE);
   }

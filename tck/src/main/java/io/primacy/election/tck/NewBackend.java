@@ -81,9 +81,9 @@ public final class NewBackend {
   }
 
   /*
-   * The Maven repository that contains this jar, if it was published to one; the new project needs
-   * that repository too. Maven's local cache does not count, and is recognized by having no
-   * maven-metadata.xml.
+   * Returns the Maven repository that contains this jar, if it was published to one; the new
+   * project needs that repository too. Maven's local cache does not count, and is recognized by
+   * having no maven-metadata.xml.
    */
   static Optional<Path> repositoryOf(Path jar) {
     Path versions = jar.resolve("../..").normalize(); // io/primacy/primacy-tck
@@ -94,7 +94,7 @@ public final class NewBackend {
 
   private static void create(StoreProject files, Path kit, Path project) throws IOException {
     Files.createDirectory(project);
-    if (Files.isDirectory(kit)) { // When run from Primacy's own build.
+    if (Files.isDirectory(kit)) { // In Primacy's own build, the kit is not a jar.
       files.write(kit.resolve(TEMPLATES), project);
     } else {
       try (FileSystem jar = FileSystems.newFileSystem(kit)) {

@@ -1,6 +1,6 @@
 package io.primacy.election.tck;
 
-/** A fault that lasts until it is ended. */
+/** A handle for an injected fault, which lasts until {@link #end} is called. */
 @FunctionalInterface
 public interface Outage {
 

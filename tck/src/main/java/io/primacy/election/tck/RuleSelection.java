@@ -9,13 +9,16 @@ import java.util.Locale;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** The rules that {@code tck.rules} selects with patterns such as {@code WRITE-*,READ-1}. */
+/**
+ * Decides which of the kit's rules run. The property {@code tck.rules} selects them with patterns
+ * such as {@code WRITE-*,READ-1}.
+ */
 final class RuleSelection {
 
   private RuleSelection() {}
 
   /**
-   * An expression that matches the ids of the selected rules.
+   * Returns a regular expression that matches the ids of the selected rules.
    *
    * @throws IllegalArgumentException if a pattern matches no rule: the run would prove nothing
    */
@@ -28,8 +31,9 @@ final class RuleSelection {
   }
 
   /**
-   * Rules and chapters that were picked in an IDE replace the selection, because an IDE passes on
-   * the {@code tck.rules} of the POM. Picking the whole kit, as every build does, keeps it.
+   * Returns the effective selection. Rules that the user picked in an IDE override {@code
+   * tck.rules}, because an IDE passes on that property from the POM. If the whole kit was picked,
+   * as in every build, {@code tck.rules} applies.
    */
   static Pattern withPicks(Pattern selected, List<String> picked) {
     return picked.isEmpty() || picked.size() == TckRun.rules().size()

@@ -1,8 +1,8 @@
 package io.primacy.election.tck;
 
 /**
- * The faults of one particular server. The kit combines them to make a server lag behind the others
- * and to force a client onto it. Outages of different servers overlap.
+ * Injects faults into one particular server. The kit combines them to make a server lag behind the
+ * others and to force a client onto it. Outages of different servers overlap.
  *
  * @see BackendHarness#faultsOfEachServer
  */
@@ -14,10 +14,10 @@ public interface ServerFaults {
   /** Closes all present and new connections of a node to this server until the outage ends. */
   Outage refuse(String node) throws Exception;
 
-  /** How often a node has tried to connect to this server, with or without success. */
+  /** Returns how often a node has tried to connect to this server, with or without success. */
   long connectionAttempts(String node);
 
-  /** Whether the server leads the others; false if this is not known. */
+  /** Returns whether the server leads the others; false if this is not known. */
   default boolean isLeader() throws Exception {
     return false;
   }

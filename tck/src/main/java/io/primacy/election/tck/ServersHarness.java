@@ -50,12 +50,12 @@ public abstract class ServersHarness implements BackendHarness {
     this.shutdownHook = new Thread(group::killAll, "kill-servers");
   }
 
-  /** The command that runs a server in the foreground. Also used for each restart. */
+  /** Returns the command that runs a server in the foreground. Also used for each restart. */
   protected abstract List<String> command(Server server) throws Exception;
 
   /**
-   * The servers' name and version, for the report. By default, this is the first line that the
-   * program in {@link #command} prints when run with {@code --version}.
+   * Returns the servers' name and version, for the report. By default, this is the first line that
+   * the program in {@link #command} prints when run with {@code --version}.
    */
   protected String version() throws Exception {
     return run(command(servers.get(0)).get(0), "--version").lines().findFirst().orElseThrow();
@@ -67,15 +67,15 @@ public abstract class ServersHarness implements BackendHarness {
   /** Creates the data of a server before its first start, if the server does not do it itself. */
   protected void prepare(Server server) throws Exception {}
 
-  /** Whether a server can serve clients. By default, whether it accepts connections. */
+  /** Returns whether a server can serve clients. By default, checks that it accepts connections. */
   protected boolean isReady(Server server) throws Exception {
     return server.process.acceptsConnections();
   }
 
   /**
-   * The server that leads the others right now, which the faults of one server then strike. If you
-   * do not override this, or return {@code super.leader()}, the kit strikes each server in turn,
-   * which takes longer.
+   * Returns the server that currently leads the others, which becomes the target of single-server
+   * faults. If you do not override this, or return {@code super.leader()}, the kit targets each
+   * server in turn, which takes longer.
    */
   protected Server leader() throws Exception {
     return group.guessLeader();
@@ -89,23 +89,28 @@ public abstract class ServersHarness implements BackendHarness {
     return servers;
   }
 
-  /** The addresses of all servers for a node, as {@code host:port,host:port}. */
+  /**
+   * Returns the addresses through which a node reaches all servers, as {@code host:port,host:port}.
+   */
   protected final String connect(String node) {
     return group.network(node).connect();
   }
 
-  /** The addresses of all servers without proxies, for the tools of an operator. */
+  /** Returns the addresses of all servers without proxies, for the tools of an operator. */
   protected final String connect() {
     return members(Server::address);
   }
 
-  /** Describes all servers, separated by commas, as the configuration of many clusters requires. */
+  /**
+   * Formats each server with the given function, and joins the results with commas. Many clusters
+   * need such a member list in their configuration.
+   */
   protected final String members(Function<Server, String> description) {
     return servers.stream().map(description).collect(joining(","));
   }
 
   /**
-   * Runs a program to its end and returns its output.
+   * Runs a program until it exits, and returns its output.
    *
    * @throws IOException if its exit code is not 0; the message contains the output
    */
@@ -119,8 +124,8 @@ public abstract class ServersHarness implements BackendHarness {
   }
 
   /**
-   * All faults that can be injected. {@link #compactLog} and {@link #refuseWrites} count if the
-   * vendor overrides them.
+   * Returns all faults that can be injected. {@link #compactLog} and {@link #refuseWrites} are
+   * included if the vendor overrides them.
    */
   @Override
   public Set<Fault> faults() {
@@ -187,9 +192,10 @@ public abstract class ServersHarness implements BackendHarness {
   }
 
   /**
-   * Suspends servers with signals. If you override {@link #freezeOneServer}, signals may not reach
-   * your servers, so the list is empty unless you override this method, too. The kit then tries
-   * whether they do.
+   * Returns fault injectors that suspend servers with signals. If you override {@link
+   * #freezeOneServer}, signals may not reach your servers, so the list is empty unless you override
+   * this method, too. Given an empty list, the kit tests whether signals reach the servers after
+   * all.
    */
   @Override
   public List<ServerFaults> faultsOfEachServer() {
@@ -211,7 +217,10 @@ public abstract class ServersHarness implements BackendHarness {
     return group.network(node).disturb(fault);
   }
 
-  /** Override this if the client encodes values: call this method with the encoded content. */
+  /**
+   * Counts the requests that contain the given bytes. If the client encodes values, override this
+   * method and pass the encoded content to {@code super}.
+   */
   @Override
   public LongSupplier countRequests(String node, byte[] content) {
     return group.network(node).countRequests(content);
@@ -234,32 +243,32 @@ public abstract class ServersHarness implements BackendHarness {
       this.process = new ServerProcess(provider.name(), number, () -> command(this));
     }
 
-    /** The number of the server, from 1. */
+    /** Returns the server's number, starting at 1. */
     public int number() {
       return number;
     }
 
-    /** The address for clients, as {@code host:port}. */
+    /** Returns the address for clients, as {@code host:port}. */
     public String address() {
       return address(ServerProcess.CLIENTS);
     }
 
-    /** The address for another purpose, for example for the other servers. */
+    /** Returns the address for another purpose, for example for the other servers. */
     public String address(String purpose) {
       return "127.0.0.1:" + port(purpose);
     }
 
-    /** An empty directory for the data, which is kept while the server is stopped. */
+    /** Returns the data directory, which starts empty and is kept while the server is stopped. */
     public Path directory() {
       return process.directory();
     }
 
-    /** The port for clients, on 127.0.0.1. */
+    /** Returns the port for clients, on 127.0.0.1. */
     public int port() {
       return port(ServerProcess.CLIENTS);
     }
 
-    /** A port for another purpose. The same purpose always has the same port. */
+    /** Returns a port for another purpose. The same purpose always has the same port. */
     public int port(String purpose) {
       return process.port(purpose);
     }

@@ -14,10 +14,10 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * The files of a generated project. The templates are a project for a store named {@code shelf} in
- * the package {@code org.shelf}.
+ * Generates the Maven project for a new store from templates, on behalf of {@link NewBackend}. The
+ * templates are a project for a store named {@code shelf} in the package {@code org.shelf}.
  *
- * @param version of Primacy
+ * @param version the version of Primacy
  * @param repositories the part of a POM that says where Primacy's artifacts are
  */
 record StoreProject(
@@ -39,7 +39,10 @@ record StoreProject(
   private static final Pattern DEPENDENCY =
       Pattern.compile("(?s)    <dependency>.*?</dependency>\n");
 
-  /* Tags keep long tests out of Primacy's quick build, and mean nothing elsewhere. */
+  /*
+   * Matches JUnit tags, which are removed from the examples: they only serve to keep long tests out
+   * of Primacy's quick build.
+   */
   private static final Pattern TAG = Pattern.compile("(?m)^(@Tag\\(.*|import .*\\.Tag;)\n");
 
   /** Writes the project, with the examples, into an empty directory. */
@@ -47,6 +50,8 @@ record StoreProject(
     String pom = read(templates.resolve(POM));
     save(project.resolve(POM), filled(pom));
     for (Path template : files(templates.resolve("src"))) {
+      // The backend and the harness each have two alternative templates, and the unused ones are
+      // skipped.
       if (!template.endsWith(isBlocking ? "ShelfBackend.java" : "ShelfConnection.java")
           && !template.endsWith(usesContainers ? "ShelfHarness.java" : "ShelfContainers.java")) {
         String path = templates.relativize(template).toString().replace('\\', '/');
@@ -69,8 +74,9 @@ record StoreProject(
   }
 
   /*
-   * An example's own POM works only inside Primacy's build. So it gets the same POM as a new store,
-   * with its client library (the dependencies that state a version) and with all rules selected.
+   * Returns a standalone POM for an example, whose original POM works only inside Primacy's build.
+   * The example gets the same POM as a new store, with its client library (the dependencies that
+   * state a version) and with all rules selected.
    */
   private String examplePom(String example, String ownPom, String template) {
     String managed = matches(MANAGED_VERSIONS, ownPom).collect(joining());

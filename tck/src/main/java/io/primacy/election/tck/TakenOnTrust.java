@@ -7,10 +7,12 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * What the kit accepts from a harness without proof. A correct store may hide these faults from its
- * clients, so no call can show that they happened.
+ * Lists, for the report, what the kit has to assume about a harness because it cannot verify it.
+ * Most assumptions concern faults that a correct store may hide from its clients, so that no call
+ * can show whether they were really injected.
  */
 final class TakenOnTrust {
+  /** An assumption that applies if the vendor implements the harness method for this fault. */
   private record Claim(Fault fault, String method, String sentence) {}
 
   private static final List<Claim> OF_VENDORS_FAULTS =

@@ -43,8 +43,8 @@ import org.junit.platform.commons.support.ReflectionSupport;
 import org.opentest4j.TestAbortedException;
 
 /**
- * Connects JUnit with a {@link TckRun}: creates a cluster for each rule, checks its history, and
- * explains failures.
+ * Connects JUnit with a {@link TckRun}: creates a cluster for each rule (one test of the kit),
+ * checks its history, and explains failures.
  *
  * <p>Configuration: {@code tck.rules} selects rules with patterns such as {@code WRITE-*,READ-1},
  * which makes the report incomplete; {@code tck.reports} is the folder for reports, by default
@@ -65,6 +65,7 @@ final class TckExtension
   private static final ExtensionContext.Namespace STORE =
       ExtensionContext.Namespace.create(TckExtension.class);
 
+  /** The key under which JUnit's store holds the rule's slot; see {@link TckRun#enter}. */
   private static final String SLOT = "slot";
 
   private static final Logger LOG = System.getLogger(TckExtension.class.getName());
@@ -75,8 +76,8 @@ final class TckExtension
   private static final long LATEST_REPETITION_NANOS = TimeUnit.SECONDS.toNanos(100);
 
   /*
-   * The maximum number of repetitions. A client that misses its write more often is not just
-   * unlucky.
+   * How often a rule is repeated because the fault hit the client before it had sent its write. If
+   * that happens more often, bad luck is not the cause.
    */
   private static final int MAX_UNSENT = 4;
 
@@ -128,9 +129,13 @@ final class TckExtension
     }
   }
 
-  /* Not logged, because a build keeps the many warnings of disturbed clients off its console. */
+  /*
+   * Prints to standard output, because builds keep the log off the console: clients log many
+   * warnings during faults.
+   */
   private static void printProgress(BackendHarness harness, String line) {
-    if (!(harness.environment() instanceof VirtualTime)) { // Nobody waits for such a run.
+    // A simulated run is too fast to need progress output.
+    if (!(harness.environment() instanceof VirtualTime)) {
       System.out.println(line);
     }
   }
@@ -204,7 +209,8 @@ final class TckExtension
 
   @Override
   public void afterEach(ExtensionContext context) throws IOException {
-    run(context).leave(context.getStore(STORE).get(SLOT, Integer.class)); // Others can start now.
+    // The slot is released first, so that other rules need not wait for the report.
+    run(context).leave(context.getStore(STORE).get(SLOT, Integer.class));
     writeReport(context);
   }
 
@@ -236,7 +242,7 @@ final class TckExtension
     long end = cluster.nanoTime() + LATEST_REPETITION_NANOS;
     Attempt attempt = cluster.finish(failure(invocation::proceed));
     Leniency leniency = cluster.leniency();
-    while (!rule(context).late() // A late rule cannot be repeated: its fault has ended.
+    while (!rule(context).late() // A late rule checks the LongFaults, which happen only once.
         && cluster.nanoTime() - end < 0) {
       Optional<String> reason = reasonToRepeat(context, cluster, attempt, leniency.repetitions());
       if (reason.isEmpty()) {
@@ -292,6 +298,7 @@ final class TckExtension
         : Optional.empty();
   }
 
+  /** Runs an attempt, and returns what it threw, or null. */
   private static @Nullable Throwable failure(Executable attempt) {
     try {
       attempt.execute();
@@ -339,7 +346,10 @@ final class TckExtension
     printProgress(run(context).harness(), run(context).progress(rule(context)));
   }
 
-  /* A failure to write the explanation must not hide the failure of the rule. */
+  /*
+   * Builds the error for a failed rule. Falls back to a short message if the explanation cannot be
+   * written, so that the rule's failure is not hidden.
+   */
   private static AssertionError failure(
       ExtensionContext context, TckCluster cluster, Attempt attempt) {
     Throwable thrown = attempt.thrown();
@@ -387,6 +397,7 @@ final class TckExtension
     return text.toString();
   }
 
+  /* Returns whether load could explain the failure. Only election rules have an empty check(). */
   private static boolean provesNothing(ExtensionContext context, Attempt attempt) {
     Specification.RuleText rule = Specification.rules().get(rule(context).value());
     return attempt.provesNothing(rule != null && rule.check().isEmpty());
