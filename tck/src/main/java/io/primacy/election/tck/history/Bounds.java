@@ -3,12 +3,12 @@ package io.primacy.election.tck.history;
 import java.time.Duration;
 
 /**
- * The time limits of liveness properties. They apply in quiet times: without a fault, and some time
- * after the last repair.
+ * The time limits with which {@link HistoryChecker} checks liveness properties. They apply during
+ * <i>quiet time</i>, when no fault is active and the system has settled after the last repair.
  *
  * @param settle the time after a repair until quiet time begins
  * @param failover the longest time without a leader although there is an eligible candidate
- * @param release the same after the last leader withdrew, closed or handed over
+ * @param release like {@code failover}, but after the last leader withdrew, closed or handed over
  * @param convergence the longest time until all members see the current leader
  * @param eligibility the longest time for which a leadership may still be granted after the
  *     candidate confirmed that it is not eligible
@@ -20,7 +20,7 @@ public record Bounds(
     Duration convergence,
     Duration eligibility) {
 
-  /** The limits for a lease, including two seconds for a busy machine. */
+  /** Returns the limits for a lease, including two seconds for a busy machine. */
   public static Bounds ofLease(Duration lease) {
     Duration busy = Duration.ofSeconds(2);
     return new Bounds(

@@ -12,7 +12,8 @@ import java.util.concurrent.TimeUnit;
  *
  * @param begin when the event began, in nanoseconds of the shared clock
  * @param end when the event had happened for certain; equal to {@code begin} for a single moment
- * @param member one run of a node, for example {@code a#2}; empty for faults
+ * @param member one run of a node from its start to its end, for example {@code a#2}; empty for
+ *     faults
  * @param election the election; empty for faults and for events that concern all elections
  * @param kind the kind of event
  * @param token the fencing token of the leadership concerned; 0 if there is none
@@ -96,24 +97,24 @@ public record Event(
     FAULT_ENDED
   }
 
-  /** An event at a single moment, without a number. */
+  /** Creates an event at a single moment, without a number. */
   public static Event at(
       long now, String member, String election, Kind kind, long token, String detail) {
     return new Event(now, now, member, election, kind, token, NONE, detail);
   }
 
-  /** The node of which the member is one run. */
+  /** Returns the member's node name, for example {@code a} for {@code a#2}. */
   public String node() {
     int run = member.indexOf('#');
     return run < 0 ? member : member.substring(0, run);
   }
 
-  /** A copy with another number. */
+  /** Returns a copy with a different {@code number}. */
   public Event withNumber(long newNumber) {
     return new Event(begin, end, member, election, kind, token, newNumber, detail);
   }
 
-  /** A table for the reader: one line for each event, with times since the first one. */
+  /** Formats events as a table, with one line per event and times relative to the first event. */
   public static String table(List<Event> events) {
     StringBuilder text = new StringBuilder();
     long start = events.stream().mapToLong(Event::begin).min().orElse(0);
@@ -135,7 +136,9 @@ public record Event(
             detail);
   }
 
-  /** The line of a history file. Fields with their default value are omitted. */
+  /**
+   * Returns this event as a line of a history file. Fields with their default value are omitted.
+   */
   String toJson() {
     StringBuilder line = new StringBuilder("{\"begin\":").append(begin);
     if (end != begin) {

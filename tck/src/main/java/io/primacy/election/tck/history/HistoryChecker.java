@@ -19,14 +19,17 @@ public final class HistoryChecker {
 
   private HistoryChecker() {}
 
-  /** The violations of safety properties. No fault excuses them. */
+  /** Returns the violations of safety properties, which must hold even during faults. */
   public static List<Violation> check(List<Event> events) {
     List<Violation> violations = new ArrayList<>();
     timelines(events).forEach(timeline -> new SafetyProperties(timeline, violations).check());
     return violations;
   }
 
-  /** The violations of safety properties, and of liveness properties in times without faults. */
+  /**
+   * Returns the violations of safety properties, and of liveness properties in times without
+   * faults.
+   */
   public static List<Violation> check(List<Event> events, Bounds bounds) {
     List<Violation> violations = check(events);
     timelines(events)
@@ -35,8 +38,8 @@ public final class HistoryChecker {
   }
 
   /**
-   * The longest time without a leader, over all elections, in which there was an eligible candidate
-   * and no fault.
+   * Returns the longest time without a leader, over all elections, in which there was an eligible
+   * candidate and no fault.
    */
   public static Duration longestWithoutLeader(List<Event> events, Bounds bounds) {
     return timelines(events).stream()

@@ -25,9 +25,7 @@ public final class HistoryFile implements AutoCloseable {
 
   private static final long SAMPLE_EVERY_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
-  /*
-   * Not a FileChannel, which would be closed if an interrupted thread wrote to it.
-   */
+  /* A stream is used because a FileChannel would be closed if an interrupted thread wrote to it. */
   private final FileOutputStream file; // Guarded by this.
   // Guarded by this.
   private final SampleFilter samples = new SampleFilter(SAMPLE_EVERY_NANOS, this::write);
@@ -69,7 +67,7 @@ public final class HistoryFile implements AutoCloseable {
     return events;
   }
 
-  /** The clock of all histories. */
+  /** Returns the current time on the clock that all histories use. */
   public static long now() {
     return System.nanoTime();
   }
@@ -115,8 +113,8 @@ public final class HistoryFile implements AutoCloseable {
   }
 
   /*
-   * Reads the remaining time first: if the leadership is still held afterwards, that time must be
-   * positive.
+   * Samples isHeld(). The remaining time is read first: if the leadership is still held afterwards,
+   * that time must be positive.
    */
   private static Event ask(String member, Leadership leadership) {
     long begin = now();

@@ -6,7 +6,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * A JSON object on one line that contains only strings and integers.
+ * Parses a single-line JSON object that contains only strings and integers, and quotes strings for
+ * one.
  *
  * @hidden Internal: public only because other Primacy packages use it.
  */
@@ -24,7 +25,7 @@ public final class JsonLine {
     this.line = line;
   }
 
-  /** A JSON string literal in ASCII. */
+  /** Returns the text as a JSON string literal in ASCII. */
   public static String quote(String text) {
     StringBuilder quoted = new StringBuilder("\"");
     for (int i = 0; i < text.length(); i++) {
@@ -41,7 +42,7 @@ public final class JsonLine {
   }
 
   /**
-   * The fields of an object, in their order.
+   * Returns the fields of an object, in their order.
    *
    * @throws IllegalArgumentException if the line is not such an object
    */

@@ -16,8 +16,9 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * Checks the properties of one election that have time limits. Except for S10 they apply in quiet
- * times only. The numbers are those of {@code docs/internals/testing.md}.
+ * Checks the time-bound properties of one election's history. Except for S10, they apply only
+ * during quiet time, as defined by {@link Bounds}. Ids such as L1 and S10, which also prefix the
+ * method names, refer to {@code docs/internals/testing.md}.
  */
 final class LivenessProperties {
 
@@ -50,7 +51,7 @@ final class LivenessProperties {
     violations.add(timeline.violation(property, sentence, List.of(evidence)));
   }
 
-  /** The quiet times without a leader in which there was an eligible candidate. */
+  /** Returns the quiet times without a leader in which there was an eligible candidate. */
   Intervals leaderless() {
     Intervals led = Intervals.union(timeline.terms().stream().map(Term::interval).toList());
     return led.outside(timeline.whole())
@@ -58,7 +59,10 @@ final class LivenessProperties {
         .intersect(quiet);
   }
 
-  /* Also checks L2, after an orderly end, and L9, for a single candidate. */
+  /*
+   * Reports periods without a leader that last too long: as L2 after an orderly end of a
+   * leadership, as L9 if there was only one candidate, and otherwise as L1.
+   */
   private void l1ACandidateLeads() {
     Intervals singleCandidate = Intervals.covered(timeline.candidacies(), 1, 1);
     Map<Long, Event> orderlyEnds = new HashMap<>();
@@ -83,7 +87,10 @@ final class LivenessProperties {
     }
   }
 
-  /* The evidence is the last event before the gap and the first one after it. */
+  /*
+   * Reports a period without a leader. The evidence is the last event before the gap and the first
+   * one after it.
+   */
   private void addGap(String property, String sentence, Interval gap) {
     List<Event> events = timeline.of(Kind.GRANTED, Kind.REVOKED, Kind.CAMPAIGNED);
     List<Event> evidence = new ArrayList<>();
@@ -134,6 +141,7 @@ final class LivenessProperties {
       while (window.to() <= end.begin() && windows.hasNext()) {
         window = windows.next();
       }
+      // A loss early in a quiet period may still be the effect of the preceding fault.
       long since = window.from() + bounds.failover().toNanos();
       if (since < end.begin() && end.begin() < window.to() && LOST.contains(end.detail())) {
         String sentence = "%s lost token %d without a fault: %s";
@@ -142,6 +150,10 @@ final class LivenessProperties {
     }
   }
 
+  /*
+   * Checks each live member's last view in a quiet period, if the leader has been stable for long
+   * enough.
+   */
   private void l5AllMembersSeeTheLeader(Interval window) {
     Interval end = new Interval(window.to() - bounds.convergence().toNanos(), window.to());
     Optional<Event> leader =

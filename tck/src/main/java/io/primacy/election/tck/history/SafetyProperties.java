@@ -11,8 +11,8 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * Checks the safety properties of one election. The numbers are those of {@code
- * docs/internals/testing.md}.
+ * Checks the safety properties of one election's history. Ids such as S1, which also prefix the
+ * method names, refer to {@code docs/internals/testing.md}.
  */
 final class SafetyProperties {
 
@@ -60,8 +60,8 @@ final class SafetyProperties {
   }
 
   /**
-   * The time for which holding is proven: from the end of the first {@code isHeld()} that returned
-   * true to the beginning of the last.
+   * The period in which a leadership was provably held: from the end of the first {@code isHeld()}
+   * that returned true to the beginning of the last.
    */
   private record HeldTime(Event first, Event last) {
     long from() {
@@ -113,10 +113,12 @@ final class SafetyProperties {
   }
 
   /**
-   * Also checks S13, which is the same property across a repaired fault.
+   * Checks that tokens increase from grant to grant. A violation is reported as S13 if a fault was
+   * repaired between the two grants.
    *
    * <p>The callback {@code granted} is also called for a leadership that has already ended. Such a
-   * grant has no remaining time and does not show when the leadership began.
+   * grant has no remaining time ({@code number} is 0), and is exempt because it does not show when
+   * the leadership began.
    */
   private void s3TokensIncrease() {
     Event highest = null;
@@ -212,7 +214,10 @@ final class SafetyProperties {
     return timeline.of(Kind.ACCEPTED).stream().sorted(order.thenComparingLong(Event::end)).toList();
   }
 
-  /* For each member: granted, its return, revoked, its return; all with the same token. */
+  /*
+   * Checks that each member cycles through GRANTED, GRANTED_RETURNED, REVOKED and REVOKED_RETURNED,
+   * with one token per cycle.
+   */
   private void s7CallbacksAreOrdered() {
     Map<String, Event> last = new HashMap<>();
     for (Event event : timeline.events()) {
@@ -238,7 +243,8 @@ final class SafetyProperties {
   }
 
   /**
-   * The callback event that must precede this one; the kind itself if it is not a callback event.
+   * Returns the callback event that must precede this one; the kind itself if it is not a callback
+   * event.
    */
   private static Kind callbackBefore(Kind kind) {
     return switch (kind) {
@@ -319,6 +325,7 @@ final class SafetyProperties {
     Set<String> candidates = new HashSet<>();
     timeline.of(Kind.CAMPAIGNED).forEach(event -> candidates.add(event.node()));
     for (Event seen : timeline.of(Kind.SAW)) {
+      // add() succeeds only for an unknown node, so each such node is reported once.
       if (!seen.detail().isEmpty() && candidates.add(seen.detail())) {
         String sentence = "%s saw the leader %s, which was never a candidate of this election";
         add("S11", sentence.formatted(seen.member(), seen.detail()), seen);
@@ -329,6 +336,7 @@ final class SafetyProperties {
   private void s12OnlyCandidatesLead() {
     Set<String> candidates = new HashSet<>();
     for (Event event : timeline.of(Kind.CAMPAIGNED, Kind.GRANTED)) {
+      // add() succeeds only for a member's first event, which must not be a grant.
       if (candidates.add(event.member()) && event.kind() == Kind.GRANTED) {
         String sentence = "%s was granted token %d and was never a candidate";
         add("S12", sentence.formatted(event.member(), event.token()), event);
@@ -337,8 +345,9 @@ final class SafetyProperties {
   }
 
   /*
-   * The token after a handover is meant for its target, so a node that leads in between shows up
-   * with that token.
+   * Checks that the target of a handover is the next leader. Another leader is a violation only if
+   * it has the very next token, which was meant for the target, or was granted before the handover
+   * completed.
    */
   private void s14HandoversReachTheirTarget() {
     TreeMap<Long, Event> grants = new TreeMap<>();
@@ -360,7 +369,7 @@ final class SafetyProperties {
     }
   }
 
-  /* Also checks L6: a call outside of callbacks that exceeds its limit. */
+  /* Reports calls that exceed their time limit: as S15 during a callback, and otherwise as L6. */
   private void s15CallsDoNotWaitForCallbacks() {
     Map<String, Event> running = new HashMap<>();
     for (Event event : timeline.events()) {

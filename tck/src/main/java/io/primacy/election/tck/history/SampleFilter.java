@@ -6,8 +6,8 @@ import java.util.Map;
 import java.util.function.Consumer;
 
 /**
- * Thins out samples of {@code isHeld()}. Of consecutive equal results of one leadership only the
- * first and the last matter, because they limit the time for which holding is proven.
+ * Thins out samples of {@code isHeld()}. In a series of equal results for one leadership, only the
+ * first and the last matter, because they delimit the period in which it was provably held.
  *
  * <p>Which sample is the last becomes known only with the next different result, and a killed
  * process never gets that far. One sample per interval is therefore passed on anyway.
@@ -18,7 +18,7 @@ public final class SampleFilter {
   private final Consumer<Event> target;
   private final Map<String, Run> runs = new HashMap<>();
 
-  /** Consecutive equal results of one leadership. */
+  /** A series of equal results, with the last sample that was passed on and the last one seen. */
   private record Run(Kind kind, Event written, Event latest) {}
 
   /**

@@ -18,7 +18,7 @@ import java.util.stream.Stream;
  *
  * @param events the events of the election
  * @param faults the faults of the whole history
- * @param whole from the first event to the end of the last
+ * @param whole the interval from the first event to the end of the last
  */
 record Timeline(List<Event> events, List<Event> faults, Interval whole) {
 
@@ -40,7 +40,7 @@ record Timeline(List<Event> events, List<Event> faults, Interval whole) {
     return events.stream().filter(event -> wanted.contains(event.kind())).toList();
   }
 
-  /** A violation with its evidence and the faults that were in effect at that time. */
+  /** Returns a violation with its evidence and the faults that were in effect at that time. */
   Violation violation(String property, String sentence, List<Event> evidence) {
     long from = evidence.stream().mapToLong(Event::begin).min().orElse(0);
     long to = evidence.stream().mapToLong(Event::end).max().orElse(0);
@@ -67,6 +67,7 @@ record Timeline(List<Event> events, List<Event> faults, Interval whole) {
     return found;
   }
 
+  /** Returns all terms. A term also ends when its member closes or dies, or the timeline ends. */
   List<Term> terms() {
     Map<String, Event> open = new HashMap<>();
     List<Term> terms = new ArrayList<>();
@@ -83,7 +84,7 @@ record Timeline(List<Event> events, List<Event> faults, Interval whole) {
     return terms;
   }
 
-  /** The times during which each member was an eligible candidate. */
+  /** Returns the times during which each member was an eligible candidate. */
   List<Interval> candidacies() {
     Set<String> candidates = new HashSet<>();
     Set<String> notEligible = new HashSet<>();
@@ -110,7 +111,7 @@ record Timeline(List<Event> events, List<Event> faults, Interval whole) {
     return found;
   }
 
-  /** The times without a fault. Each begins {@code settleNanos} after the last repair. */
+  /** Returns the times without a fault. Each begins {@code settleNanos} after the last repair. */
   Intervals quiet(long settleNanos) {
     List<Interval> disturbed = new ArrayList<>();
     Map<String, List<Event>> open = new HashMap<>();
@@ -142,9 +143,13 @@ record Timeline(List<Event> events, List<Event> faults, Interval whole) {
   /** Disjoint intervals in ascending order. */
   record Intervals(List<Interval> list) {
 
+    /** The start ({@code step} is 1) or the end ({@code step} is -1) of an interval. */
     private record Edge(long at, int step) {}
 
-    /** The times covered by at least {@code least} and at most {@code most} of the intervals. */
+    /**
+     * Returns the times covered by at least {@code minCount} and at most {@code maxCount} of the
+     * intervals.
+     */
     static Intervals covered(List<Interval> intervals, int least, int most) {
       List<Edge> edges = new ArrayList<>();
       for (Interval interval : intervals) {
@@ -177,7 +182,7 @@ record Timeline(List<Event> events, List<Event> faults, Interval whole) {
       return covered(intervals, 1, Integer.MAX_VALUE);
     }
 
-    /** The parts of an interval that none of these covers. */
+    /** Returns the parts of the given interval that none of these intervals covers. */
     Intervals outside(Interval whole) {
       List<Interval> found = new ArrayList<>();
       long from = whole.from;

@@ -16,7 +16,7 @@ public record Violation(String property, String sentence, List<Event> excerpt) {
     excerpt = List.copyOf(excerpt);
   }
 
-  /** The sentence, followed by the excerpt. */
+  /** Returns the sentence, followed by the excerpt. */
   @Override
   public String toString() {
     return property + ": " + sentence + "\n" + Event.table(excerpt);
