@@ -9,7 +9,7 @@ final class Addresses {
 
   private static final int HIGHEST_PORT = 65_535;
 
-  /* URI cannot parse this, because it rejects host names that contain '_' or end with ".1a". */
+  /* java.net.URI is not used, because it rejects host names that contain '_' or end with ".1a". */
   private static final Pattern HOST_AND_PORT =
       Pattern.compile("([\\w.-]+|\\[[0-9a-fA-F:.]+(?:%[\\w.-]+)?]):([0-9]{1,5})");
 

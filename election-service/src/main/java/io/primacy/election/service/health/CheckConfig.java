@@ -8,18 +8,18 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
- * A health check as it is configured.
+ * The configuration of one health check.
  *
  * @param name the name that operators see
  * @param type the type of the check
  * @param elections the elections that depend on the check; empty for all
  * @param schedule when the check runs
- * @param settings the checked settings of the type
+ * @param settings the validated values of the type's settings
  */
 public record CheckConfig(
     String name, Type type, Set<String> elections, Schedule schedule, Settings settings) {
 
-  /** The types that a configuration can name. */
+  /** Returns the types of check that a configuration can name. */
   public static List<Type> types() {
     return Stream.of(
             JdbcCheck.TYPE,
@@ -42,7 +42,7 @@ public record CheckConfig(
   /**
    * A type of health check.
    *
-   * @param name the value of {@code type}
+   * @param name the value of {@code type} in the configuration
    * @param settings the settings of this type
    * @param schedule the default schedule
    * @param maker creates a check, which must be closed

@@ -6,7 +6,8 @@ import java.util.List;
 import java.util.function.Function;
 
 /**
- * How a built-in health check declares itself. {@link CheckConfig#types} publishes these values.
+ * Describes a built-in type of health check. {@link CheckConfig#types} converts it to the public
+ * {@link CheckConfig.Type}.
  *
  * @param name the value of {@code type} in the configuration
  * @param schedule the default schedule

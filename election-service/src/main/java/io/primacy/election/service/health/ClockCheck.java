@@ -31,10 +31,13 @@ final class ClockCheck implements HealthCheck {
               new ClockCheck(
                   Environment.system().time(), settings.get(DRIFT), settings.get(WINDOW)));
 
-  /* Bounds memory use: readings closer together than this fraction of the window are merged. */
+  /* Bounds memory use: readings closer together than window / MAX_READINGS are merged. */
   private static final int MAX_READINGS = 1000;
 
-  /** The extremes of one or more readings. */
+  /**
+   * The time span of one or more readings, and their lowest and highest offset. An offset is the
+   * wall clock minus the monotonic clock, in milliseconds.
+   */
   private record Readings(long first, long last, long least, long most) {
 
     Readings and(long nanos, long ahead) {
@@ -45,7 +48,7 @@ final class ClockCheck implements HealthCheck {
   private final TimeSource time;
   private final long drift;
   private final long window;
-  // Confined to the check's calls.
+  // Used only by check(), which one thread calls at a time.
   private final ArrayDeque<Readings> readings = new ArrayDeque<>();
 
   ClockCheck(TimeSource time, Duration drift, Duration window) {

@@ -19,10 +19,10 @@ public record DampedHealth(State state, int against) {
     UNHEALTHY
   }
 
-  /** Before the first result. */
+  /** The initial value, before the check's first result. */
   public static final DampedHealth UNKNOWN = new DampedHealth(State.UNKNOWN, 0);
 
-  /** The damped result after one more result. */
+  /** Returns the damped result after the check has passed ({@code good}) or failed once more. */
   public DampedHealth after(boolean good, Schedule schedule) {
     State says = good ? State.HEALTHY : State.UNHEALTHY;
     if (state == State.UNKNOWN || state == says) {
@@ -32,7 +32,7 @@ public record DampedHealth(State state, int against) {
     return enough ? new DampedHealth(says, 0) : new DampedHealth(state, against + 1);
   }
 
-  /** Whether the damped result is healthy. */
+  /** Returns whether the damped result is healthy. */
   public boolean isHealthy() {
     return state == State.HEALTHY;
   }

@@ -13,15 +13,18 @@ import java.util.concurrent.Executor;
 import java.util.stream.Collectors;
 
 /**
- * Asks each server of a database for its role, and decides whether this node may lead and whether
- * the writable server is near. Each server has its own thread; one event loop owns all state.
+ * Keeps the leader close to the primary of a replicated database. Polls each server for its role,
+ * and reports whether this node may lead, which requires exactly one writable server, and whether
+ * that server is configured as near this node.
+ *
+ * <p>Each server has its own thread; one event loop owns all state.
  *
  * @hidden Internal: public only because other Primacy packages use it.
  */
 @SuppressWarnings("InvalidBlockTag") // Error Prone does not know that types can be hidden.
 public final class DatabaseAffinity implements AutoCloseable {
 
-  /** The name among the health checks. */
+  /** The name under which the database appears in the list of health checks. */
   public static final String NAME = "database";
 
   private final DatabaseConfig config;
@@ -33,6 +36,7 @@ public final class DatabaseAffinity implements AutoCloseable {
   // All confined to the loop.
   private Decision affinity = Decision.UNKNOWN;
   private Instant since;
+  // Tells a promotion of a near server from the mere discovery, at startup, that it is the primary.
   private boolean wasAway;
   private boolean isReporting; // Stays set if a report runs out of memory, so that it is repeated.
 
@@ -50,15 +54,15 @@ public final class DatabaseAffinity implements AutoCloseable {
   }
 
   /**
-   * Reports the database as unavailable until the servers have answered, then asks them. Call it
-   * once.
+   * Reports the database as unavailable until the servers have answered, and starts polling them.
+   * Call it once.
    */
   public void start() {
     listener.unavailable(affinity.why(statuses()));
     loop.execute(() -> watched.forEach(each -> each.prober.start()));
   }
 
-  /** The last result, in the form of a health check. */
+  /** Returns the latest result, in the form of a health check. */
   public HealthCheck.Status status() {
     return view;
   }
@@ -105,8 +109,9 @@ public final class DatabaseAffinity implements AutoCloseable {
   }
 
   /*
-   * No new reason is published while a server's change of role is unconfirmed, because the text
-   * would not match the decision.
+   * Returns whether the database is still unavailable and its reason may be updated. That is false
+   * while a server's change of role is unconfirmed, because the reason would contradict the
+   * decision.
    */
   private boolean keepsFailing() {
     return affinity.gate() != Decision.Gate.OPEN
@@ -118,7 +123,7 @@ public final class DatabaseAffinity implements AutoCloseable {
     return Instant.ofEpochMilli(environment.time().wallMillis());
   }
 
-  /** One server. Confined to the loop. */
+  /** Polls one server and keeps its status. Confined to the loop. */
   private final class Watched {
 
     private final Executor thread;
@@ -171,13 +176,13 @@ public final class DatabaseAffinity implements AutoCloseable {
   /** Receives the decisions. Called on one thread and in order; must return quickly. */
   public interface Listener {
 
-    /** This node may not lead. */
+    /** Called when this node may not lead. */
     void unavailable(String reason);
 
-    /** This node may lead, because one server is writable. */
+    /** Called when this node may lead, because one server is writable. */
     void available();
 
-    /** The writable server became near this node, or is no longer near. */
+    /** Called when it changes whether the writable server is near this node ({@code local}). */
     void moved(boolean local);
   }
 
@@ -201,13 +206,13 @@ public final class DatabaseAffinity implements AutoCloseable {
       SEVERAL_WRITABLE
     }
 
-    /** Before the first answer. */
+    /** The decision before any server has responded. */
     static final Decision UNKNOWN = new Decision(Gate.UNKNOWN, false);
 
     /**
      * The last known state of a server.
      *
-     * @param writable the damped result
+     * @param writable whether the server accepts writes, damped over several polls
      * @param last the role in the last answer
      * @param failure why the server was unreachable; otherwise empty
      */
@@ -230,16 +235,17 @@ public final class DatabaseAffinity implements AutoCloseable {
       public String toString() {
         boolean asked = writable.state() != DampedHealth.State.UNKNOWN;
         String role = asked ? last.name().toLowerCase(Locale.ROOT) : "not seen yet";
-        // Drivers append advice after the first sentence.
+        // Keep only the first sentence, because drivers append advice after it.
         String reason = failure.lines().findFirst().orElse("").replaceFirst("\\. .*|\\.$", "");
         return name + " " + role + (reason.isEmpty() ? "" : " (" + reason + ")");
       }
     }
 
     /**
-     * The next decision. During a switchover, the old primary's damped result changes later than
-     * the new one's. So two servers count as writable only if both report it at the same time, and
-     * then until one of them stops.
+     * Returns the decision that follows this one. During a switchover, the old primary's damped
+     * result changes later than the new one's. So {@code SEVERAL_WRITABLE} begins only if two
+     * servers report being the primary at the same time, and then lasts until at most one is
+     * writable.
      */
     Decision next(List<ServerStatus> statuses) {
       long writable = statuses.stream().filter(status -> status.writable().isHealthy()).count();
@@ -255,7 +261,7 @@ public final class DatabaseAffinity implements AutoCloseable {
       return new Decision(now, now == Gate.OPEN && beside);
     }
 
-    /** The reason of the decision, for display. */
+    /** Returns the reason for the decision, for display. */
     String why(List<ServerStatus> statuses) {
       String roles =
           statuses.stream().map(ServerStatus::toString).collect(Collectors.joining(", "));

@@ -15,8 +15,8 @@ import java.util.Set;
  * @param schedule how often each server is polled, and how its role is damped: it becomes writable
  *     after {@code rise} consecutive answers as primary, and stops being writable after {@code
  *     fall} other answers
- * @param boost what is added to the priority while a server near this node is writable; 0 for
- *     nothing
+ * @param boost the amount added to this node's priority while a server near this node is writable;
+ *     0 for no boost
  * @param elections the elections that depend on the database; empty for all
  */
 public record DatabaseConfig(
@@ -36,7 +36,7 @@ public record DatabaseConfig(
     elections = Set.copyOf(elections);
   }
 
-  /** Whether that election depends on the database. */
+  /** Returns whether the election depends on the database. */
   public boolean concerns(String election) {
     return elections.isEmpty() || elections.contains(election);
   }
@@ -68,7 +68,10 @@ public record DatabaseConfig(
   /** A PostgreSQL server. The user needs only the right to connect. */
   public record Postgresql(JdbcAccess access) implements DatabaseConfig.RoleQuery {
 
-    /* Before a planned switch, an operator can make the primary read-only. */
+    /*
+     * Also checks transaction_read_only, because an operator can make the primary read-only before
+     * a planned switchover.
+     */
     private static final String QUERY =
         "select not pg_is_in_recovery() and current_setting('transaction_read_only') = 'off'";
 

@@ -8,10 +8,10 @@ import java.util.List;
  */
 interface DescribedCheck extends HealthCheck {
 
-  /** Completes "tried to", for example "connect to db1:5432". Contains no secret. */
+  /** Returns a phrase that completes "tried to", such as "connect to db1:5432", without secrets. */
   String attempt();
 
-  /** The servers that the check asks, as URLs such as {@code socket://db1:5432}. */
+  /** Returns the servers that the check contacts, as URLs such as {@code socket://db1:5432}. */
   default List<String> servers() {
     return List.of();
   }

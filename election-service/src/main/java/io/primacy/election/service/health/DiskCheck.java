@@ -65,7 +65,7 @@ final class DiskCheck implements DescribedCheck {
     return "write to " + directory;
   }
 
-  /* The name is always the same, so that a crash leaves at most one file behind. */
+  /* A process always uses the same file name, so that a crash leaves at most one file behind. */
   private void write() throws IOException {
     Path file = directory.resolve(".primacy-disk-check-" + ProcessHandle.current().pid());
     try (FileChannel channel =
@@ -81,7 +81,7 @@ final class DiskCheck implements DescribedCheck {
     }
   }
 
-  /** Amounts of storage, in powers of 1024. */
+  /** Parses and formats amounts of storage, in powers of 1024. */
   static final class Bytes {
 
     static final String FORM = "write a number followed by KiB, MiB, GiB or TiB, for example 5GiB";

@@ -13,7 +13,7 @@ import javax.net.ssl.SSLException;
 /** Describes why a check failed. Many exceptions have no message, or just a host or file name. */
 final class FailureReason {
 
-  /** A chain of causes can be circular. */
+  /** Bounds the search, because a chain of causes can be circular. */
   private static final int MAX_CAUSES = 10;
 
   private FailureReason() {}

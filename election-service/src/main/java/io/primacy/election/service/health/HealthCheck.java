@@ -16,11 +16,11 @@ public interface HealthCheck extends AutoCloseable {
    * Performs the check.
    *
    * @param limit the time after which the check counts as failed and its thread is interrupted
-   * @throws Exception counts as failed, with its message as the reason
+   * @throws Exception to fail the check, with the exception's message as the reason
    */
   Result check(Duration limit) throws Exception;
 
-  /** Releases everything. Called once, on any thread, possibly during a check. */
+  /** Releases the check's resources. Called once, on any thread, possibly during a check. */
   @Override
   default void close() {}
 
@@ -41,12 +41,12 @@ public interface HealthCheck extends AutoCloseable {
       detail = detail.length() <= LONGEST ? detail : detail.substring(0, LONGEST);
     }
 
-    /** This node can lead, as far as the check can tell. */
+    /** Returns a result that lets this node lead, as far as the check can tell. */
     public static Result healthy(String detail) {
       return new Result(true, detail);
     }
 
-    /** This node cannot lead, for the given reason. */
+    /** Returns a result that marks this node as unfit to lead, for the given reason. */
     public static Result unhealthy(String detail) {
       return new Result(false, detail);
     }
@@ -56,7 +56,8 @@ public interface HealthCheck extends AutoCloseable {
    * The current status of a check.
    *
    * @param name the name that operators see
-   * @param healthy whether it lets this node lead; damped, and false until the first result
+   * @param healthy whether the check lets this node lead; damped as its {@link Schedule} specifies,
+   *     and false until the first result
    * @param detail the latest result, for display
    * @param since the wall-clock time at which {@code healthy} last changed, for display
    */

@@ -14,7 +14,8 @@ import java.util.concurrent.Executor;
 
 /**
  * Runs the health checks, each on its own thread, and reports when the damped result of a check
- * changes.
+ * changes. The <i>damped</i> result changes only after as many consecutive failures or successes as
+ * the check's {@link Schedule} requires.
  *
  * <p>A check that hangs does not delay the others. One event loop owns all state and never waits.
  */
@@ -46,7 +47,7 @@ public final class HealthMonitor implements AutoCloseable {
     loop.execute(() -> watched.forEach(each -> each.prober.start()));
   }
 
-  /** The last results, in the order in which the checks were given. */
+  /** Returns the latest results, in the order in which the checks were given. */
   public List<HealthCheck.Status> checks() {
     return watched.stream().map(each -> each.view).toList();
   }
@@ -74,7 +75,7 @@ public final class HealthMonitor implements AutoCloseable {
     }
   }
 
-  /** One check and its damped result. Used only by the loop, except for the view. */
+  /** One check and its damped result. Used only by the loop, except for {@code status}. */
   private final class Watched {
 
     private static final String NO_ANSWER = ElectionSnapshot.HEALTH_PENDING;
@@ -84,7 +85,8 @@ public final class HealthMonitor implements AutoCloseable {
     private final Prober<HealthCheck.Result> prober;
 
     private DampedHealth condition = DampedHealth.UNKNOWN;
-    private boolean isUnreported; // Outlasts a report that runs out of memory.
+    // Stays set if the listener runs out of memory, so that the change is reported again.
+    private boolean isUnreported;
     private Instant since = now();
     private volatile HealthCheck.Status view; // Written by the loop, read by anyone.
 
@@ -135,7 +137,7 @@ public final class HealthMonitor implements AutoCloseable {
     }
 
     private String detail(HealthCheck.Result result) {
-      // The status page shows it without a login.
+      // Redact failures, because the status page shows them without a login.
       String detail = result.healthy() ? result.detail() : FailureText.redact(result.detail());
       if (condition.against() == 0) {
         return detail;
@@ -159,10 +161,10 @@ public final class HealthMonitor implements AutoCloseable {
   /** Receives each change of a damped result. Called on one thread, in order; must be quick. */
   public interface Listener {
 
-    /** This node may not lead the elections that depend on the check. */
+    /** Called when this node may not lead the elections that depend on the check. */
     void unhealthy(NamedCheck check, String why);
 
-    /** This node may lead, as far as this check can tell. */
+    /** Called when this node may lead, as far as this check can tell. */
     void healthy(NamedCheck check);
   }
 }

@@ -19,7 +19,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * Connects to a database with a JDBC driver of the class path. Each use opens a new connection: a
+ * Connects to a database with a JDBC driver on the class path. Each use opens a new connection: a
  * pooled one would only show that the pool works.
  *
  * @param url the JDBC URL
@@ -45,24 +45,26 @@ public record JdbcAccess(
   private static final Setting<String> PROPERTIES =
       Setting.passThrough("properties", "properties of the driver");
 
-  /** Only the hosts of a URL are shown, because its other parts can contain a password. */
+  /** Extracts the hosts of a URL for messages, because its other parts can contain a password. */
   private static final Pattern HOSTS = Pattern.compile("^[a-z0-9:]+//([^/?;@]+)(?:[/?;][^@]*)?$");
 
-  /** Also finds the servers in Oracle's forms, {@code @db:1521} and {@code (HOST=db)}. */
+  /**
+   * Finds the servers in a URL, including Oracle's forms {@code @db:1521} and {@code (HOST=db)}.
+   */
   private static final Pattern SERVERS =
       Pattern.compile("(?i)(?://|@|\\(host ?= ?)([\\w.:,-]++)(?!.*@|//)");
 
-  /** The settings in a configuration. */
+  /** The settings that {@link #of} reads. */
   public static final List<Setting<?>> SETTINGS = List.of(URL, USER, PASSWORD, PROPERTIES);
 
-  /** Uses a connection. */
+  /** The work to do on a connection, see {@link JdbcAccess#with}. */
   @FunctionalInterface
   public interface Work<T> {
     /** Executes statements and returns their result. */
     T on(Statement statement) throws SQLException;
   }
 
-  /** Creates the access from checked settings. */
+  /** Creates an instance from validated settings. */
   public static JdbcAccess of(Settings settings) {
     return new JdbcAccess(
         settings.get(URL),
@@ -74,9 +76,9 @@ public record JdbcAccess(
   /**
    * Opens a connection, uses it and closes it.
    *
-   * @param limit for connecting and for the statement, in whole seconds rounded up; the drivers of
-   *     PostgreSQL, MySQL and MariaDB apply it to every read, others as far as they implement the
-   *     JDBC timeouts
+   * @param limit the timeout for connecting and for the statement, in whole seconds rounded up; the
+   *     drivers of PostgreSQL, MySQL and MariaDB apply it to every read, others as far as they
+   *     implement the JDBC timeouts
    * @throws SQLException without the password in its message
    */
   public <T> T with(Duration limit, Work<T> work) throws SQLException {
@@ -93,10 +95,8 @@ public record JdbcAccess(
 
   /**
    * Turns off the PostgreSQL driver's log, which prints invalid URLs that may contain a password.
-   * Its exceptions give the same information.
-   */
-  /*
-   * A nested class, because initializing java.util.logging eagerly would slow down every command.
+   * Its exceptions give the same information. This is a nested class, because initializing
+   * java.util.logging eagerly would slow down every command.
    */
   private static final class DriverLog {
 
@@ -111,7 +111,7 @@ public record JdbcAccess(
     return HOSTS.matcher(url).results().map(found -> found.group(1)).findFirst();
   }
 
-  /** The servers for a {@link NameLookup}. */
+  /** Returns the URL's servers as {@code socket://HOST}, for a {@link NameLookup}. */
   List<String> servers() {
     String beforeOptions = url.split("[;?]", 2)[0];
     if (url.indexOf('@', beforeOptions.length()) >= 0) {
@@ -128,7 +128,7 @@ public record JdbcAccess(
   private Properties properties(int seconds) {
     Properties all = new Properties();
     if (url.startsWith("jdbc:postgresql:")) {
-      // The driver would start a thread for loginTimeout, which can hang.
+      // Avoid loginTimeout, for which the driver starts a thread that can hang.
       all.setProperty("connectTimeout", Integer.toString(seconds));
       all.setProperty("socketTimeout", Integer.toString(seconds));
       all.setProperty("ApplicationName", "primacy");

@@ -43,9 +43,9 @@ final class JdbcCheck implements DescribedCheck {
   }
 
   /*
-   * A silent server uses up the check's whole timeout. Asking the servers in parallel would avoid
-   * that, but the check would then pass on a node whose application, with the same driver and URL,
-   * cannot connect.
+   * Adds advice if the URL lists several servers, because one unresponsive server uses up the
+   * check's whole timeout. Trying the servers in parallel would avoid that, but the check would
+   * then pass on a node whose application, with the same driver and URL, cannot connect.
    */
   @Override
   public String attempt() {

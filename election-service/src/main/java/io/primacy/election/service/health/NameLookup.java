@@ -13,15 +13,18 @@ import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Fills Java's cache of host names before a check, so that the lookup does not use up its timeout.
- * With a dead first name server, a lookup takes 5 s. A frequent check pays that once and then
- * passes from the cache, but a rare one would time out every time.
+ * Warms the JVM's DNS cache before a health check runs, so that the lookup does not use up the
+ * check's timeout. If the first name server is down, a lookup takes 5 s. A frequent check fails
+ * once and then finds the address in the cache, but an infrequent check would time out every time.
  *
- * <p>The check runs whatever comes of the lookup. Confined to the loop.
+ * <p>The check runs whether or not the lookup succeeds. Confined to the event loop.
  */
 final class NameLookup {
 
-  /** How long Java caches an address by default. A longer wait would outlast the first answer. */
+  /**
+   * How long the JVM caches an address by default. A check waits no longer than this, or the first
+   * address that was resolved would expire.
+   */
   private static final Duration CACHED = Duration.ofSeconds(30);
 
   private final Runnable resolve;
@@ -40,7 +43,10 @@ final class NameLookup {
     this.thread = thread;
   }
 
-  /** How long a check waits for its lookup. Zero if it can recover while one answer is cached. */
+  /**
+   * Returns how long a check waits for its lookup. Returns zero if the schedule leaves no spare
+   * time, or if the check runs often enough to become healthy while an address is cached.
+   */
   static Duration limit(Schedule schedule) {
     Duration spare = schedule.every().minus(schedule.timeout());
     if (spare.isNegative()
@@ -60,12 +66,15 @@ final class NameLookup {
           var unused = InetAddress.getAllByName(authority.replaceFirst(":\\d+$", ""));
         }
       } catch (UnknownHostException | IllegalArgumentException e) {
-        // The check reports that in its own words.
+        // The check itself will report this failure.
       }
     }
   }
 
-  /** Runs a check after the lookup or the limit, or at once if an earlier lookup still hangs. */
+  /**
+   * Runs a check once the lookup has finished or timed out, or at once if an earlier lookup is
+   * still running.
+   */
   void before(Runnable check) {
     if (isResolving) {
       check.run();

@@ -10,8 +10,8 @@ import java.util.Set;
  *
  * @param name the name that operators see
  * @param elections the elections in which this node must not lead while the check fails; empty for
- *     all, which also moves its shards to healthy nodes
- * @param schedule when it runs
+ *     all, in which case a failure also moves this node's shards to healthy nodes
+ * @param schedule when the check runs
  * @param check the check itself
  */
 public record NamedCheck(String name, Set<String> elections, Schedule schedule, HealthCheck check) {
@@ -23,7 +23,7 @@ public record NamedCheck(String name, Set<String> elections, Schedule schedule, 
     requireNonNull(check, "check");
   }
 
-  /** Whether the election depends on this check. */
+  /** Returns whether the election depends on this check. */
   public boolean concerns(String election) {
     return elections.isEmpty() || elections.contains(election);
   }

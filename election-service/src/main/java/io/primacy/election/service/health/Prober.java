@@ -17,7 +17,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Repeats one call on its own thread, never two calls at a time.
+ * Makes a blocking call, such as a health check, periodically on its own thread. Calls never
+ * overlap.
  *
  * <p>A call that exceeds the timeout counts as failed at that moment and is interrupted; a later
  * result is ignored. While it hangs, each interval counts as one more failure, and no further call
@@ -28,7 +29,7 @@ import org.jspecify.annotations.Nullable;
 @SuppressWarnings("InvalidBlockTag") // Error Prone does not know that types can be hidden.
 public final class Prober<T> {
 
-  /** The repeated call. It may wait, and is interrupted after the timeout. */
+  /** The repeated call. It may block, and is interrupted after the timeout. */
   @FunctionalInterface
   public interface Question<T> {
     /** Returns the result within the limit. */
@@ -44,11 +45,11 @@ public final class Prober<T> {
   private final Executor thread;
   private final Consumer<Answer<T>> listener;
 
-  private @Nullable Run run; // The call in progress.
+  private @Nullable Run run;
   private Optional<NameLookup> lookup = Optional.empty();
   private Registration timer = () -> {};
   private Runnable timeoutWarning = () -> {};
-  private boolean hasWarned; // Until a call answers in time.
+  private boolean hasWarned; // Reset when a call returns in time.
   private boolean closed;
 
   /**
@@ -72,7 +73,9 @@ public final class Prober<T> {
     this.listener = listener;
   }
 
-  /** Logs the first of each series of interrupts. Call this before {@link #start}. */
+  /**
+   * Enables a warning for the first of each series of timeouts. Call this before {@link #start}.
+   */
   void warnOfTimeouts(String what, String setting) {
     String warning =
         "Interrupted %s, because it took longer than %s (%s ms)"
@@ -112,7 +115,8 @@ public final class Prober<T> {
     if (run == null || run.isAnswerLost) {
       Run next = new Run();
       thread.execute(next);
-      run = next; // Last, or an error would leave a call that never returns.
+      // Assign this last, or a failure of execute() would look like a call that never returns.
+      run = next;
     }
     run.watchTimeout();
   }
@@ -131,6 +135,7 @@ public final class Prober<T> {
   private final class Run implements Runnable {
 
     private final long since = time.nanoTime();
+    // Set if an Error kept the result from reaching the loop, so that the next call may start.
     private volatile boolean isAnswerLost;
 
     // Both confined to the loop.
@@ -184,7 +189,7 @@ public final class Prober<T> {
       }
     }
 
-    /* Reports one failure for each interval in which the call hangs. */
+    /* Called once per interval, so a call that hangs counts as a failure in each interval. */
     private void watchTimeout() {
       limit = loop.schedule(schedule.timeout(), this::reportTimeout);
     }
@@ -233,7 +238,7 @@ public final class Prober<T> {
     }
   }
 
-  /** Closes the threads of an environment. */
+  /** Closes executors that {@link Environment#newCallbacks} has created. */
   public static final class Threads {
 
     private Threads() {}

@@ -6,7 +6,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * How often a check runs, and how many equal results in a row change its damped result.
+ * How often a check runs, and how its results are damped: the number of consecutive failures or
+ * successes that change its state.
  *
  * @param every the time between the starts of two checks
  * @param timeout when a check without a result counts as failed; at most {@code every}, unless a
@@ -41,19 +42,19 @@ public record Schedule(Duration every, Duration timeout, int fall, int rise) {
     }
   }
 
-  /** A copy of this schedule with another interval. */
+  /** Returns a copy of this schedule with a different interval. */
   public Schedule withEvery(Duration interval) {
     return new Schedule(interval, timeout, fall, rise);
   }
 
-  /** A copy of this schedule with another number of failures. */
+  /** Returns a copy of this schedule with a different value of {@code fall}. */
   public Schedule withFall(int failures) {
     return new Schedule(every, timeout, failures, rise);
   }
 
   /**
-   * The longest time until a permanent failure makes the result unhealthy, if the timeout is at
-   * most {@code every}.
+   * Returns the longest time until a permanent failure makes the result unhealthy, if the timeout
+   * is at most {@code every}.
    */
   public Duration longestUntilUnhealthy() {
     return every.multipliedBy(fall).plus(timeout);

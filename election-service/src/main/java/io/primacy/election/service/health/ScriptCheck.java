@@ -10,8 +10,8 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Runs a program. Exit code 0 means healthy. The first line it prints is the detail; more than
- * {@value #MAX_OUTPUT} bytes are read and dropped.
+ * Runs a program. Exit code 0 means healthy. The first line it prints goes into the result's
+ * detail. Output beyond {@value #MAX_OUTPUT} bytes is read and dropped.
  *
  * <p>On timeout, the program and its descendants are killed, except those that have left its
  * process tree. If the program exits by itself, any processes it leaves behind keep running.
@@ -75,7 +75,7 @@ final class ScriptCheck implements DescribedCheck {
     }
   }
 
-  /* The arguments can contain a secret. */
+  /* Omits the arguments, which can contain a secret. */
   @Override
   public String attempt() {
     return "run " + command.get(0);

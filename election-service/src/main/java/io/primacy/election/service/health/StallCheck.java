@@ -33,7 +33,7 @@ final class StallCheck implements HealthCheck {
 
   private final TimeSource time;
   private final long limit;
-  private final AtomicLong latest = new AtomicLong(); // Nanoseconds.
+  private final AtomicLong latest = new AtomicLong(); // Since the last check.
 
   private volatile long due; // Written by the heartbeat thread, read by check().
   private final CountDownLatch closed = new CountDownLatch(1);
@@ -70,7 +70,8 @@ final class StallCheck implements HealthCheck {
   private void beat() {
     try {
       while (!closed.await(BEAT_NANOS, TimeUnit.NANOSECONDS)) {
-        long now = time.nanoTime(); // Only once, or a pause between two readings would be lost.
+        // Read the clock only once, or a pause between two readings would go unnoticed.
+        long now = time.nanoTime();
         latest.accumulateAndGet(now - due, Math::max);
         due = now + BEAT_NANOS;
       }

@@ -1,4 +1,7 @@
-/** Health checks and the database decide whether this node may lead. */
+/**
+ * Decides whether this node may lead, by running health checks and by watching which server of the
+ * application's database is writable.
+ */
 @NullMarked
 package io.primacy.election.service.health;
 
