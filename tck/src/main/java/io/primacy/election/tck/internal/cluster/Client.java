@@ -23,7 +23,11 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 
-/** A backend as the store rules use it: waits for results, checks them, and logs all calls. */
+/**
+ * Wraps a backend for the kit's store rules, which test it directly. Waits for results, checks
+ * them, and logs all calls. As in the backend, an expected version of 0 means that the record must
+ * not exist.
+ */
 public final class Client {
 
   /** The value of a write that is expected to conflict. */
@@ -45,15 +49,15 @@ public final class Client {
     this.callTimeout = callTimeout;
   }
 
-  /** The versions in the hints of one watch. */
+  /** An open watch, with the version from each hint that it has received. */
   public record Watch(List<Long> hints, Registration registration) {
     public int count() {
       return hints.size();
     }
 
     /**
-     * Skips the first hints, then waits for one that would make a watcher with an older version
-     * read.
+     * Waits for a hint that has at least the given version, or no version. Ignores the first {@code
+     * hintsToSkip} hints.
      */
     public void await(RuleContext rule, int first, long version, String change) {
       rule.until(
@@ -64,7 +68,7 @@ public final class Client {
                   .anyMatch(hinted -> hinted == Hint.UNKNOWN || hinted >= version));
     }
 
-    /** Skips the first hints, then waits for one that would make any watcher read. */
+    /** Waits for a hint without a version. Ignores the first {@code hintsToSkip} hints. */
     public void awaitDeletion(RuleContext rule, int first) {
       await(rule, first, Long.MAX_VALUE, "the deletion, without a version");
     }
@@ -160,7 +164,10 @@ public final class Client {
                             limit.granted().toMillis(), key, expected, rule.calls().lastCall())));
   }
 
-  /** Same as {@link #commitWhenPossible}; empty if the store does not confirm the write in time. */
+  /**
+   * Same as {@link #commitWhenPossible}, but returns empty if the store does not confirm the write
+   * in time.
+   */
   public OptionalLong commitWithin(Limit limit, RecordKey key, long expected, String value) {
     AtomicLong version = new AtomicLong();
     boolean committed =
@@ -174,7 +181,10 @@ public final class Client {
     return committed ? OptionalLong.of(version.get()) : OptionalLong.empty();
   }
 
-  /** For a store that need not respond: a call that outlasts the limit is not held against it. */
+  /**
+   * Tries to commit a write while the store may legitimately be unavailable. Returns the new
+   * version, or empty after the timeout, which does not fail the rule.
+   */
   public OptionalLong tryToCommit(Duration limit, RecordKey key, long expected, String value) {
     return tryToWrite(limit, key, expected, value, outcome -> confirmedVersion(outcome, value) != 0)
         .stream()
@@ -182,7 +192,10 @@ public final class Client {
         .findAny();
   }
 
-  /** The outcome of creating a record that should exist; empty if the store gives none in time. */
+  /**
+   * Tries to create a record that should already exist. Returns the outcome, or empty if it is
+   * still unknown after the timeout.
+   */
   public Optional<WriteOutcome> tryToProbe(Duration limit, RecordKey key) {
     return tryToWrite(limit, key, 0, PROBE, outcome -> !(outcome instanceof WriteOutcome.Unknown));
   }
@@ -207,7 +220,7 @@ public final class Client {
     return hasEnded ? Optional.of(requireNonNull(latest.get()).join()) : Optional.empty();
   }
 
-  /* 0 unless the outcome shows that the value is stored. */
+  /* Returns the record's version if the outcome shows that the value is stored, and otherwise 0. */
   private static long confirmedVersion(WriteOutcome outcome, String value) {
     if (outcome instanceof WriteOutcome.Conflict conflict
         && value.equals(text(conflict.current()))) {
@@ -258,12 +271,14 @@ public final class Client {
                 isForeign ? MIXED_UP : ""));
   }
 
-  /** The record, read by a write that conflicts with it. Unlike a read, it cannot be stale. */
+  /**
+   * Returns the current record by provoking a write conflict, which unlike a read cannot be stale.
+   */
   public Optional<StoredRecord> current(RecordKey key) {
     return conflict(key, 0, PROBE);
   }
 
-  /** The current version of an existing record. */
+  /** Returns the current version of an existing record. */
   public long currentVersion(RecordKey key) {
     return current(key)
         .map(StoredRecord::version)
@@ -284,12 +299,12 @@ public final class Client {
         : current(key);
   }
 
-  /** Fails if the record does not contain a value, read like {@link #current}. */
+  /** Fails unless the {@linkplain #current current} record has the expected value. */
   public void requireStored(RecordKey key, String expected) {
     requireValue(expected, current(key), "The record " + key);
   }
 
-  /** Fails if a read does not return a value. */
+  /** Fails unless a read returns the expected value. */
   public void requireRead(RecordKey key, String expected) {
     requireValue(expected, read(key), "A read of " + key + " by " + name);
   }
@@ -360,7 +375,7 @@ public final class Client {
     return new Watch(hints, backend.watch(key, hints::add));
   }
 
-  /** The result of a read; empty if it fails. */
+  /** Reads a record. Returns empty if it does not exist, or if the read fails or times out. */
   public Optional<StoredRecord> readNow(RecordKey key) {
     CompletableFuture<Optional<StoredRecord>> answer = sendRead(key).toCompletableFuture();
     boolean done = rule.holdsWithin(rule.eventually(), answer::isDone);

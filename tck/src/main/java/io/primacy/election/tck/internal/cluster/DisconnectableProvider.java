@@ -24,8 +24,9 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Disconnects a node from any store without the harness's help. While it is disconnected, its calls
- * do not reach the backend, and it receives no results and no hints.
+ * Wraps a provider so that a rule can disconnect a node from any store without the harness's help.
+ * While the node is disconnected, its calls do not reach the backend, and it receives no results
+ * and no hints.
  */
 final class DisconnectableProvider implements ElectionProvider {
 

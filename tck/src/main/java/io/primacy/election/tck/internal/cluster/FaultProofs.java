@@ -17,8 +17,9 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 
 /**
- * Checks that a harness's faults have an effect, because most rules also pass if nothing happens.
- * Each fault is tried apart from the rules, whose scenarios an additional write would change.
+ * Checks that a harness's faults have an effect, because most rules also pass if nothing happens. A
+ * trial injects the fault and checks that a write fails or is delayed. Trials run in their own
+ * cluster, because the additional write would change a rule's scenario.
  */
 public final class FaultProofs {
 
@@ -32,7 +33,7 @@ public final class FaultProofs {
   /**
    * Marks a rule's attempt as inconclusive unless its fault is known to work.
    *
-   * @param clusters creates clusters in the rule's slot
+   * @param clusters creates the cluster for the trial, with the same node names as the rule
    */
   public void require(Fault fault, TckCluster attempt, Supplier<TckCluster> clusters) {
     Optional<Fault> tried = evidenceFor(fault, attempt.servers());
@@ -43,7 +44,10 @@ public final class FaultProofs {
     }
   }
 
-  /* A fault that need not stop a write is judged by one that takes the same path. */
+  /*
+   * Returns the fault to try as evidence for the given one, or empty if there is no trial. A fault
+   * that need not stop a write is represented by one that the harness injects in the same way.
+   */
   private static Optional<Fault> evidenceFor(Fault fault, StoreServers servers) {
     Set<Fault> supported = servers.harness().faults();
     return switch (fault) {
@@ -60,13 +64,16 @@ public final class FaultProofs {
       case RESET_CONNECTIONS, SILENCE_CONNECTIONS, DRIP ->
           Optional.of(Fault.LOSE_REQUESTS).filter(supported::contains);
       case FREEZE_ONE_SERVER -> Optional.of(fault).filter(any -> !servers.each().isEmpty());
-      // Their rules check these themselves.
+      // The rules that use these faults verify the effect themselves.
       case STOP_ONE_SERVER, POWER_OFF_ONE_SERVER, FILL_DISKS, COUNT_REQUESTS -> Optional.empty();
-      case COMPACT_LOG -> Optional.empty(); // No client can see it.
+      case COMPACT_LOG -> Optional.empty(); // Compaction is invisible to clients.
     };
   }
 
-  /** Tries a fault and closes the cluster. Empty if the fault has held up a write. */
+  /**
+   * Tries a fault, and closes the cluster. Returns why the fault is not proven to work, or empty if
+   * it stopped or delayed a write.
+   */
   public static Optional<String> doubt(Fault fault, TckCluster cluster) {
     try {
       return commitsDespite(fault, cluster)
@@ -78,8 +85,9 @@ public final class FaultProofs {
   }
 
   /**
-   * Whether a trial shows that the fault cannot be injected. One that merely fails must not spare
-   * the store a rule. Closes the cluster.
+   * Returns whether a trial shows that the fault has no effect or is unsupported. Any other failure
+   * of the trial returns false, so that it does not exempt the store from a rule. Closes the
+   * cluster.
    */
   public static boolean isImpossible(Fault fault, TckCluster cluster) {
     try {
@@ -108,7 +116,7 @@ public final class FaultProofs {
 
   private static boolean commitsAtOnce(Fault fault, TckCluster cluster, Client a, long version) {
     Duration lease = cluster.harness().lease();
-    // Not stretched, because a delayed write does arrive in the end.
+    // The timeout is not extended on a busy machine, or a delayed write would count as prompt.
     Duration limit = fault == Fault.DELAY ? fault.delay(lease) : lease.dividedBy(4);
     long start = cluster.nanoTime();
     CompletableFuture<Boolean> isPrompt =

@@ -16,18 +16,23 @@ import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Makes one server miss changes, and then makes it the only server that some nodes can reach. The
- * others are suspended by then, so it cannot catch up however fast or slow the machine is. In the
- * opposite order, the same steps make the others miss this server's changes.
+ * Provides the steps with which a rule provokes stale reads or lost writes. Makes one server miss
+ * changes, and then makes it the only server that some nodes can reach. The other servers are
+ * suspended by then, so the lagging server cannot catch up however fast or slow the machine is. In
+ * the opposite order, the same steps make the others miss this server's changes.
  */
 public final class LaggingServer {
 
-  /* Shorter than a store's failure detection. */
+  /*
+   * How long a write may take to count as unaffected. This is less than a store needs to detect a
+   * failed server.
+   */
   private static final Duration PROMPTLY = Duration.ofMillis(250);
 
   /*
-   * The operating system keeps what is sent to a suspended process, and delivers it even if the
-   * sender is suspended by then. Linux buffers up to 10 MiB for a connection; this is 12 MiB.
+   * The number of maximum-size writes that overflow a connection's buffers. The operating system
+   * keeps what is sent to a suspended process, and delivers it even if the sender is suspended by
+   * then. Linux buffers up to 10 MiB for a connection; this is 12 MiB.
    */
   private static final int FILLER_WRITES = 192;
 
@@ -38,7 +43,8 @@ public final class LaggingServer {
   private final List<Outage> whileItMissesChanges = new ArrayList<>();
   private final List<Outage> whileItIsAlone = new ArrayList<>();
   private final Map<String, Long> earlierAttempts = new HashMap<>(); // By node letter.
-  private final Random random = new Random(1); // So that the store cannot compress the values.
+  // Filler values are random, so that the store cannot compress them.
+  private final Random random = new Random(1);
   private final String name;
   private final int turn;
   private Outage suspension = () -> {};
@@ -46,7 +52,9 @@ public final class LaggingServer {
   /**
    * Chooses a server, without disturbing it yet.
    *
-   * @param turn differs between the instances of one rule
+   * @param letters the nodes whose connections this object controls
+   * @param index the index of the server that is to lag
+   * @param turn a number that is unique within the rule, and keeps this object's records separate
    */
   public LaggingServer(TckCluster cluster, List<String> letters, int index, int turn) {
     this.cluster = cluster;
@@ -57,7 +65,7 @@ public final class LaggingServer {
     this.turn = turn;
   }
 
-  /** A record that only this turn uses. */
+  /** Returns a key that only this turn uses. */
   public RecordKey key(String purpose) {
     return new RecordKey("tck", "lag-" + purpose + "-" + turn);
   }
@@ -73,8 +81,8 @@ public final class LaggingServer {
   }
 
   /**
-   * Keeps the nodes away and suspends the server. Returns whether that holds up writes, as the loss
-   * of a leader does. The writer reconnects first, so that its own delay does not count.
+   * Makes the server refuse the nodes, and suspends it. Returns whether that holds up writes, as
+   * the loss of a leader does. The writer reconnects first, so that its own delay does not count.
    */
   public boolean isMissedWhenSuspended(Client writer) throws Exception {
     keepNodesAway();
@@ -92,7 +100,10 @@ public final class LaggingServer {
     return !(write.getNow(null) instanceof WriteOutcome.Committed);
   }
 
-  /** Whether the store accepts a write. It need not, so a late one proves nothing either way. */
+  /**
+   * Returns whether the store commits a write in time. The store may legitimately be unavailable,
+   * so a timeout does not affect the verdict.
+   */
   public boolean commitsWithin(Duration limit, Client writer) {
     return writer.tryToCommit(limit, key("probe"), 0, "available").isPresent();
   }
@@ -160,7 +171,7 @@ public final class LaggingServer {
     suspension.end();
   }
 
-  /** Whether every node has connected to the server that lags since it was redirected. */
+  /** Returns whether every node has connected to the server that lags since it was redirected. */
   public boolean isReachedByAll() {
     return letters.stream()
         .allMatch(letter -> attempts(letter) > earlierAttempts.getOrDefault(letter, 0L));

@@ -61,7 +61,8 @@ public final class LeakCheck {
   }
 
   /*
-   * Avoids Thread.getAllStackTraces(), because collecting stack traces is slow.
+   * Returns all live threads except JDK_THREADS. Avoids Thread.getAllStackTraces(), because
+   * collecting stack traces is slow.
    */
   public static Set<Thread> threads() {
     ThreadGroup root = Thread.currentThread().getThreadGroup();
@@ -76,8 +77,9 @@ public final class LeakCheck {
   }
 
   /*
-   * The kit's proxies have threads for each connection. If a pool has only replaced a connection,
-   * those are new but not additional.
+   * Returns the threads that were added. The kit's proxies have relay threads for each connection,
+   * so a new relay thread does not count if another has ended: a pool has then only replaced a
+   * connection.
    */
   static Set<Thread> additional(Set<Thread> before, Set<Thread> now) {
     Set<Thread> added = new HashSet<>(now);

@@ -35,7 +35,10 @@ public final class LongFaultInjector implements LongFaults {
     this.loop = cluster.harness().environment().newLoop("long-faults");
   }
 
-  /** Injects the faults that the harness supports. If this fails, the late rules fail. */
+  /**
+   * Injects the faults that the harness supports. A failure is saved, and later fails the rules
+   * that check these faults.
+   */
   public void begin() {
     BackendHarness harness = cluster.harness();
     boolean canCutOff = harness.faults().contains(Fault.CUT_OFF_CLIENT);
@@ -53,7 +56,8 @@ public final class LongFaultInjector implements LongFaults {
         }
       }
       if (harness.faults().contains(Fault.CUT_OFF_FOR_LONG)) {
-        // Not stretched on a busy machine, because that would shift the client's backoff schedule.
+        // The timeout is not extended on a busy machine, which would shift the client's backoff
+        // schedule.
         Duration callTimeout = harness.lease().dividedBy(4);
         cutOff = cluster.client(CUT_OFF_NODE, cluster.namespace(), callTimeout);
         outage = cluster.refuseConnections(CUT_OFF_NODE);

@@ -6,35 +6,39 @@ import java.time.Duration;
 
 /**
  * Faults that last longer than a minute: records whose writers are gone, and a client that cannot
- * connect. They begin before the first rule and continue while other rules run. Late rules check
- * their effects.
+ * connect. They begin before the first rule and continue while other rules run. Rules that are
+ * marked as {@code late} then check their effects.
  */
 public interface LongFaults {
 
   /**
-   * Longer than the default session timeout of common client libraries, which is 60 seconds. Also
-   * longer than a reconnect backoff takes to become large, whether it doubles from one second (63 s
-   * in total) or grows by gRPC's factor of 1.6 (about 70 s). The next pause is then long enough for
-   * CALL-9 to detect.
+   * How long the faults last. This is longer than the default session timeout of common client
+   * libraries, which is 60 seconds. It is also longer than a reconnect backoff takes to become
+   * large, whether it doubles from one second (63 s in total) or grows by gRPC's factor of 1.6
+   * (about 70 s). The next pause is then long enough for CALL-9 to detect.
    */
   Duration LENGTH = Duration.ofSeconds(80);
 
-  /** Written by a client that was closed. */
+  /** The record of a client that was closed. */
   RecordKey OF_CLOSED_WRITER = new RecordKey("tck", "writer-closed");
 
-  /** Written by a client that was cut off and then closed. */
+  /**
+   * The record of a client that was cut off and then closed, which looks like a crash to the store.
+   */
   RecordKey OF_CRASHED_WRITER = new RecordKey("tck", "writer-vanished");
 
-  /** The namespace of the records. */
+  /** Returns the namespace of the records. */
   String namespace();
 
   /**
-   * The longest time in which the client that was cut off did not try to connect; zero if the
-   * harness does not count the attempts. Known after {@link #endOutage}.
+   * Returns the longest time in which the client that was cut off did not try to connect; zero if
+   * the harness does not count the attempts. Known after {@link #endOutage}.
    */
   Duration longestPause();
 
-  /** How far the lease and the limits were stretched when the faults began. */
+  /**
+   * Returns how far machine load had extended the lease and the time limits when the faults began.
+   */
   Leniency leniency();
 
   /** Fails if a record is not as its writer left it. */

@@ -3,8 +3,9 @@ package io.primacy.election.tck.internal.cluster;
 import java.time.Duration;
 
 /**
- * The pauses between a client's connection attempts. They are sums of scheduled intervals rather
- * than clock readings, so a slow or paused machine does not make them longer.
+ * Measures the pauses between a client's connection attempts, to find its longest reconnect
+ * backoff. The pauses are sums of scheduled intervals rather than clock readings, so a slow or
+ * paused machine does not make them longer.
  *
  * @param attempts how often the client has tried to connect
  * @param isCounting whether an attempt was seen, which shows that the harness counts them
@@ -13,12 +14,14 @@ record Pauses(long attempts, boolean isCounting, Duration present, Duration long
 
   static final Pauses NONE = after(0);
 
-  /** The state at the start of an outage. */
+  /** Returns the state at the start of an outage. */
   static Pauses after(long attempts) {
     return new Pauses(attempts, false, Duration.ZERO, Duration.ZERO);
   }
 
-  /** The state after at least one more interval. */
+  /**
+   * Returns the state after another polling interval, given the total number of attempts by then.
+   */
   Pauses next(Duration interval, long attemptsNow) {
     if (attemptsNow != attempts) {
       return new Pauses(attemptsNow, true, Duration.ZERO, longest);

@@ -8,10 +8,13 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 
-/** Records its callbacks in the history, then runs the action of the rule. */
+/**
+ * A contender that records each callback in the {@link RuleHistory}, and then runs the action that
+ * the rule has set for that callback.
+ */
 public final class RecordingContender implements Contender {
 
-  /** An action of the rule inside a callback. */
+  /** Code that a rule runs inside a callback. */
   public interface Action {
     void on(Leadership leadership) throws Exception;
   }
@@ -38,17 +41,17 @@ public final class RecordingContender implements Contender {
     onRevoked = action;
   }
 
-  /** All granted leaderships, oldest first. */
+  /** Returns all granted leaderships, oldest first. */
   public List<Leadership> granted() {
     return granted;
   }
 
-  /** The reason of the last {@code revoked} callback. */
+  /** Returns the reason of the last {@code revoked} callback. */
   public Optional<EndReason> lastReason() {
     return reasons.isEmpty() ? Optional.empty() : Optional.of(reasons.get(reasons.size() - 1));
   }
 
-  /** The number of {@code revoked} callbacks. */
+  /** Returns the number of {@code revoked} callbacks. */
   public int revocations() {
     return reasons.size();
   }

@@ -21,8 +21,8 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
- * All events of one rule in all its elections. It also samples {@code isHeld()} of every leadership
- * at short intervals.
+ * Records the events of all elections in one rule, so that they can be checked for violations. It
+ * also samples {@code isHeld()} of every leadership at short intervals.
  */
 public final class RuleHistory {
 
@@ -37,7 +37,8 @@ public final class RuleHistory {
   private final Map<String, Samples> samples = new HashMap<>(); // Guarded by this.
 
   /**
-   * A run of equal samples. {@code last} is the index of its last event, or -1 if it has only one.
+   * A series of equal samples. {@code last} is the index of its last event, or -1 if it has only
+   * one.
    */
   private record Samples(Kind kind, int last) {}
 
@@ -86,7 +87,7 @@ public final class RuleHistory {
     addSample(new Event(begin, time.nanoTime(), member, election, kind, token, Event.NONE, ""));
   }
 
-  /* Of a run of equal samples, keeps only the first and the last. */
+  /* Adds a sample. In a series of equal samples, only the first and the last are kept. */
   private synchronized void addSample(Event sample) {
     String leadership = sample.member() + "/" + sample.election() + "/" + sample.token();
     Samples previous = samples.get(leadership);
@@ -109,7 +110,7 @@ public final class RuleHistory {
     return List.copyOf(events);
   }
 
-  /** The events of one kind in an election, oldest first. */
+  /** Returns the events of one kind in an election, oldest first. */
   public List<Event> events(String election, Kind kind) {
     return events().stream()
         .filter(event -> event.election().equals(election) && event.kind() == kind)
@@ -120,7 +121,7 @@ public final class RuleHistory {
     return HistoryChecker.check(events());
   }
 
-  /** The last events in readable form, one per line; empty if there are none. */
+  /** Returns the last events in readable form, one per line; empty if there are none. */
   public String lastEvents() {
     List<Event> all = events();
     int omitted = Math.max(0, all.size() - MAX_SHOWN);

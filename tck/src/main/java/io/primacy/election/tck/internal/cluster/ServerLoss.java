@@ -6,7 +6,11 @@ import io.primacy.election.tck.internal.servers.ServerGroup;
 import java.util.List;
 import java.util.Optional;
 
-/** One turn of a rule about losing a server. One of the turns strikes the store's leader. */
+/**
+ * The failure of one server, which a rule injects by calling {@link #begin}. If the kit does not
+ * know which server leads the store, it repeats the rule's scenario for each server, so that one of
+ * these <i>turns</i> hits the leader.
+ */
 public final class ServerLoss {
 
   /** What a rule does in each turn. It must end the outage that it begins. */
@@ -26,6 +30,7 @@ public final class ServerLoss {
     this.turn = turn;
   }
 
+  /** Runs the scenario in as many turns as are needed for the fault to hit the store's leader. */
   public static void inTurns(TckCluster cluster, Fault fault, Scenario scenario) throws Exception {
     inTurns(cluster, fault, cluster.servers().strikes(fault), scenario);
   }
@@ -34,23 +39,30 @@ public final class ServerLoss {
       TckCluster cluster, Fault fault, List<StoreServers.Strike> strikes, Scenario scenario)
       throws Exception {
     for (int turn = 0; turn < strikes.size(); turn++) {
-      if (turn > 0) { // A server may accept connections before it has rejoined the others.
+      // The previous turn's server may accept connections before it has rejoined, so it gets a
+      // lease to do so.
+      if (turn > 0) {
         cluster.pass(cluster.lease());
       }
       scenario.run(new ServerLoss(cluster, fault, strikes.get(turn), turn));
     }
   }
 
-  /** Also stops the servers that the harness takes for followers. */
+  /** Runs the scenario with a stopped leader, and also with each follower that the kit can stop. */
   public static void ofEveryServer(TckCluster cluster, Scenario scenario) throws Exception {
     inTurns(cluster, Fault.STOP_ONE_SERVER, cluster.servers().stopsOfEveryServer(), scenario);
   }
 
-  /** Distinguishes the records and values of the turns. */
+  /**
+   * Returns the number of this turn, with which a scenario keeps its records and values distinct.
+   */
   public int turn() {
     return turn;
   }
 
+  /**
+   * Injects the fault. Marks the attempt as inconclusive if a server should be down but none is.
+   */
   public Outage begin() throws Exception {
     Outage outage = cluster.begin(fault + " for " + strike.server(), strike.inject().call());
     Optional<ServerGroup<?>> group = cluster.servers().group();

@@ -12,7 +12,7 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 
-/** Asks the store outside the rules: whether it works at all, and what it warns about. */
+/** Checks that the store works before the kit's rules run, and collects its warnings afterwards. */
 public final class StoreProbe implements AutoCloseable {
 
   private static final Duration FIRST_ANSWER = Duration.ofSeconds(45);
@@ -28,9 +28,11 @@ public final class StoreProbe implements AutoCloseable {
   }
 
   /**
-   * Fails with the store's error, where otherwise every rule would wait for the store in turn.
+   * Fails with the store's error unless the store responds. Without this check, every rule would
+   * time out in turn.
    *
-   * @param mustWrite false while a vendor runs single rules, and may not have written that part
+   * @param mustWrite whether a write must succeed too; false if only some rules are selected,
+   *     because the vendor may not have implemented writes yet
    */
   public void requireAnswer(boolean mustWrite) {
     Client client = open();
@@ -41,13 +43,14 @@ public final class StoreProbe implements AutoCloseable {
     }
   }
 
-  /** The store's warnings, or why it did not give them. */
+  /** Returns the store's warnings, or a single message that explains why they are unavailable. */
   public List<String> warnings() {
     try {
       Client client = open();
       Duration limit = cluster.eventually();
       retry("read", limit, () -> client.sendRead(SESSION));
-      // A store may inspect the node's session record, for example for its permissions.
+      // The session record is created first, because a store may inspect it, for example its
+      // permissions.
       cluster.holdsWithin(limit, createSession(client).toCompletableFuture()::isDone);
       return List.copyOf(retry("call of warnings()", limit, () -> client.backend().warnings(NODE)));
     } catch (RuntimeException e) {
@@ -71,7 +74,8 @@ public final class StoreProbe implements AutoCloseable {
 
   private <T> T retry(String what, Duration limit, Supplier<CompletionStage<T>> call) {
     long end = cluster.nanoTime() + limit.toNanos();
-    Set<String> errors = new LinkedHashSet<>(); // A later timeout must not hide the first error.
+    // Several errors are kept, so that a later timeout does not hide the first one.
+    Set<String> errors = new LinkedHashSet<>();
     Throwable last = null;
     for (long left = limit.toNanos(); left > 0; left = end - cluster.nanoTime()) {
       CompletableFuture<T> answer = call.get().toCompletableFuture();

@@ -13,32 +13,35 @@ import java.util.OptionalInt;
 import java.util.concurrent.Callable;
 
 /**
- * What the kit knows about a store's servers, and which of them a fault must strike.
+ * Describes a store's servers to the kit, and chooses which of them a fault must target.
  *
  * @param group present if the kit itself runs the servers
- * @param usesOwnFaults whether the kit suspends them although the harness does not offer that
+ * @param usesOwnFaults whether the kit injects per-server faults by its built-in means, because the
+ *     harness offers none
  */
 public record StoreServers(
     BackendHarness harness, Optional<ServerGroup<?>> group, boolean usesOwnFaults) {
 
-  /** One fault of one server. */
+  /** A fault that is ready to be injected, with a description of the server that it targets. */
   record Strike(String server, Callable<Outage> inject) {}
 
   public StoreServers withOwnFaults() {
     return new StoreServers(harness, group, true);
   }
 
-  /** The faults of each server; empty if nobody can inject them. */
+  /** Returns a fault injector for each server, or an empty list if servers cannot be targeted. */
   public List<ServerFaults> each() {
     return usesOwnFaults ? group.orElseThrow().ownFaults() : harness.faultsOfEachServer();
   }
 
-  /** Whether there are two servers, which need not stay available when one of them fails. */
+  /**
+   * Returns whether there are two servers, which need not stay available when one of them fails.
+   */
   public boolean isPair() {
     return each().size() == 2;
   }
 
-  /** Empty if neither the harness nor the provider names any server. */
+  /** Returns the number of servers, or empty if neither the harness nor the provider lists any. */
   public OptionalInt count() {
     if (group.isPresent()) {
       return OptionalInt.of(group.get().size());
@@ -54,7 +57,7 @@ public record StoreServers(
     return problems.isEmpty() ? harness.provider().servers(settings).size() : 0;
   }
 
-  /** The index of the server that the harness names as the leader. */
+  /** Returns the index of the server that the harness names as the leader. */
   public OptionalInt leader() throws Exception {
     List<ServerFaults> servers = each();
     for (int i = 0; i < servers.size(); i++) {
@@ -66,8 +69,9 @@ public record StoreServers(
   }
 
   /**
-   * The strikes that bring a fault to the leader. If it is unknown, each server gets its turn.
-   * Losing a follower gives the leader no reason to resign, so it still leads when its turn comes.
+   * Returns the strikes that are needed for a fault to hit the leader: one per server if the leader
+   * is unknown. Losing a follower gives the leader no reason to resign, so it still leads when its
+   * turn comes.
    */
   List<Strike> strikes(Fault fault) throws Exception {
     Callable<Outage> ofHarness =
@@ -86,7 +90,8 @@ public record StoreServers(
     } else {
       strikes.add(new Strike("the server that the harness chose", ofHarness));
     }
-    // A vendor's own way to freeze a server may always pick the same one, or do nothing.
+    // A vendor's freezeOneServer() may always pick the same server, or do nothing, so each server
+    // is also frozen directly.
     if (fault == Fault.FREEZE_ONE_SERVER
         && (group.isPresent() ? group.get().freezesInItsOwnWay() : leader().isEmpty())) {
       List<ServerFaults> servers = each();
@@ -97,7 +102,10 @@ public record StoreServers(
     return strikes;
   }
 
-  /** Stops the named leader and then the others, because the harness may name the wrong one. */
+  /**
+   * Returns strikes that stop the reported leader and then each follower, because the harness may
+   * be wrong about the leader.
+   */
   List<Strike> stopsOfEveryServer() throws Exception {
     List<Strike> strikes = new ArrayList<>(strikes(Fault.STOP_ONE_SERVER));
     // Signals may not reach servers that the vendor stops in another way.

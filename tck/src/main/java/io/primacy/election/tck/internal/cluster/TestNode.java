@@ -27,7 +27,11 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 
-/** One run of a node, as the election rules use it. */
+/**
+ * A node under test, from its start until it closes. A restarted node is a new <i>run</i>, with a
+ * name such as {@code a#2}. Most methods wait for their result, and those without an election
+ * parameter use {@link #LEDGER}.
+ */
 public final class TestNode {
 
   /** The election of rules that need only one. */
@@ -56,12 +60,12 @@ public final class TestNode {
     this.machine = machine;
   }
 
-  /** The name by which the harness and the backend know this node. */
+  /** Returns the name by which the harness and the backend know this node. */
   public String configuredName() {
     return elections.config().node();
   }
 
-  /** The node name, which is the same for all its runs. */
+  /** Returns the node name, which is the same for all its runs. */
   public String name() {
     return elections.node();
   }
@@ -191,7 +195,7 @@ public final class TestNode {
     return leadership(LEDGER);
   }
 
-  /** The current leadership, if the contender was notified of it. */
+  /** Returns the current leadership, if the contender was notified of it. */
   public Optional<Leadership> leadership(String election) {
     return elections.election(election).leadership().filter(contender(election)::wasGranted);
   }
@@ -204,7 +208,7 @@ public final class TestNode {
     return leadership(election).isPresent();
   }
 
-  /** Whether this run is or ever was the leader. */
+  /** Returns whether this run is or ever was the leader. */
   public boolean everLed() {
     return election().leadership().isPresent() || !contender().granted().isEmpty();
   }
@@ -214,7 +218,7 @@ public final class TestNode {
     assertFalse(everLed(), run + " must not become leader");
   }
 
-  /** Fails if the contender was not notified of this reason last. */
+  /** Fails unless the contender's last {@code revoked} callback had this reason. */
   public void requireEndReason(EndReason expected) {
     assertEquals(
         Optional.of(expected),
@@ -226,12 +230,12 @@ public final class TestNode {
     return election().view();
   }
 
-  /** The leader in this node's view. */
+  /** Returns the leader in this node's view. */
   public Optional<String> seenLeader() {
     return view().flatMap(ElectionView::leader).map(ElectionView.Holder::node);
   }
 
-  /** The candidates in this node's view, in their order. */
+  /** Returns the candidates in this node's view, in their order. */
   public List<String> seenCandidates() {
     return view().stream()
         .flatMap(view -> view.candidates().stream())
@@ -255,7 +259,7 @@ public final class TestNode {
     machine.stepWallClock(step);
   }
 
-  /** All leaderships that were granted to this run. */
+  /** Returns all leaderships that were granted to this run. */
   Stream<Leadership> leaderships() {
     return contenders.values().stream().flatMap(contender -> contender.granted().stream());
   }
