@@ -1,8 +1,14 @@
 package io.primacy.election.service.health.internal;
 
-/** What a listener of the database affinity can also be told. */
+/**
+ * An optional addition to {@code DatabaseAffinity.Listener}, for a listener that needs to know when
+ * a database server near this node is promoted.
+ */
 public interface PromotionListener {
 
-  /** A near server has become the only writable one, after this node has seen that it was not. */
+  /**
+   * Called when a server near this node becomes the only writable one. Not called for a server that
+   * already had that role when it was first polled.
+   */
   void promotedNearby();
 }

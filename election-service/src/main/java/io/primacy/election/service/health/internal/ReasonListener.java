@@ -4,15 +4,16 @@ import java.util.Set;
 
 /**
  * Receives the further failures of a check that was already reported as unhealthy. The service's
- * own listeners add this interface, because the released ones promise one call for each change of
- * state.
+ * own listeners implement it. It is a separate interface, because the public listener interfaces
+ * promise one call for each change of state.
  */
 public interface ReasonListener {
 
   /**
-   * Called on the thread that reports the check's changes of state.
+   * Reports the latest reason for the failure. Called on the thread that reports the check's
+   * changes of state.
    *
-   * @param elections those that depend on the check; empty for all
+   * @param elections the elections that depend on the check; empty for all
    */
   void stillFails(String check, Set<String> elections, String reason);
 }

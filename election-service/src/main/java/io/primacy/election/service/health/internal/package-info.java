@@ -1,4 +1,4 @@
-/** What the health checks share with the service. Not part of the API. */
+/** Listener interfaces between the health checks and the election service. Not part of the API. */
 @NullMarked
 package io.primacy.election.service.health.internal;
 
