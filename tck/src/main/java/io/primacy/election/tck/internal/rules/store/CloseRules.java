@@ -12,7 +12,10 @@ import io.primacy.election.tck.internal.timing.Limit;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 
-/** CLOSE-*: closing a backend is fast, complete and repeatable. */
+/**
+ * Tests the CLOSE rules of {@code docs/vendors/spec.md}: closing a backend is fast, complete and
+ * repeatable.
+ */
 public class CloseRules {
 
   private static final RecordKey KEY = new RecordKey("tck", "close");
@@ -76,6 +79,7 @@ public class CloseRules {
       useAndClose(cluster);
     }
 
+    // A leak would leave at least one thread per repetition.
     LeakCheck.requireNoMoreThreads(cluster, before, REPETITIONS, REPETITIONS);
   }
 

@@ -28,7 +28,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import org.junit.jupiter.api.Timeout;
 
-/** FAULT-*: network and store faults cause neither data loss nor wrong results. */
+/**
+ * Tests the FAULT rules of {@code docs/vendors/spec.md}: network and store faults cause neither
+ * data loss nor wrong results.
+ */
 public class FaultRules {
 
   private static final RecordKey KEY = new RecordKey("tck", "fault");
@@ -57,7 +60,7 @@ public class FaultRules {
     Client a = cluster.client("a");
     Client b = cluster.client("b");
     long first = a.commit(KEY, 0, "first");
-    cluster.settle(); // A client may send requests of its own after its first write.
+    cluster.settle(); // Lets the client finish any internal requests that follow its first write.
     Outage outage = cluster.disturb("a", Fault.LOSE_ANSWERS);
 
     CompletionStage<WriteOutcome> write = a.sendWrite(KEY, first, "second");
@@ -269,7 +272,8 @@ public class FaultRules {
   private record Delayed(RecordKey key, CompletionStage<WriteOutcome> write) {}
 
   /*
-   * Delivers writes after the given percentage of the call timeout.
+   * Holds writes back for the given percentage of the call timeout, and checks that each reported
+   * outcome matches what was stored.
    */
   private static void requireRightOutcomes(TckCluster cluster, Client c, Client b, int percent)
       throws Exception {
@@ -350,7 +354,9 @@ public class FaultRules {
               .formatted(number, version, CallLog.describe(found)));
     }
     a.commitWhenPossible(KEY, stored, "after the fault");
-    if (number == REPETITIONS) { // All writes reached the disk, for example through mapped memory.
+    // If no write failed, the fault does not affect this store, which may write through mapped
+    // memory.
+    if (number == REPETITIONS) {
       cluster.markUnsupported(Fault.FILL_DISKS);
     }
   }
@@ -364,7 +370,7 @@ public class FaultRules {
 
     cluster.disturb("a", Fault.SILENCE_CONNECTIONS);
 
-    cluster.within( // Some client libraries need 40 s, for example that of etcd.
+    cluster.within( // The limit is tripled, because some clients, such as etcd's, need 40 s.
         cluster.inTime().times(3),
         "a write has a result after the connections became silent",
         () -> !(a.write(KEY, 0, Client.PROBE) instanceof WriteOutcome.Unknown));

@@ -21,7 +21,10 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** HINT-*: every change of a watched record causes a hint. Additional hints do no harm. */
+/**
+ * Tests the HINT rules of {@code docs/vendors/spec.md}: every change of a watched record causes a
+ * hint. Additional hints do no harm.
+ */
 public class HintRules {
 
   private static final RecordKey KEY = new RecordKey("tck", "hint");
@@ -44,7 +47,10 @@ public class HintRules {
     }
   }
 
-  /* A client library may batch the changes of several records into one notification. */
+  /*
+   * Checks that concurrent changes of several records each cause a hint, although a client library
+   * may batch them into one notification.
+   */
   private static void requireHintsForChangesTogether(TckCluster cluster, Client a, Client b) {
     Map<RecordKey, Client.Watch> watches = new LinkedHashMap<>();
     for (int i = 0; i < TOGETHER; i++) {
@@ -61,6 +67,7 @@ public class HintRules {
 
     watches.forEach(
         (key, watch) -> {
+          // Repeating the write yields its version, whether or not the first attempt took effect.
           long version = a.commitWhenPossible(key, 0, "with others");
           watch.await(
               cluster,
@@ -71,7 +78,8 @@ public class HintRules {
   }
 
   /*
-   * Checks the first watch of a client that is still connecting, and then a later watch.
+   * Checks that a change right after watch() is not lost: first while the client is still
+   * connecting, and then for a later watch.
    */
   private static void requireHintsFromTheStart(TckCluster cluster, Client writer, int number) {
     Client watcher = cluster.disconnectedClient("b", cluster.namespace(), cluster.lease());
@@ -117,7 +125,7 @@ public class HintRules {
               });
     }
 
-    /** Whether a read has returned this version or a later one. Retries a failed read. */
+    /** Returns whether a read has returned this version or a later one. Retries a failed read. */
     boolean knows(long version) {
       if (hasFailed.getAndSet(false)) {
         read();
@@ -286,7 +294,10 @@ public class HintRules {
     awaitReadInHint(cluster, "second", finished, before);
   }
 
-  /* A read that fails is reported as that, and not as a lost hint, which no load could excuse. */
+  /*
+   * Waits for a read that a hint has started. A failed read is reported as a failed call, which a
+   * busy machine can excuse, rather than as a lost hint, which it cannot.
+   */
   private static void awaitReadInHint(
       TckCluster cluster, String value, List<CompletionStage<?>> finished, int index) {
     cluster.until(

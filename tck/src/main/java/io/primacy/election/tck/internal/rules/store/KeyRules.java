@@ -13,12 +13,15 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 
-/** KEY-*: keys, namespaces and values are stored unchanged. */
+/**
+ * Tests the KEY rules of {@code docs/vendors/spec.md}: keys, namespaces and values are stored
+ * unchanged.
+ */
 public class KeyRules {
 
   private static final RecordKey KEY = new RecordKey("tck", "key");
 
-  /** Some stores or encodings do not distinguish all of these. */
+  /** Distinct keys that some stores or encodings would confuse. */
   private static final List<RecordKey> SIMILAR =
       List.of(
           new RecordKey("tck", "key"),
@@ -33,7 +36,9 @@ public class KeyRules {
           new RecordKey("tck", "tck"),
           new RecordKey("key", "tck"));
 
-  /** Valid names that are illegal or ambiguous as subjects, host names, files or numbers. */
+  /**
+   * Valid names that are illegal or ambiguous as messaging subjects, host names, files or numbers.
+   */
   private static final List<String> AWKWARD =
       List.of(
           "a",
@@ -118,7 +123,8 @@ public class KeyRules {
     }
     requireUsable(cluster, cluster.namespace(), keys);
 
-    // Escaping makes a name longer. The two of each part differ only in their last character.
+    // Escaping makes a name longer, so a store might truncate it. These kinds, names and namespaces
+    // have the maximum length, and differ only in their last character.
     String first = longest("X", "1");
     String second = longest("X", "2");
     List<RecordKey> longest =

@@ -10,8 +10,10 @@ import java.util.Map;
 import java.util.OptionalInt;
 
 /**
- * READ-6. The server that lags must be the leader at least once, because a former leader is the
- * most likely to believe that it is up to date.
+ * Tests rule READ-6: a server that has missed changes must not give clients outdated results. In
+ * each <i>turn</i>, one server is made to lag; see {@link LaggingServer}. That server must be the
+ * store's leader at least once, because a former leader is the most likely to believe that it is up
+ * to date.
  */
 final class LagScenario {
 
@@ -26,9 +28,10 @@ final class LagScenario {
   }
 
   /*
-   * A full turn suspends every server, so afterwards the leader can be one that has had its turn.
-   * Therefore the followers wait: they are only suspended briefly, until the server is found whose
-   * absence holds up writes. That also exposes a harness that names the wrong server.
+   * Tests the leader first. A full turn suspends every server, and so can move the leadership to a
+   * server that has already been tested. The first pass therefore suspends each server only
+   * briefly, and gives it a full turn only if writes stall, which identifies the leader. The
+   * followers get their turns afterwards, unless the harness had named the leader correctly.
    */
   void run() throws Exception {
     if (cluster.servers().isPair()) {
@@ -60,7 +63,10 @@ final class LagScenario {
     return new LaggingServer(cluster, LETTERS, index, turns++);
   }
 
-  /* Returns whether the server had its full turn. */
+  /*
+   * Makes one server lag, and checks its results. Returns false without testing the server if
+   * onlyLeader is set and the server turns out to be a follower.
+   */
   private boolean lag(int index, List<Client> clients, boolean onlyLeader) throws Exception {
     Client a = clients.get(0);
     LaggingServer server = nextTurn(index);
@@ -85,8 +91,8 @@ final class LagScenario {
 
     server.suspendOthers();
     server.redirectNodes();
-    // Some servers answer only until they notice that they are isolated, so queue reads before this
-    // one resumes.
+    // Some servers answer only until they notice that they are isolated, so reads are queued before
+    // the lagging server resumes.
     probes.readUntil(cluster.quietly(), () -> false);
     server.resume();
 
@@ -100,8 +106,9 @@ final class LagScenario {
   }
 
   /*
-   * Two servers may stop whenever one is missing, and their client may need both. So it keeps its
-   * connections for as long as possible, and only what the store did confirm is held against it.
+   * Runs a turn for a two-server store. Such a store may become unavailable whenever one server is
+   * missing, and its client may need both servers. The client therefore keeps its connections for
+   * as long as possible, and only confirmed writes are checked.
    */
   private void lagOneOfTwo(int index) throws Exception {
     LaggingServer server = nextTurn(index);
@@ -124,7 +131,7 @@ final class LagScenario {
     server.resume();
     probes.readUntil(cluster.lease(), () -> false);
     server.redirectNodes();
-    probes.readUntil(cluster.lease(), () -> false); // Time to reconnect, if the client can.
+    probes.readUntil(cluster.lease(), () -> false); // Gives the client time to reconnect.
 
     finish(server, probes);
     a.catchUp(key, version);
@@ -133,7 +140,8 @@ final class LagScenario {
   private void finish(LaggingServer server, StalenessProbes probes) throws Exception {
     probes.readUntil(cluster.lease(), () -> false);
     probes.awaitAnswers();
-    probes.write(); // Writes come last: one that waits for a majority can hold up reads.
+    // Writes come last, because a write that waits for a majority can hold up reads.
+    probes.write();
     probes.awaitAnswers();
     server.end();
   }

@@ -14,9 +14,13 @@ import java.util.OptionalInt;
 import java.util.OptionalLong;
 
 /**
- * The part of CALL-8 that need not win a race with replication. To one server, suspended peers look
- * like a partition. It may still confirm writes, as a stateless front end does, and its peers may
- * stop without it. Only an answer that lacks a confirmed write is held against the store.
+ * Tests, as part of rule CALL-8, that a store does not lose a write that an isolated server has
+ * confirmed. Each server in turn receives writes while its peers are suspended, and is then
+ * suspended itself while they resume. Unlike killing a server just after a write, this does not
+ * have to win a race with replication.
+ *
+ * <p>The isolated server may confirm writes, as a stateless front end does, and its peers may be
+ * unavailable without it. The store fails only if a response lacks a confirmed write.
  */
 final class LoneWriteScenario {
 
@@ -31,7 +35,9 @@ final class LoneWriteScenario {
 
   void run() throws Exception {
     int count = cluster.servers().each().size();
-    boolean isDecided = count < 3; // One of a pair has to go on alone, if it goes on at all.
+    // Fewer than three servers are not tested: after a failure, the survivor of a pair can only
+    // continue alone.
+    boolean isDecided = count < 3;
     for (int round = 0; round < MAX_ROUNDS && !isDecided; round++) {
       isDecided = true;
       OptionalInt named = cluster.servers().leader();
@@ -42,7 +48,11 @@ final class LoneWriteScenario {
     }
   }
 
-  /* Returns false if the server gave up so early that the buffers may have saved its writes. */
+  /*
+   * Isolates one server, and checks that the writes that it confirms survive. Returns false if the
+   * result is inconclusive: the server stopped confirming so early that all its writes may have
+   * reached its peers through the socket buffers.
+   */
   private boolean isolate(int index, boolean isNamedLeader) throws Exception {
     LaggingServer server = new LaggingServer(cluster, List.of("a", "b"), index, turns++);
     RecordKey key = server.key("alone");
@@ -50,8 +60,9 @@ final class LoneWriteScenario {
     long shared = writer.commitWhenPossible(key, 0, "known to all servers");
     boolean isDecided = true;
 
-    // Suspending the leader can move its role to a server that has had its turn. So that happens
-    // only briefly, and not at all for a follower that takes no writes.
+    // Suspending the leader can move its role to a server that has already been tested. The other
+    // servers are therefore suspended only briefly, and not at all if this server is a follower
+    // that accepts no writes.
     server.redirectNodes();
     if (server.commitsWithin(isNamedLeader ? cluster.eventually() : cluster.lease(), writer)) {
       server.suspendOthers();
@@ -73,7 +84,8 @@ final class LoneWriteScenario {
     server.suspend();
     server.keepNodesAway();
     server.resumeOthers();
-    // Not the writer, which could hide the loss by refusing versions older than its own.
+    // A new client reads, because the writer could hide the loss by refusing versions older than
+    // its own.
     Client reader = cluster.disconnectedClient("b", cluster.namespace(), cluster.lease());
     requireNoLoss(reader, key, version);
     server.end();

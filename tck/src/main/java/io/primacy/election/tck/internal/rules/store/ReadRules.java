@@ -15,7 +15,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Timeout;
 
-/** READ-*: a read may be stale, but it never goes back to an older version. */
+/**
+ * Tests the READ rules of {@code docs/vendors/spec.md}: a read may be stale, but it never goes back
+ * to an older version.
+ */
 public class ReadRules {
 
   private static final RecordKey KEY = new RecordKey("tck", "read");
@@ -76,7 +79,7 @@ public class ReadRules {
   final void aReadShowsEverythingThatTheSameClientAlreadyKnows(TckCluster cluster) {
     Client a = cluster.client("a");
     Client b = cluster.client("b");
-    b.read(KEY); // Some caches remember that a record is missing.
+    b.read(KEY); // Primes any cache that remembers missing records.
     long written = 0;
     for (int i = 0; i < WRITES; i++) {
       written = a.commit(KEY, written, "write " + i);
@@ -105,7 +108,8 @@ public class ReadRules {
   }
 
   /*
-   * Some libraries merge a read with one that is in flight, which may have begun before the write.
+   * Checks that a read right after a write sees that write. Some libraries merge a read with one
+   * that is in flight, which may have begun before the write.
    */
   private static void requireNewReads(TckCluster cluster, Client client, long version) {
     long written = version;
@@ -124,7 +128,7 @@ public class ReadRules {
     new LagScenario(cluster).run();
   }
 
-  /* Checks only reads that returned this version. */
+  /* Checks the value if the read returned the given version, and otherwise does nothing. */
   private static void requireValueOfVersion(Optional<StoredRecord> seen, long version, int value) {
     if (seen.isPresent() && seen.get().version() == version) {
       Client.requireValue(String.valueOf(value), seen, "A read of " + KEY);

@@ -17,7 +17,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.BooleanSupplier;
 
-/** Calls that may fail, but must not return an older version than the clients already know. */
+/**
+ * Sends reads and writes to a lagging server, to detect stale results. These calls may fail, but
+ * must not return an older version than the clients already know.
+ */
 final class StalenessProbes {
 
   private static final int READS_IN_LEASE = 20;
@@ -37,7 +40,9 @@ final class StalenessProbes {
     this.known.putAll(known);
   }
 
-  /** Keeps reading until the condition holds or the limit expires, and returns whether it holds. */
+  /**
+   * Keeps reading until the condition holds or the timeout expires, and returns whether it holds.
+   */
   boolean readUntil(Duration limit, BooleanSupplier condition) {
     return cluster.holdsWithin(
         limit,
@@ -59,7 +64,9 @@ final class StalenessProbes {
             .toCompletableFuture());
   }
 
-  /** Tries to create the records, which exist. */
+  /**
+   * Tries to create the existing records again, to check the versions in the resulting conflicts.
+   */
   void write() {
     for (Client client : clients) {
       known.forEach((key, version) -> write(client, key, version));
@@ -93,8 +100,8 @@ final class StalenessProbes {
   void awaitAnswers() {
     BooleanSupplier isDecided =
         () -> !wrong.isEmpty() || open.stream().allMatch(CompletableFuture::isDone);
-    // The server need not respond, so a call is not late before its timeout, which may be
-    // stretched.
+    // The server need not respond, so the time limit for completion starts only after the call
+    // timeout has passed.
     cluster.holdsWithin(clients.get(0).callTimeout(), isDecided);
     cluster.until("all calls to the server that lags complete", isDecided);
     requireNoWrongAnswer();

@@ -14,7 +14,10 @@ import io.primacy.election.tck.internal.rules.Rule;
 import java.time.Duration;
 import java.util.concurrent.CompletionStage;
 
-/** VERSION-*: versions make writes conditional and fencing tokens increase. */
+/**
+ * Tests the VERSION rules of {@code docs/vendors/spec.md}: a record's version always increases.
+ * Conditional writes and fencing tokens depend on that.
+ */
 public class VersionRules {
 
   private static final RecordKey KEY = new RecordKey("tck", "version");
@@ -23,7 +26,10 @@ public class VersionRules {
   private static final int PAUSES = 3;
   private static final int DELETIONS = 10;
 
-  /** In versions per millisecond. No store commits that many writes. */
+  /**
+   * No store commits this many writes per millisecond, so a version that grows faster is not a
+   * counter.
+   */
   private static final double FASTEST_COUNTER = 100;
 
   /**
@@ -62,7 +68,8 @@ public class VersionRules {
   }
 
   /**
-   * Whether a number is the current Unix time, in seconds or in any decimal fraction of a second.
+   * Returns whether a number is the current Unix time, in seconds or in any decimal fraction of a
+   * second.
    */
   static boolean isNow(long version, long wallMillis) {
     double inSeconds = version;
@@ -74,8 +81,9 @@ public class VersionRules {
   }
 
   /*
-   * Detects timestamps in any unit and with any epoch, for example in the version's high bits.
-   * Other rules' writes advance a counter too, but much less and not as evenly.
+   * Returns whether versions grow quickly and evenly with time. This detects timestamps in any unit
+   * and with any epoch, for example in the version's high bits. Other rules' writes advance a
+   * counter too, but much less and not as evenly.
    */
   private static boolean increaseWithTime(TckCluster cluster, Client a, long before) {
     long version = a.commit(KEY, before, "before a pause");

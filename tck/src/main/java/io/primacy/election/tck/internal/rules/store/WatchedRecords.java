@@ -9,8 +9,9 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Watches that must survive the loss of any server. A watch can live on another server than its
- * client's connection, so there are several, and they stay open while the servers fail in turn.
+ * Checks that watches survive the loss of any server. A store may host a watch on a different
+ * server than its client's connection, so this class watches several records, and keeps the watches
+ * open while the servers fail in turn.
  */
 final class WatchedRecords {
 
@@ -26,13 +27,15 @@ final class WatchedRecords {
       RecordKey key = new RecordKey("tck", "watched-" + i);
       watches.put(key, List.of(a.watch(key), b.watch(key)));
     }
-    // A watch that is still being set up would simply choose a surviving server.
+    // Waits until the watches work, because a watch that is still being set up would simply choose
+    // a surviving server.
     requireHints(a, "before a server is lost");
   }
 
   /**
-   * Changes one record after the other, so that a single hint for all of them, as after a
-   * reconnection, cannot hide that their watches have ended.
+   * Changes each record, and waits for its hints. The records change one at a time, so that a
+   * single hint for all of them, as after a reconnection, cannot hide that their watches have
+   * ended.
    */
   void requireHints(Client writer, String when) {
     watches.forEach(
