@@ -17,12 +17,12 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * The state of a namespace. Elections, shards and jobs are all judged by the same sessions at the
- * same moment, so they cannot contradict each other. {@link SnapshotReader} reads it.
+ * The state of a namespace. Elections, shards and jobs are all evaluated against the same sessions
+ * at the same moment, so they cannot contradict each other. {@link SnapshotReader} reads it.
  *
  * @param groups the shard groups among these elections, unless they are retired
  * @param troubledShards the shards of these groups whose work has failed, or is slow to start
- * @param pausedShards those with a pause, which may have expired
+ * @param pausedShards the shards with a pause directive, which may have expired
  */
 public record ClusterSnapshot(
     List<ElectionSnapshot> elections,
@@ -34,7 +34,7 @@ public record ClusterSnapshot(
     List<DamagedRecordException> damaged,
     Instant readAt) {
 
-  /** A snapshot in which all shards work. */
+  /** Creates a snapshot without troubled or paused shards. */
   public ClusterSnapshot(
       List<ElectionSnapshot> elections,
       Map<String, NodeView> sessions,
@@ -54,7 +54,7 @@ public record ClusterSnapshot(
     return elections.stream().map(ElectionSnapshot::view).toList();
   }
 
-  /** Each group with its members and its troubled and paused shards. */
+  /** Returns each shard group with its members and its troubled and paused shards. */
   public List<ShardGroupSnapshot> shardGroups() {
     return groups.stream()
         .map(
@@ -73,7 +73,10 @@ public record ClusterSnapshot(
     return among.stream().filter(shard -> groupOf(shard).equals(group.group())).toList();
   }
 
-  /* Names can contain dots, so one group's name can begin with another's. */
+  /*
+   * Returns the group whose name is the longest prefix of the shard's. Names can contain dots, so
+   * several groups can match.
+   */
   private String groupOf(ElectionSnapshot shard) {
     return groups.stream()
         .map(ShardGroupView::group)
@@ -82,7 +85,10 @@ public record ClusterSnapshot(
         .orElse("");
   }
 
-  /** How many elections have active work. Planning a shard group does not count. */
+  /**
+   * Returns how many elections have active work. The election of a shard group does not count,
+   * because its leader only assigns shards.
+   */
   public long workingElections() {
     return elections.stream()
         .filter(each -> each.work().equals(Optional.of(WorkState.ACTIVE)))
@@ -94,7 +100,10 @@ public record ClusterSnapshot(
     return shardGroups().stream().mapToLong(ShardGroupSnapshot::working).sum();
   }
 
-  /** Whether all records can be read, and everything that needs a leader or an owner has one. */
+  /**
+   * Returns whether all records can be read, and everything that needs a leader or an owner has
+   * one.
+   */
   public boolean isWell() {
     return damaged.isEmpty()
         && elections.stream().allMatch(election -> election.isLed() || !election.needsLeader())
@@ -103,7 +112,7 @@ public record ClusterSnapshot(
             .noneMatch(problem -> problem.kind() == ShardGroupView.Kind.NO_OWNER);
   }
 
-  /** The present leases of the leaders, by node. */
+  /** Returns the current leases of the leaders, by node. */
   public Map<String, Duration> leases() {
     Map<String, Duration> leases = new TreeMap<>();
     views().stream()
@@ -114,7 +123,7 @@ public record ClusterSnapshot(
     return leases;
   }
 
-  /** The renewal interruptions of all these nodes, combined. */
+  /** Returns the interruptions of session renewals, combined over all nodes. */
   public Interruptions interruptions() {
     return sessions.values().stream()
         .map(NodeView::interruptions)

@@ -20,8 +20,8 @@ import java.util.Optional;
  * One election of a {@link ClusterSnapshot}.
  *
  * @param named whether the command line or the configuration names it; otherwise it was discovered
- * @param readAt when the sessions were read. They are judged at this time, because with a running
- *     clock a slow command would conclude that a healthy leader has stopped renewing
+ * @param readAt when the sessions were read. Their expiry is evaluated at this time rather than the
+ *     current time, or a slow command would conclude that a healthy leader has stopped renewing
  */
 public record ElectionSnapshot(
     ElectionDetails details,
@@ -40,7 +40,7 @@ public record ElectionSnapshot(
     RETIRED
   }
 
-  /** An election of which only the view is known. */
+  /** Returns a snapshot of an election of which only the view is known. */
   public static ElectionSnapshot of(
       ElectionView view, Map<String, NodeView> sessions, Instant readAt) {
     return new ElectionSnapshot(ElectionDetails.of(view), true, Map.of(), sessions, readAt);
@@ -62,7 +62,7 @@ public record ElectionSnapshot(
     return succession().leader().leads();
   }
 
-  /** When the leader was elected, if the record still contains that transition. */
+  /** Returns when the leader was elected, if the record still contains that transition. */
   public Optional<Instant> since() {
     return view().transitions().stream()
         .filter(
@@ -71,12 +71,12 @@ public record ElectionSnapshot(
         .map(each -> StoredTime.instant(each.wallMillis()));
   }
 
-  /** Empty without a live leader, or if that does not publish it. */
+  /** Returns the state of the leader's work; empty unless a live leader publishes it. */
   public Optional<WorkState> work() {
     return details.work().filter(any -> isLed());
   }
 
-  /** How long the leader's work has been starting; zero if it is not. */
+  /** Returns how long the leader's work has been starting; zero if it is not. */
   public Duration startingFor() {
     return work().equals(Optional.of(WorkState.STARTING))
         ? Duration.between(since().orElse(readAt), readAt)
@@ -87,23 +87,24 @@ public record ElectionSnapshot(
     return view().candidates().stream().filter(succession()::isAlive).map(Candidate::node).toList();
   }
 
-  /** The cool-down of a candidate that is alive. */
+  /** Returns a live candidate's cool-down, the wait that follows a step-down or a failure. */
   public Optional<CoolDown> coolDown(Candidate candidate) {
     return Optional.ofNullable(details.coolDowns().get(candidate.node()))
         .filter(any -> succession().isAlive(candidate));
   }
 
-  /** The failed work of a candidate that is alive. */
+  /** Returns the last failure of a live candidate's work. */
   public Optional<WorkFailure> failure(Candidate candidate) {
     return Optional.ofNullable(details.failures().get(candidate.node()))
         .filter(any -> succession().isAlive(candidate));
   }
 
-  /** Whether a candidate would take over, but must be expected to fail again. */
+  /** Returns whether a candidate's work failed to start, and is expected to fail again. */
   public boolean failedToStart(Candidate candidate) {
     return failure(candidate).filter(WorkFailure::rulesOutSuccession).isPresent();
   }
 
+  /** Returns why it is normal that nobody leads; empty if there is, or should be, a leader. */
   public Optional<Idle> idle() {
     if (isLed()) {
       return Optional.empty();
@@ -119,7 +120,11 @@ public record ElectionSnapshot(
         : Optional.empty();
   }
 
-  /* Every run is a candidate for a moment before it leads, and that must not raise an alarm. */
+  /*
+   * Returns whether an on-demand election has live candidates of which none can lead. Ignores a
+   * candidate that awaits its first health check, because every run is briefly a candidate before
+   * it leads, and that must not raise an alarm.
+   */
   private boolean isRunBlocked() {
     return succession().successors().isEmpty()
         && view().candidates().stream()
@@ -127,7 +132,10 @@ public record ElectionSnapshot(
             .anyMatch(run -> !run.attributes().getOrDefault("health", "").contains(HEALTH_PENDING));
   }
 
-  /** Whether it is a problem if nobody leads this election, owns its shards or runs its jobs. */
+  /**
+   * Returns whether it is a problem if nobody leads this election, owns its shards or runs its
+   * jobs.
+   */
   public boolean needsLeader() {
     return named || idle().isEmpty();
   }

@@ -13,7 +13,7 @@ final class Fields {
 
   private final Map<String, Object> values = new LinkedHashMap<>();
 
-  /** An empty optional becomes null. Times and enum constants become text. */
+  /** Adds a field. An empty optional becomes null. Times and enum constants become text. */
   Fields put(String key, @Nullable Object value) {
     values.put(key, plain(value));
     return this;

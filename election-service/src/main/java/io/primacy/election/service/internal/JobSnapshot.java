@@ -10,15 +10,21 @@ import java.util.Optional;
  * A scheduled job, as its record shows it.
  *
  * @param leading the token of the live leader, if there is one
- * @param isRetired whether its election is
+ * @param isRetired whether the job's election is retired
  */
 public record JobSnapshot(
     String name, JobRun run, Optional<FencingToken> leading, boolean isRetired, Instant readAt) {
 
-  /** Allows for a failover, a busy scheduler and clocks that differ. */
+  /**
+   * How late a run may be before it is overdue. Allows for a failover, a busy scheduler and clock
+   * skew.
+   */
   private static final Duration TOLERANCE = Duration.ofMinutes(1);
 
-  /** A run stays open in the store after its leadership has ended. */
+  /**
+   * Returns the result of the last run. A run whose leadership has ended counts as unfinished,
+   * although the store still shows it as running.
+   */
   public JobRun.Result result() {
     boolean abandoned =
         isOpen(run.result()) && leading.filter(token -> token.value() == run.token()).isEmpty();
@@ -31,7 +37,10 @@ public record JobSnapshot(
         : Optional.of(StoredTime.instant(run.startedAt()));
   }
 
-  /** Empty if it is not recorded, or if a fixed delay begins only when the present run ends. */
+  /**
+   * Returns when the next run is due. Empty if the election is retired, if no time is recorded, or
+   * if a fixed delay begins only when the current run ends.
+   */
   public Optional<Instant> nextRun() {
     return isRetired
             || run.nextAt() == 0
@@ -40,7 +49,11 @@ public record JobSnapshot(
         : Optional.of(StoredTime.instant(run.nextAt()));
   }
 
-  /** A leader that has the job records its next run together with each of these schedules. */
+  /**
+   * Returns whether the job has been removed from the application, or its election is retired. A
+   * leader that has a rate, delay or cron job always records its next run, so a record without that
+   * time belongs to a removed job.
+   */
   public boolean isRemoved() {
     return isRetired
         || (run.nextAt() == 0
@@ -52,7 +65,10 @@ public record JobSnapshot(
     return nextRun().filter(next -> next.plus(TOLERANCE).isBefore(readAt)).isPresent();
   }
 
-  /** What an operator should look at, as the end of a sentence about the job. */
+  /**
+   * Returns any problem that needs an operator's attention, worded as the end of a sentence about
+   * the job.
+   */
   public Optional<String> problem() {
     if (isRemoved()) {
       return Optional.empty();

@@ -20,14 +20,14 @@ public final class RenewalTimes {
   private static final long TOLERANCE_MILLIS = 1_000;
 
   /**
-   * What was seen of a session.
+   * The observations of one session so far.
    *
    * @param since when this version was first read, on the monotonic clock
-   * @param readAt when it was last read
-   * @param behind how much the clock of the node is behind, in milliseconds
-   * @param plausible whether the first time agreed with the clock of this machine
-   * @param measured whether a renewal was seen
-   * @param missed whether a renewal was due since, and was not seen
+   * @param readAt when this version was last read
+   * @param behind how far the node's clock is behind this machine's
+   * @param plausible whether the first timestamp agreed with this machine's clock
+   * @param measured whether the version has changed between two reads
+   * @param missed whether the version has stayed the same although a renewal was due
    */
   private record Seen(
       long version,
@@ -79,28 +79,31 @@ public final class RenewalTimes {
               millis(nanos - before.since()) >= patience);
     }
     seen.put(read.node(), now);
-    // It cannot have been written after it was read.
+    // The record cannot have been written after it was first read.
     long latest = wallMillis - millis(nanos - now.since());
     return read.withRenewedAt(OptionalLong.of(Math.min(renewedAt + now.behind(), latest)));
   }
 
-  /** Forgets all other nodes. */
+  /** Forgets all nodes except the given ones. */
   public void retain(Collection<String> nodes) {
     seen.keySet().retainAll(nodes);
   }
 
-  /** Whether the sessions of all nodes are known well enough to say who is alive. */
+  /** Returns whether the sessions of all nodes are known well enough to say who is alive. */
   public boolean areSure() {
     return seen.values().stream()
         .allMatch(known -> known.plausible() || known.measured() || known.missed());
   }
 
-  /** Whether a renewal of each node was seen, or was due and not seen. */
+  /** Returns whether every node has been seen either to renew its session or to miss a renewal. */
   public boolean areMeasured() {
     return seen.values().stream().allMatch(known -> known.measured() || known.missed());
   }
 
-  /** How far the clock of a node is behind; negative if it is ahead. Empty if it is not known. */
+  /**
+   * Returns how far the clock of a node is behind; negative if it is ahead. Empty if it is not
+   * known.
+   */
   public Optional<Duration> behind(String node) {
     return Optional.ofNullable(seen.get(node))
         .filter(Seen::measured)

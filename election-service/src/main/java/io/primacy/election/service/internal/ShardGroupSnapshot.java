@@ -12,9 +12,10 @@ import java.util.stream.Collectors;
 /**
  * One shard group of a {@link ClusterSnapshot}.
  *
- * @param election the group's own, whose leader only plans; empty if its record is damaged
+ * @param election the group's election, whose leader plans which member owns each shard; empty if
+ *     its record is damaged
  * @param troubled the shards whose work has failed, or is slow to start
- * @param paused the shards with a pause, which may have expired
+ * @param paused the shards with a pause directive, which may have expired
  */
 public record ShardGroupSnapshot(
     ShardGroupView view,
@@ -26,21 +27,21 @@ public record ShardGroupSnapshot(
     return view.group();
   }
 
-  /** The members that are alive. */
+  /** Returns the members that are alive. */
   public List<Candidate> members() {
     return election.stream()
         .flatMap(own -> own.view().candidates().stream().filter(own.succession()::isAlive))
         .toList();
   }
 
-  /** The live members that are neither drained nor leaving. */
+  /** Returns the live members that are neither drained nor leaving. */
   public List<Candidate> availableMembers() {
     return members().stream()
         .filter(member -> election.orElseThrow().view().mayLead(member))
         .toList();
   }
 
-  /** The live members that list more or fewer shards than the plan has. */
+  /** Returns the live members whose configured number of shards differs from the plan's. */
   public List<Candidate> membersWithOtherCount() {
     String planned = String.valueOf(view.shards());
     return members().stream()
@@ -52,7 +53,7 @@ public record ShardGroupSnapshot(
     return view.owned().getOrDefault(node, 0);
   }
 
-  /** The elections of the shards that a node owns only to repeat a start that has failed. */
+  /** Returns the election names of the shards for which a node is retrying a failed start. */
   public Set<String> retriedBy(String node) {
     return troubled.stream()
         .filter(shard -> retryingOwner(shard).filter(node::equals).isPresent())
@@ -60,13 +61,13 @@ public record ShardGroupSnapshot(
         .collect(Collectors.toSet());
   }
 
-  /** How many shards have an owner that is not known to be starting them, or trying again. */
+  /** Returns how many shards have an owner and are not {@linkplain #isStarting still starting}. */
   public long working() {
     return view.owned().values().stream().mapToLong(count -> count).sum()
         - troubled.stream().filter(ShardGroupSnapshot::isStarting).count();
   }
 
-  /** Whether a shard's owner is slow to start it, or repeats a start that has failed. */
+  /** Returns whether a shard's owner is slow to start it, or repeats a start that has failed. */
   public static boolean isStarting(ElectionSnapshot shard) {
     return retryingOwner(shard).isPresent() || shard.work().equals(Optional.of(WorkState.STARTING));
   }

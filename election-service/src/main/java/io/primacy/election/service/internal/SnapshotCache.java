@@ -16,7 +16,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The latest {@link ClusterSnapshot}, for the status page and the actuator.
+ * Caches the latest {@link ClusterSnapshot} for the status page and the Spring Boot actuator.
  *
  * <p>All requests share it, and trigger a refresh if it is stale. So the number of requests does
  * not change the load on the store, and a node that nobody looks at reads nothing. While the store
@@ -29,7 +29,7 @@ public final class SnapshotCache {
   /** The pause between reads, as a multiple of their duration. */
   private static final int PAUSE_FACTOR = 3;
 
-  /** One at a time, so that this node's renewals never queue behind many reads. */
+  /** Records are read one at a time, so that this node's renewals never queue behind many reads. */
   private static final int READS_AT_ONCE = 1;
 
   private final Elections elections;
@@ -55,7 +55,7 @@ public final class SnapshotCache {
    * Creates an empty cache.
    *
    * @param named the configured elections, which come first
-   * @param discover finds the others
+   * @param discover finds the other elections in the store
    */
   public SnapshotCache(
       Elections elections,
@@ -74,7 +74,7 @@ public final class SnapshotCache {
   }
 
   /**
-   * Begins to read the next snapshot if it is time. The stage completes when no read is pending.
+   * Begins to read the next snapshot if one is due. The stage completes when no read is pending.
    */
   public CompletionStage<Void> refresh() {
     CompletableFuture<Void> done = new CompletableFuture<>();
@@ -94,7 +94,7 @@ public final class SnapshotCache {
     return done.minimalCompletionStage();
   }
 
-  /** The document of {@code /cluster}, from memory. Also begins a refresh. */
+  /** Returns the cached response for {@code /cluster}, and begins a refresh if one is due. */
   public Map<String, Object> document() {
     refresh();
     synchronized (this) {
@@ -124,7 +124,10 @@ public final class SnapshotCache {
         .thenApply(snapshot -> StatusFields.of(elections.config(), snapshot));
   }
 
-  /* A candidate monitors the voters anyway. */
+  /*
+   * Reuses the results of this node's monitoring of the voters, and queries them only if it has
+   * none.
+   */
   private CompletionStage<List<VoterGroup>> voters() {
     List<VoterGroup> monitored = elections.voters();
     VoterGroup unknown = new VoterGroup(elections.config().provider().name(), true, List.of());
@@ -133,6 +136,7 @@ public final class SnapshotCache {
         : CompletableFuture.completedStage(monitored);
   }
 
+  /* The fields are null if the read has failed. */
   private synchronized void ended(long begun, @Nullable Map<String, Object> fields) {
     long now = nanos.getAsLong();
     if (fields == null) {

@@ -37,7 +37,7 @@ import java.util.stream.Stream;
 
 /**
  * Reads a {@link ClusterSnapshot}: first the {@link Records}, and then the sessions that they name.
- * It learns from each read how wrong the nodes' clocks are. No method waits.
+ * Successive reads reveal each node's clock skew, see {@link RenewalTimes}. No method blocks.
  */
 public final class SnapshotReader {
 
@@ -54,12 +54,15 @@ public final class SnapshotReader {
     /**
      * Performs one read.
      *
-     * @param what for an error message, for example "read ledger"
+     * @param what names the read in an error message, for example "read ledger"
      */
     <T> CompletionStage<T> call(String what, Supplier<CompletionStage<T>> read);
   }
 
-  /** Everything except the sessions. Complete when the stage that returns it is. */
+  /**
+   * The records of elections, shards and jobs. They are complete once the stage that returns them
+   * has completed.
+   */
   public static final class Records {
     private final List<String> names;
     private final Map<String, ElectionDetails> elections = new ConcurrentHashMap<>();
@@ -97,9 +100,9 @@ public final class SnapshotReader {
     }
 
     /**
-     * Judges the records by these sessions.
+     * Builds a snapshot from these records, using the given sessions to tell which nodes are alive.
      *
-     * @param named the elections that were not merely discovered
+     * @param named the elections that the command line or the configuration names
      */
     public ClusterSnapshot judge(
         Collection<String> named, Map<String, NodeView> read, Instant readAt) {
@@ -174,7 +177,10 @@ public final class SnapshotReader {
     return addElections(new Records(names));
   }
 
-  /** Reads the elections last, because reading the shards can take longer than a lease. */
+  /**
+   * Reads elections with their shards and jobs. The elections come last so that they are fresh,
+   * because reading the shards can take longer than a lease.
+   */
   public CompletionStage<Records> everything(Collection<String> names) {
     Records found = new Records(names);
     return read("read the shards of ", names, store::plan, found.plans::put, found::addDamaged)
@@ -214,12 +220,12 @@ public final class SnapshotReader {
     return sessions;
   }
 
-  /** Asks what the reads so far have shown about the renewals. */
+  /** Queries the renewal times observed so far, while holding the lock that guards them. */
   public synchronized <T> T renewals(Function<RenewalTimes, T> question) {
     return question.apply(renewals);
   }
 
-  /** The leaders and candidates of some elections. */
+  /** Returns the names of the leaders and candidates of the given elections. */
   public static Set<String> nodesOf(Collection<ElectionView> elections) {
     Set<String> nodes = new TreeSet<>();
     for (ElectionView election : elections) {
@@ -229,7 +235,7 @@ public final class SnapshotReader {
     return nodes;
   }
 
-  /** Reads in batches. A damaged record does not hide the others. */
+  /** Reads records in batches. A damaged record is reported, and does not fail the other reads. */
   private <T> CompletionStage<Void> read(
       String what,
       Collection<String> names,

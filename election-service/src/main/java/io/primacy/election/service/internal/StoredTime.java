@@ -3,8 +3,8 @@ package io.primacy.election.service.internal;
 import java.time.Instant;
 
 /**
- * Sanitizes a timestamp from a record. It can be any number, because people edit records too. It is
- * clamped to the years 1 to 9999, which every program can parse.
+ * Sanitizes a timestamp from a record. A record may have been edited by hand and contain any
+ * number, so the timestamp is clamped to the years 1 to 9999, which every program can parse.
  */
 public final class StoredTime {
 
