@@ -11,7 +11,7 @@ import java.util.stream.Stream;
 import org.testcontainers.DockerClientFactory;
 
 /**
- * Where the container engine publishes ports.
+ * The container engine, such as Docker or Podman, and the address at which it publishes ports.
  *
  * @param address where Testcontainers expects published ports
  * @param isLocal whether that address belongs to this machine
@@ -20,7 +20,7 @@ public record ContainerEngine(InetAddress address, boolean isLocal) {
 
   private static final String LOOPBACK = "127.0.0.1";
 
-  /** Finds the engine, or fails with a sentence that says what to do. */
+  /** Finds the engine, or fails with a message that says what to do. */
   public static ContainerEngine find() throws IOException {
     String host;
     try {
@@ -51,12 +51,15 @@ public record ContainerEngine(InetAddress address, boolean isLocal) {
         address, address.isLoopbackAddress() || NetworkInterface.getByInetAddress(address) != null);
   }
 
-  /** Where the kit connects to published ports. */
+  /** Returns the host at which the kit connects to published ports. */
   public String host() {
     return isLocal ? LOOPBACK : address.getHostAddress();
   }
 
-  /** Publishes a port no wider than necessary, because test servers rarely have a password. */
+  /**
+   * Returns the bindings that publish a port. A local engine binds only the addresses that the
+   * tests need, because test servers rarely have a password.
+   */
   List<PortBinding> publish(ExposedPort port, int hostPort) {
     Stream<Binding> bindings =
         isLocal
@@ -67,7 +70,10 @@ public record ContainerEngine(InetAddress address, boolean isLocal) {
     return bindings.map(binding -> new PortBinding(binding, port)).toList();
   }
 
-  /** Silencing a port relies on how Linux treats a full accept queue. */
+  /**
+   * Returns whether a published port can be made to neither accept nor refuse connections. That
+   * relies on how Linux treats a full accept queue.
+   */
   public boolean canSilencePorts() {
     return isLocal && System.getProperty("os.name").equals("Linux");
   }

@@ -39,7 +39,10 @@ public final class ContainerNetwork implements AutoCloseable {
     }
   }
 
-  /* Fixed addresses need an explicit subnet, but only the engine knows which ones are free. */
+  /*
+   * Finds a free IPv4 subnet by letting the engine create a temporary network. Fixed addresses need
+   * an explicit subnet, but only the engine knows which ones are free.
+   */
   private static String freeSubnet() {
     try (Network probe = Network.newNetwork()) {
       Ipam ipam =
@@ -61,14 +64,17 @@ public final class ContainerNetwork implements AutoCloseable {
     return "server" + server;
   }
 
-  /** The address of a server in a subnet such as {@code 172.18.0.0/16}. The gateway comes first. */
+  /**
+   * Returns the address of a server in a subnet such as {@code 172.18.0.0/16}. The first address
+   * belongs to the gateway, and the servers follow it.
+   */
   static String address(String subnet, int server) {
     int lastByte = subnet.lastIndexOf('.') + 1;
     int gateway = Integer.parseInt(subnet.substring(lastByte, subnet.indexOf('/'))) + 1;
     return subnet.substring(0, lastByte) + (gateway + server);
   }
 
-  /** Configures a container that has not been created yet. */
+  /** Connects a container to this network. The container must not have been created yet. */
   public void attach(GenericContainer<?> container, int server) {
     container.withNetwork(network).withNetworkAliases(hostName(server));
     container.withCreateContainerCmdModifier(

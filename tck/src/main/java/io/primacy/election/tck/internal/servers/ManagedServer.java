@@ -7,34 +7,43 @@ import java.net.InetSocketAddress;
 /** One server of a store, which runs as a process or in a container. */
 public interface ManagedServer {
 
-  /** Where clients reach it. A restart does not change this. */
+  /** Returns the address at which clients reach the server. A restart does not change it. */
   InetSocketAddress address();
 
-  /** Where the server itself must listen for that, as {@code host:port}. */
+  /**
+   * Returns the {@code host:port} on which the server must listen to be reachable at {@link
+   * #address}.
+   */
   String listenAddress();
 
-  /** Starts it with the data that it had, without waiting until it is ready. */
+  /** Starts the server with its existing data, without waiting until it is ready. */
   void start() throws Exception;
 
-  /** Whether it has started and not yet exited. A paused server counts as running. */
+  /**
+   * Returns whether the server has started and not yet exited. A paused server counts as running.
+   */
   boolean isRunning();
 
-  /** Whether anything listens on its port for clients. */
+  /** Returns whether anything listens on the server's client port. */
   boolean acceptsConnections();
 
-  /** Ends it as a crash would, and waits for that. Does nothing if it is not running. */
+  /**
+   * Kills the server as a crash would, and waits for its exit. Does nothing if it is not running.
+   */
   void kill();
 
   void pause() throws IOException;
 
   void resume() throws IOException;
 
-  /** Kills it. Until the outage ends, its address neither accepts nor refuses connections. */
+  /**
+   * Kills the server. Until the outage ends, its address neither accepts nor refuses connections.
+   */
   Outage powerOff() throws Exception;
 
-  /** Its output so far. */
+  /** Returns the server's output so far. */
   ServerLog log() throws IOException;
 
-  /** Kills it and deletes its data. Its log remains. */
+  /** Kills the server and deletes its data. Its log remains. */
   void remove() throws IOException;
 }

@@ -51,10 +51,11 @@ public final class ServerContainer implements ManagedServer {
   /** Creates the container, starts it for the first time, and applies its own wait strategy. */
   public void create(GenericContainer<?> described) throws IOException {
     container = described;
-    described.addExposedPort(
-        clientPort.getPort()); // Or a wait strategy would have nothing to check.
+    // Without an exposed port, a wait strategy would have nothing to check.
+    described.addExposedPort(clientPort.getPort());
     described.withCreateContainerCmdModifier(this::publishPorts);
-    // Testcontainers removes a container that fails to start, and its output with it.
+    // The output is copied during the start, because Testcontainers removes a container that fails
+    // to start, along with its output.
     described.withLogConsumer(
         frame -> {
           if (!isCreated && frame.getBytes() != null) {
@@ -113,8 +114,9 @@ public final class ServerContainer implements ManagedServer {
   }
 
   /**
-   * Whether the server listens. Connecting proves nothing, because the engine accepts every
-   * connection to a published port. It closes the connection at once if the server refuses it.
+   * Returns whether the server listens. Connecting proves nothing, because the engine accepts every
+   * connection to a published port. The engine closes the connection at once if the server refuses
+   * it.
    */
   @Override
   public boolean acceptsConnections() {
@@ -149,7 +151,7 @@ public final class ServerContainer implements ManagedServer {
     try {
       docker().killContainerCmd(id()).exec();
     } catch (DockerException e) {
-      if (isRunning()) { // Otherwise it has just exited by itself.
+      if (isRunning()) { // The error is harmless if the container has just exited by itself.
         throw e;
       }
     }
@@ -166,7 +168,10 @@ public final class ServerContainer implements ManagedServer {
     docker().unpauseContainerCmd(id()).exec();
   }
 
-  /* For the other servers, the address of a killed container is silent anyway. */
+  /*
+   * Only the published port needs silencing. Inside the container network, the address of a killed
+   * container already neither accepts nor refuses connections.
+   */
   @Override
   public Outage powerOff() throws IOException {
     kill();

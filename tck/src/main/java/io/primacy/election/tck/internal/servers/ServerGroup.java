@@ -23,12 +23,13 @@ import java.util.stream.Stream;
 
 /**
  * Injects faults into the servers of a store, and into each node's connections to them. Processes
- * and containers share this class, so a certificate means the same for both.
+ * and containers share this class, so passing the compatibility kit means the same for both.
  *
  * @param <S> a server as the vendor's harness sees it
  */
 public final class ServerGroup<S> {
 
+  // The defaults for the harness's lease(), eventually() and rulesAtOnce().
   public static final Duration LEASE = Duration.ofSeconds(3);
   public static final Duration EVENTUALLY = Duration.ofSeconds(20);
   public static final int RULES_AT_ONCE = 8;
@@ -75,13 +76,19 @@ public final class ServerGroup<S> {
     return servers.size();
   }
 
-  /** Stands in for a leader that the vendor does not name: the server whose turn it is. */
+  /**
+   * Implements the harness's default {@code leader()}: returns the server that {@link #aimAt} has
+   * selected, or else the first server.
+   */
   public S guessLeader() {
     guesses.incrementAndGet();
     return servers.get(aim);
   }
 
-  /** Empty if the vendor's harness does not look for the leader, or falls back on our guess. */
+  /**
+   * Returns the leader that the vendor's harness reports, or empty if the harness returns null or
+   * falls back on {@link #guessLeader}.
+   */
   public Optional<S> namedLeader() throws Exception {
     long before = guesses.get();
     S found = leader.call();
@@ -92,12 +99,12 @@ public final class ServerGroup<S> {
     return Optional.of(found);
   }
 
-  /** Whether a rule has relied on the vendor's word for which server leads. */
+  /** Returns whether the harness has ever reported a leader, which the kit then had to trust. */
   public boolean hasNamedALeader() {
     return hasNamedALeader;
   }
 
-  /** The indexes of all servers but the named leader; empty if none is named. */
+  /** Returns the indexes of all servers but the reported leader; empty if no leader is reported. */
   public List<Integer> namedFollowers() throws Exception {
     return namedLeader()
         .map(servers::indexOf)
@@ -109,7 +116,10 @@ public final class ServerGroup<S> {
     return kill(servers.get(index));
   }
 
-  /** Injects a fault through the harness, so that the vendor's overrides apply. */
+  /**
+   * Injects a fault into the given server, by making {@link #guessLeader} return that server
+   * meanwhile. The fault goes through the harness, so that the vendor's overrides apply.
+   */
   public Outage aimAt(int index, Callable<Outage> fault) throws Exception {
     aim = index;
     try {
@@ -119,7 +129,10 @@ public final class ServerGroup<S> {
     }
   }
 
-  /** Whether a server is down. A process says little about that, because it may be a wrapper. */
+  /**
+   * Returns whether any server is down. Probes the servers rather than their processes, because a
+   * process may be only a wrapper.
+   */
   public boolean missesAServer() {
     if (!all().stream().allMatch(ManagedServer::acceptsConnections)) {
       return true;
@@ -136,7 +149,10 @@ public final class ServerGroup<S> {
     }
   }
 
-  /** The faults of this class, and those that the vendor has implemented. The set is mutable. */
+  /**
+   * Returns the faults that this class can inject, and those that the vendor has implemented. The
+   * set is mutable.
+   */
   public Set<Fault> faults() {
     Set<Fault> faults = EnumSet.copyOf(NodeNetwork.FAULTS);
     faults.addAll(
@@ -162,7 +178,7 @@ public final class ServerGroup<S> {
     return faults;
   }
 
-  /** Whether the vendor has implemented this method of {@link BackendHarness}. */
+  /** Returns whether the vendor has implemented this method of {@link BackendHarness}. */
   public boolean isOverridden(String method) {
     Class<?>[] parameters =
         Stream.of(BackendHarness.class.getMethods())
@@ -258,7 +274,10 @@ public final class ServerGroup<S> {
     };
   }
 
-  /** Empty if the vendor freezes servers in another way, because ours may then have no effect. */
+  /**
+   * Returns a fault injector for each server. Returns an empty list if the vendor overrides {@code
+   * freezeOneServer}, because the built-in way of freezing may then have no effect.
+   */
   public List<ServerFaults> faultsOfEachServer() {
     return freezesInItsOwnWay() ? List.of() : ownFaults();
   }

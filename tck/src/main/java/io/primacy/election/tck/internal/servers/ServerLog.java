@@ -16,7 +16,7 @@ public record ServerLog(String server, Path file) {
   private static final int SHOWN_LINES = 20;
   private static final int SHOWN_BYTES = 64 * 1024;
 
-  /** Creates an empty log, in place of that of an earlier run. */
+  /** Creates an empty log, replacing any log from an earlier run. */
   public static ServerLog create(String provider, int number) {
     try {
       Path logs = Files.createDirectories(Path.of("target", "tck")).toAbsolutePath();
@@ -51,7 +51,7 @@ public record ServerLog(String server, Path file) {
     }
   }
 
-  /** A message about a problem of the server, such as "exited", with its last output. */
+  /** Returns a message about a problem of the server, such as "exited", with its last output. */
   String explain(String problem) throws IOException {
     String output = lastLines();
     return output.isEmpty()

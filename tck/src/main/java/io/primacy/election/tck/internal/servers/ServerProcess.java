@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
 /** A server that runs as a process of this machine. */
 public final class ServerProcess implements ManagedServer {
 
-  /** The purpose of the port that clients connect to. */
+  /** The argument of {@link #port} that selects the port for clients. */
   public static final String CLIENTS = "clients";
 
   private static final Logger LOG = System.getLogger(ServerProcess.class.getName());
@@ -124,7 +124,7 @@ public final class ServerProcess implements ManagedServer {
 
   /*
    * Kills the server as a crash would, with its children: some servers have several processes. A
-   * child that survived could prevent the restart, as one of PostgreSQL does.
+   * child that survived could prevent the restart, as happens with PostgreSQL.
    */
   @Override
   public void kill() {
@@ -134,7 +134,10 @@ public final class ServerProcess implements ManagedServer {
     }
   }
 
-  /* Stops the processes and lists them again, because they can fork until they are stopped. */
+  /*
+   * Suspends the processes, lists them again, and kills them all. The second listing finds children
+   * that were forked before the suspension.
+   */
   private CompletableFuture<Void> killWithChildren(Process server) {
     if (!server.isAlive()) { // Its pid may belong to another process by now.
       return CompletableFuture.completedFuture(null);
@@ -144,12 +147,12 @@ public final class ServerProcess implements ManagedServer {
     all.forEach(one -> command.add(Long.toString(one.pid())));
     try {
       run(command.toArray(String[]::new));
-    } catch (IOException e) { // If one has just exited, the others still get the signal.
+    } catch (IOException e) { // If a process has just exited, the rest still get the signal.
       LOG.log(Level.DEBUG, "Cannot stop every process of " + log.server(), e);
     }
     all.addAll(withChildren(server));
     all.forEach(ProcessHandle::destroyForcibly);
-    // The Process learns of the exit later than its handle.
+    // Waits for the Process too, because it learns of the exit later than its ProcessHandle.
     return CompletableFuture.allOf(
         Stream.concat(Stream.of(server.onExit()), all.stream().map(ProcessHandle::onExit))
             .toArray(CompletableFuture<?>[]::new));
@@ -168,7 +171,8 @@ public final class ServerProcess implements ManagedServer {
   @Override
   public Outage powerOff() throws Exception {
     CompletableFuture<Void> ended = killWithChildren(running());
-    // An orphan's exit can be reported seconds later, and its ports must not refuse meanwhile.
+    // Waits for the ports rather than for the exit. An orphaned child's exit can be reported
+    // seconds later, and the ports must not refuse connections meanwhile.
     awaitFreePorts();
     PowerLoss loss = PowerLoss.afterEnd(ports());
     return () -> {
@@ -195,6 +199,7 @@ public final class ServerProcess implements ManagedServer {
     runForEachProcess(pid -> List.of("kill", "-" + signal, Long.toString(pid)));
   }
 
+  /** Makes the server's file writes fail, by setting its file size limit to zero. */
   public void rejectWrites() throws IOException {
     runForEachProcess(
         pid -> {
@@ -208,7 +213,10 @@ public final class ServerProcess implements ManagedServer {
     List<String> forProcess(long pid) throws IOException;
   }
 
-  /* Some processes may exit meanwhile: they have done their job, or cannot write. */
+  /*
+   * Runs a command for the server and each descendant. Ignores the failure for a process that has
+   * exited meanwhile, because it had finished or could not write.
+   */
   private void runForEachProcess(Command command) throws IOException {
     for (ProcessHandle one : withChildren(running())) {
       try {
@@ -231,7 +239,7 @@ public final class ServerProcess implements ManagedServer {
     }
   }
 
-  /** Runs a program to its end and returns its output. Fails unless its exit code is 0. */
+  /** Runs a program until it exits, and returns its output. Fails unless its exit code is 0. */
   public static String run(String... command) throws IOException {
     Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
     String output =
@@ -243,8 +251,8 @@ public final class ServerProcess implements ManagedServer {
   }
 
   /*
-   * A command prefix that switches to the process's user. Even root needs a capability to change
-   * another user's limits, and containers lack it.
+   * Returns a command prefix that switches to the process's user. Even root needs a capability to
+   * change another user's limits, and containers lack it.
    */
   private static List<String> asUserOf(long pid) throws IOException {
     List<String> command = new ArrayList<>();
