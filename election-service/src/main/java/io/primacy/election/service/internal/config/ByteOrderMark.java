@@ -13,14 +13,16 @@ import java.util.function.Predicate;
 import java.util.regex.Pattern;
 
 /**
- * An application's settings, with and without the property that a byte-order mark hides: {@link
- * Properties} takes the mark for a part of the first key. Older nodes ignore that property, and a
- * node that obeyed a hidden namespace would lead beside them. So it counts only if no node can
- * start without it.
+ * Handles settings from a properties file that begins with a byte-order mark. {@link Properties}
+ * treats the mark as part of the first key, which <i>hides</i> that property.
+ *
+ * <p>Nodes of older releases ignore the hidden property. If it sets the namespace, for example, a
+ * node that applied it would lead at the same time as one of them. So the hidden property is
+ * applied only if no node could start without it.
  */
 public final class ByteOrderMark {
 
-  /** As it is decoded in UTF-8 and in ISO 8859-1. */
+  /** Matches the mark, whether the file was decoded as UTF-8 or as ISO 8859-1. */
   private static final Pattern MARK = Pattern.compile("^(?:\\uFEFF|\\u00EF\\u00BB\\u00BF)");
 
   private final Map<String, Object> visible = new TreeMap<>();
@@ -36,7 +38,8 @@ public final class ByteOrderMark {
     Map<String, Object> marked = new TreeMap<>();
     for (String key : List.copyOf(visible.keySet())) {
       String bare = strip(key);
-      if (bare.isEmpty() && !key.isEmpty()) { // An indented line is the value of the mark.
+      // If the first line is indented, the mark alone is the key and the line is its value.
+      if (bare.isEmpty() && !key.isEmpty()) {
         String[] line = String.valueOf(visible.remove(key)).split("\\s*[=:\\s]\\s*", 2);
         marked.put(line[0], line.length > 1 ? line[1] : "");
       } else if (!bare.equals(key)) {
@@ -63,14 +66,17 @@ public final class ByteOrderMark {
         + MisplacedKeys.CAUTION;
   }
 
-  /** The settings, including the hidden property. */
+  /** Returns the settings, including the hidden property. */
   public Map<String, Object> all() {
     Map<String, Object> all = new TreeMap<>(visible);
     all.putAll(hidden);
     return all;
   }
 
-  /** Reads the visible settings, or all of them if the reader refuses those. */
+  /**
+   * Applies the reader to the visible settings, and reports the hidden key as ignored. Includes the
+   * hidden property instead if it is essential, or if the reader rejects the settings without it.
+   */
   public <T> T read(Function<Map<String, Object>, T> reader, Consumer<String> ignoredKeys) {
     if (hidden.isEmpty() || hidesEssential()) {
       return reader.apply(all());
@@ -84,7 +90,10 @@ public final class ByteOrderMark {
     }
   }
 
-  /* A reader can accept the lack of these, but the node then cannot open its store. */
+  /*
+   * Returns whether the node needs the hidden property to open its store, even though a reader may
+   * accept the settings without it.
+   */
   private boolean hidesEssential() {
     Map<String, Object> values = new FlatSettings(visible, Map.of()).values();
     Function<String, String> value =

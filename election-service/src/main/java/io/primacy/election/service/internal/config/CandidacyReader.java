@@ -33,14 +33,18 @@ public final class CandidacyReader {
 
   private final Section primacy;
   private final Map<Integer, SettingTree> entries = new TreeMap<>();
-  private final Map<String, String> spellings = new HashMap<>(); // Of the names read so far.
+  // Maps each election name read so far to its original text, such as 1.1 to 1.10.
+  private final Map<String, String> spellings = new HashMap<>();
   private final Map<String, Candidacy> candidacies = new LinkedHashMap<>();
 
   private CandidacyReader(Section primacy) {
     this.primacy = primacy;
   }
 
-  /** The candidacies in the configured order. Has each valid name, even if the rest is wrong. */
+  /**
+   * Returns the candidacies by election, in the configured order. Includes every entry with a valid
+   * name, even if its other settings are invalid.
+   */
   public static Map<String, Candidacy> read(Section primacy) {
     CandidacyReader reader = new CandidacyReader(primacy);
     primacy.tree(LIST).ifPresent(reader::collect);
@@ -63,7 +67,10 @@ public final class CandidacyReader {
     return Collections.unmodifiableMap(reader.candidacies);
   }
 
-  /* Properties can mix "elections = a, b", "elections[0].priority" and "elections.0.priority". */
+  /*
+   * Merges the list's entries by index, because properties can mix "elections = a, b",
+   * "elections[0].priority" and "elections.0.priority".
+   */
   private void collect(SettingTree list) {
     if (list.written != null && !list.written.isBlank()) {
       String[] names = list.written.split(",", -1);
@@ -145,7 +152,8 @@ public final class CandidacyReader {
 
   private static Map<String, String> attributes(Section section) {
     Map<String, String> all = section.texts();
-    if (!section.isFlat()) { // One at a time, so that an error can name the line.
+    // Validate each attribute separately first, so that an error can name its line.
+    if (!section.isFlat()) {
       all.entrySet()
           .removeIf(
               each ->

@@ -16,8 +16,8 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Primacy's part of an application's configuration, which can mix nested maps with keys such as
- * {@code primacy.elections[0].priority}.
+ * Converts Primacy's part of an application's configuration to a {@link SettingTree}. The input can
+ * mix nested maps with keys such as {@code primacy.elections[0].priority}.
  */
 public final class FlatSettings {
 
@@ -28,10 +28,11 @@ public final class FlatSettings {
 
   private static final Pattern ELEMENT = Pattern.compile("(.+)\\[(\\d{1,9})]");
 
-  /** The objects whose keys are names, which can contain dots. */
+  /** The sections whose keys are names chosen by the user, which must not be split at dots. */
   private static final Set<String> NAMED =
       Set.of("primacy.health.checks", "primacy.database.servers");
 
+  /** Matches quotes, variables, "~/" and trailing comments, which properties take literally. */
   private static final Pattern SYNTAX = Pattern.compile("^\\s*([\"'$]|~/)|\\$\\{|\\s(#|!|//)");
 
   private final Map<String, Object> values = new TreeMap<>();
@@ -118,18 +119,21 @@ public final class FlatSettings {
     return root;
   }
 
-  /** The keys below {@code primacy}, whether or not that has a value of its own. */
+  /** Returns the section {@code primacy}, ignoring any value that this key itself has. */
   public Section primacy(Section.Problems found) {
     SettingTree keys = SettingTree.object(field(root, ROOT, ROOT).fields, null);
     return Section.root(SettingTree.object(Map.of(ROOT, keys), null), found).section(ROOT, "");
   }
 
-  /** The values by their full keys. */
+  /** Returns the values by their full keys. */
   public Map<String, Object> values() {
     return values;
   }
 
-  /** Checks a value such as a password, because the failed login would not say what is wrong. */
+  /**
+   * Reports a password or similar value that was not parsed as a string, or has trailing
+   * whitespace. A failed login would not reveal either mistake.
+   */
   public static void checkVerbatim(
       String key, @Nullable Object value, @Nullable Object origin, Section.Problems problems) {
     if (value instanceof Number || value instanceof Boolean) { // A parser turns 0815 into 815.
@@ -143,12 +147,12 @@ public final class FlatSettings {
     }
   }
 
-  /** A warning about syntax that Java properties leave in a value. */
+  /** Returns a warning if a value contains syntax that Java properties take literally. */
   public static Optional<String> misread(String key, String value) {
     return misreadDirectory(key, value).or(() -> TrailingComment.warning(key, value));
   }
 
-  /** A warning about syntax that Java properties leave in the name of a directory. */
+  /** Returns a warning if a directory path contains syntax that Java properties take literally. */
   public static Optional<String> misreadDirectory(String key, String value) {
     return (key.endsWith("-dir") || key.endsWith(".directory")) && SYNTAX.matcher(value).find()
         ? Optional.of(

@@ -18,8 +18,9 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds Primacy's settings among an application's own keys, where they have no effect. They are
- * never obeyed, because older nodes ignore them too.
+ * Finds keys in an application's configuration that look like Primacy's settings but lack the right
+ * prefix, such as {@code election.namespace}. Such keys are reported but never applied, because
+ * nodes of older releases ignore them, and all nodes must agree.
  */
 public final class MisplacedKeys {
 
@@ -28,7 +29,10 @@ public final class MisplacedKeys {
 
   private static final int MAX_DEPTH = 8;
 
-  /* Leaves out keys that many applications have themselves, such as database.type and http.port. */
+  /*
+   * Matches Primacy's keys outside the section "election". Leaves out keys that many applications
+   * have themselves, such as database.type and http.port.
+   */
   private static final Pattern OTHER_SECTIONS =
       Pattern.compile(
           "elections(\\[\\d+]|\\.\\d+)\\.(name|priority|eligible|attributes\\..+|failback\\.(hold-off|moves-per-hour))"
@@ -65,7 +69,7 @@ public final class MisplacedKeys {
         + CAUTION;
   }
 
-  /** The full key, if this is one of ours whose prefix is missing, misspelt or nested. */
+  /** Returns the correct key for a Primacy setting whose prefix is missing, misspelt or nested. */
   public static Optional<String> meant(String key, Supplier<List<ElectionProvider>> stores) {
     String[] parts = key.split("\\.", 2);
     boolean isMisspelt = Nearest.to(parts[0], List.of(FlatSettings.ROOT)).isPresent();
@@ -97,11 +101,15 @@ public final class MisplacedKeys {
                     : name.equals(prefix + each.name()));
   }
 
-  /** All values by their full keys. Unlike ours, the application's may be null or form a cycle. */
+  /**
+   * Returns all values by their full keys. Unlike {@link FlatSettings}, this tolerates nulls and
+   * cycles, which the application's own settings may contain.
+   */
   public static Map<String, Object> flatten(Map<String, ?> settings) {
     Map<String, Object> values = new TreeMap<>();
     Set<Object> seen = Collections.newSetFromMap(new IdentityHashMap<>());
-    flatten(FlatSettings.ROOT, settings.get(FlatSettings.ROOT), 0, seen, values); // Ours first.
+    // Primacy's section goes first, because a map that occurs twice is visited only once.
+    flatten(FlatSettings.ROOT, settings.get(FlatSettings.ROOT), 0, seen, values);
     settings.forEach((key, value) -> flatten(key, value, 0, seen, values));
     return values;
   }

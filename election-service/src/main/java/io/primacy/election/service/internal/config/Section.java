@@ -34,31 +34,39 @@ public final class Section {
   public interface NameRule {
 
     /**
-     * Whether a value is such a name.
+     * Returns whether a value is such a name.
      *
      * @param setting the key in the section
      * @param written the text in the file, for example {@code 1.10}
-     * @param number the text of this number, for example {@code 1.1}
+     * @param number the same value after it was parsed as a number, for example {@code 1.1}
      */
     boolean isName(String setting, String written, String number);
   }
 
-  /** Receives what is wrong, by its full key. A missing key has no origin. */
+  /**
+   * Receives errors and warnings by their full key. An origin is the place where a key is written,
+   * and is null for a missing key.
+   */
   public interface Problems {
     void add(String key, @Nullable Object origin, String sentence);
 
     /** Reports a value that is valid but probably a mistake. */
     void warn(String key, @Nullable Object origin, String sentence);
 
-    /** Advice about quotes, or what replaces it in a format that it does not suit. */
+    /**
+     * Returns the given advice on quoting, or a substitute if it may not suit the file's format.
+     */
     default String quoting(String advice) {
       return advice;
     }
 
-    /** The number of errors so far. */
+    /** Returns the number of errors so far. */
     int count();
 
-    /** Whether the values come from {@link FlatSettings}, and not from the text of a HOCON file. */
+    /**
+     * Returns whether the values come from {@link FlatSettings}, and not from the text of a HOCON
+     * file.
+     */
     boolean isFlat();
   }
 
@@ -66,6 +74,7 @@ public final class Section {
 
   private final String key;
   private final SettingTree object;
+  // Whether this is one of several like objects, such as one health check or one election.
   private final boolean entry;
   private final Problems problems;
   private final NameRule names;
@@ -88,19 +97,19 @@ public final class Section {
     this.names = names;
   }
 
-  /** The whole file. */
+  /** Returns the section that represents the whole file. */
   public static Section root(SettingTree file, Problems problems) {
     return new Section("", file, false, problems);
   }
 
-  /** The full key. */
+  /** Returns the full key of this section. */
   public String key() {
     return key;
   }
 
   /**
-   * The values in this object and in the objects below it as they are written: {@code restart.most
-   * = 5}. Those of a list have keys of their own: {@code elections[0]}.
+   * Returns all values in this section and its subsections as written, by relative keys such as
+   * {@code restart.most}. Each element of a list has its own key, such as {@code elections[0]}.
    */
   public Map<String, String> values() {
     if (values.isEmpty()) {
@@ -109,7 +118,7 @@ public final class Section {
     return values;
   }
 
-  /** The keys directly in this section. */
+  /** Returns the keys directly in this section. */
   Set<String> names() {
     return object.fields.keySet();
   }
@@ -119,20 +128,20 @@ public final class Section {
   }
 
   /**
-   * An object in this one, without values if the file does not contain it.
+   * Returns a subsection, which has no values if the file does not contain it.
    *
-   * @param example of what to write, for the error if the value is something else
+   * @param example a valid value to show in the error if the value is not an object
    */
   public Section section(String name, String example) {
     return object(name, example, false).orElseGet(() -> empty(name));
   }
 
-  /** An object in this one; empty if the file does not contain it or contains something else. */
+  /** Returns a subsection; empty if the key is missing or its value is not an object. */
   public Optional<Section> find(String name, String example) {
     return object(name, example, false);
   }
 
-  /** The objects in this one by name. A HOCON object has no order, so they are sorted. */
+  /** Returns the subsections by name. A HOCON object has no order, so they are sorted. */
   Map<String, Section> entries(String example) {
     Map<String, Section> entries = new TreeMap<>();
     names()
@@ -144,17 +153,17 @@ public final class Section {
     return problems.isFlat();
   }
 
-  /** The value of a key that can have several shapes. */
+  /** Returns the raw value of a key that can have several shapes. */
   Optional<SettingTree> tree(String name) {
     return Optional.ofNullable(object.fields.get(name));
   }
 
-  /** An object in a list of this section. */
+  /** Returns a list element as a section, or reports that it is not an object. */
   Optional<Section> element(String list, int index, SettingTree value, String example) {
     return section(full(list) + "[" + index + "]", value, example, true);
   }
 
-  /** This section without one of its keys, which is read in another way. */
+  /** Returns a copy of this section without one of its keys, which is read in another way. */
   Section without(String name) {
     SettingTree rest = SettingTree.object(object.fields, object.origin);
     rest.fields.remove(name);
@@ -162,17 +171,18 @@ public final class Section {
   }
 
   /**
-   * This section with a rule for names, which keep the meaning they had in the first release. That
-   * release read an unquoted {@code 1.10} as the number 1.1. If this changed, two nodes of
-   * different versions could both lead, each under its own name. Each such name causes a warning.
+   * Returns a copy of this section with a rule that says which values are names. Names keep the
+   * meaning they had in the first release. That release read an unquoted {@code 1.10} as the number
+   * 1.1. If this changed, two nodes of different versions could both lead, each under its own name.
+   * Each such name causes a warning.
    */
   public Section naming(NameRule rule) {
     return new Section(key, object, entry, problems, rule);
   }
 
   /**
-   * The original text of a name that was read as a different number; empty if it was read as
-   * written.
+   * Returns the original text of a name that was read as a different number; empty if it was read
+   * as written.
    */
   public Optional<String> retyped(String name) {
     values();
@@ -205,19 +215,19 @@ public final class Section {
         .orElse(" There are: " + String.join(", ", known) + ".");
   }
 
-  /** The values of the declared settings; empty if something is wrong with them. */
+  /** Returns the values of the declared settings; empty if any problem was reported. */
   public Optional<Settings> read(List<Setting<?>> declared) {
     int before = problems.count();
     Settings settings = readAll(declared);
     return problems.count() == before ? Optional.of(settings) : Optional.empty();
   }
 
-  /** The values of the declared settings. A value that is wrong is left out. */
+  /** Returns the values of the declared settings. Invalid values are reported and left out. */
   public Settings readAll(List<Setting<?>> declared) {
     return Settings.check(full(""), declared, given(declared), this::report);
   }
 
-  /** The value of one setting; empty if it is wrong, or missing without a default. */
+  /** Returns the value of one setting; empty if it is invalid, or missing without a default. */
   public <T> Optional<T> read(Setting<T> setting) {
     if (tree(setting.name()).filter(value -> value.isObject).isPresent()) {
       problem(setting.name(), full(setting.name()) + ": write a value, not an object.");
@@ -229,8 +239,9 @@ public final class Section {
   }
 
   /**
-   * Reports what would silently change a value: a nested list, or surrounding whitespace that the
-   * setting ignores, which this also strips. A path may contain such whitespace on purpose.
+   * Reports anything that would silently change a value: a nested list, an unquoted number, or
+   * surrounding whitespace that the setting ignores. Such whitespace is stripped, with a warning
+   * because a path may contain it on purpose.
    *
    * @param name the key of the setting in this section
    */
@@ -260,7 +271,10 @@ public final class Section {
     }
   }
 
-  /* The application's parser has discarded the text of such an element. */
+  /*
+   * Returns whether the application's parser turned a list element into a number, which loses its
+   * original text.
+   */
   private boolean hasParsedElement(String list) {
     return tree(list).stream()
         .flatMap(value -> value.elements.values().stream())
@@ -278,7 +292,9 @@ public final class Section {
         .toList();
   }
 
-  /* Whether whitespace makes no difference to the setting. It does for a program's arguments. */
+  /*
+   * Used to find out whether whitespace matters to a setting, as it does for a program's arguments.
+   */
   private static boolean areEqual(Setting<?> setting, List<String> some, List<String> others) {
     try {
       return setting.parse(some).equals(setting.parse(others));
@@ -288,8 +304,8 @@ public final class Section {
   }
 
   /*
-   * HOCON allows several notations for an integer, such as 1e6, but a setting accepts only one. So
-   * fall back to the normalized form.
+   * Returns the texts for the settings to parse. HOCON has notations for an integer that a setting
+   * rejects, such as 1e6, so those are replaced with the normalized form.
    */
   private Map<String, String> given(List<Setting<?>> declared) {
     Map<String, String> given = new TreeMap<>(values());
@@ -312,7 +328,10 @@ public final class Section {
     }
   }
 
-  /** A command with its arguments, which may contain commas; empty if the file contains none. */
+  /**
+   * Returns a command with its arguments, which may contain commas; empty if the file contains
+   * none.
+   */
   public List<String> words(String name) {
     SettingTree value = object.fields.get(name);
     if (value == null) {
@@ -330,7 +349,7 @@ public final class Section {
     return list.stream().map(SettingTree::asText).toList();
   }
 
-  /** The string values below this section, whose keys are chosen by the user. */
+  /** Returns the string values below this section, whose keys are chosen by the user. */
   Map<String, String> texts() {
     Map<String, String> texts = new TreeMap<>();
     object.fields.forEach((name, value) -> addTexts(name, value, texts));
@@ -448,6 +467,7 @@ public final class Section {
     }
   }
 
+  /* Returns a value as written, except for a name that was parsed as a number: see withNameRule. */
   private String read(String name, SettingTree value) {
     String written = value.asText();
     String number = Objects.toString(value.parsed, written);

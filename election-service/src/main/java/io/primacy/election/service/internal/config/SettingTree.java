@@ -7,12 +7,15 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A text, a list or an object of a configuration, whatever its format. In Java properties, one key
- * can be several of these at once: {@code a = 1} beside {@code a.b = 2}.
+ * A node in a parsed configuration, independent of the file format: a text, a list or an object. In
+ * Java properties, one key can be several of these at once: {@code a = 1} beside {@code a.b = 2}.
  */
 public final class SettingTree {
 
-  /** Where it is written. Only the {@link Section.Problems} of its format understand this. */
+  /**
+   * The location of this value in its file. Only the {@link Section.Problems} for that file format
+   * can interpret it.
+   */
   final @Nullable Object origin;
 
   final Map<String, SettingTree> fields = new TreeMap<>();
@@ -23,7 +26,7 @@ public final class SettingTree {
   /** The text as written. Null if this is only a list or an object. */
   @Nullable String written;
 
-  /** What the format's parser has made of the text, such as the number 1.1 of {@code 1.10}. */
+  /** The value that the format's parser produced, such as the number 1.1 for {@code 1.10}. */
   @Nullable Object parsed;
 
   SettingTree(@Nullable Object origin) {
@@ -60,8 +63,9 @@ public final class SettingTree {
   }
 
   /**
-   * Removes from a whole file the empty lists and objects that applications may have: empty
-   * sections, and those in {@code election} and {@code elections}.
+   * Removes the empty lists and objects that an application's configuration may contain: those
+   * directly under {@code primacy}, and those at any depth in {@code election} and {@code
+   * elections}. Call this on the root.
    */
   public void dropEmptyParts() {
     SettingTree primacy = fields.get(FlatSettings.ROOT);
