@@ -4,12 +4,15 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One attempt to pass a rule. Decides whether its failure proves that the store is wrong.
+ * The result of running a rule (one test of the compatibility kit) once. Decides whether a failure
+ * shows a defect in the store, or could be due to a busy machine.
  *
  * @param problems everything that was wrong; empty if the rule passed
  * @param thrown what the rule threw, or null if it ended normally
- * @param isUnsafe whether the history contains a violation, which a slow machine can never explain
- * @param answersFast whether the store answers at once, while the rule still waits for an event
+ * @param isUnsafe whether the history contains a safety violation, which a slow machine can never
+ *     explain
+ * @param answersFast whether the store answered a read promptly after an event had timed out, which
+ *     shows that the event was lost rather than late
  * @param load the highest load during the attempt
  */
 public record Attempt(
@@ -23,15 +26,19 @@ public record Attempt(
     return problems.isEmpty();
   }
 
-  /** Whether the fault hit the client before it could send its write, and nothing else is wrong. */
+  /**
+   * Returns whether the fault hit the client before it could send its write, and nothing else is
+   * wrong.
+   */
   public boolean missedItsWrite() {
     return thrown instanceof LateError.UnsentWrite && problems.size() == 1;
   }
 
   /**
-   * Whether a slow machine could make a correct store fail like this. Under high load, any failure
-   * of an election rule except a safety violation is inconclusive. A store rule is inconclusive
-   * only if the store was late or a call failed, never after a wrong result.
+   * Returns whether a slow machine could make a correct store fail like this. Under high load, any
+   * failure of an election rule (which runs whole nodes) except a safety violation is inconclusive.
+   * A store rule (which calls the backend directly) is inconclusive only if the store was late or a
+   * call failed, never after a wrong result.
    */
   public boolean provesNothing(boolean isElectionRule) {
     if (passed() || isUnsafe || !load.isTooHigh()) {

@@ -3,7 +3,10 @@ package io.primacy.election.tck.internal.timing;
 import io.primacy.election.spi.ElectionBackend.WriteOutcome;
 import java.time.Duration;
 
-/** A call failed or took too long, or nothing happened in time. A slow machine may be the cause. */
+/**
+ * A rule failure that a slow machine may have caused: a call failed or took too long, or an
+ * expected event did not happen in time.
+ */
 public sealed class LateError extends AssertionError {
 
   private static final long serialVersionUID = 1;
@@ -15,17 +18,20 @@ public sealed class LateError extends AssertionError {
     this.waited = waited;
   }
 
-  /** A call failed or took too long. */
+  /** Returns an error for a call that failed or took too long. */
   public static LateError ofCall(String message) {
     return new LateError(Duration.ZERO, message);
   }
 
-  /** Something did not happen, although the rule waited for it. */
+  /** Returns an error for an event that did not happen while the rule waited for it. */
   public static LateError ofEvent(Duration waited, String message) {
     return new LateError(waited, message);
   }
 
-  /** An unexpected write outcome. Only Unknown can be caused by a slow machine. */
+  /**
+   * Returns an error for an unexpected write outcome. It is a {@code LateError} only for {@code
+   * Unknown}, because a slow machine cannot cause any other outcome.
+   */
   public static AssertionError ofOutcome(WriteOutcome found, String message) {
     return found instanceof WriteOutcome.Unknown ? ofCall(message) : new AssertionError(message);
   }
@@ -44,8 +50,8 @@ public sealed class LateError extends AssertionError {
   }
 
   /**
-   * How long the rule waited for something that is not a call; otherwise zero. If the store answers
-   * calls much faster, the event is not late, but lost.
+   * Returns how long the rule waited for an event, or zero if this error concerns a call. If the
+   * store answers calls in much less time, the event was lost rather than late.
    */
   public Duration waited() {
     return waited;

@@ -9,11 +9,12 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * What the kit granted a rule beyond the lease and the limits of the harness, and beyond one
- * attempt. A rule that passed with it proves less, so the report states it.
+ * The allowances that the compatibility kit made for one rule: a lease or time limits that were
+ * stretched for a busy machine, and repeated attempts. A rule that passed with allowances proves
+ * less, so the report lists them.
  *
  * @param leaseFactor the longest lease, divided by the harness's lease
- * @param limitFactor the same for {@link BackendHarness#eventually} and {@link
+ * @param limitFactor the corresponding ratio for {@link BackendHarness#eventually} and {@link
  *     BackendHarness#quietly}
  * @param repetitions the reason for each attempt after the first
  */
@@ -33,7 +34,10 @@ public record Leniency(double leaseFactor, double limitFactor, List<String> repe
     return new Leniency(1, 1, List.of(reason));
   }
 
-  /* Rounded up, so that a small stretch is not reported as none. */
+  /*
+   * Returns used / usual, rounded up to one decimal so that a small stretch is not reported as
+   * none.
+   */
   private static double factor(Duration usual, Duration used) {
     return used.compareTo(usual) <= 0
         ? 1
@@ -58,7 +62,7 @@ public record Leniency(double leaseFactor, double limitFactor, List<String> repe
     return !repetitions.isEmpty();
   }
 
-  /** One sentence for each thing that was granted. */
+  /** Describes each allowance in a sentence for the report. */
   public List<String> sentences() {
     List<String> sentences = new ArrayList<>();
     if (leaseFactor > 1) {

@@ -3,11 +3,11 @@ package io.primacy.election.tck.internal.timing;
 import java.time.Duration;
 
 /**
- * A time limit of a rule. An event within the usual limit passes, and one that misses the granted
- * limit fails the rule. In between, the rule is inconclusive, because a slow store cannot be told
- * from a slow machine.
+ * A time limit in the compatibility kit, with an allowance for a busy machine. An event within the
+ * usual limit passes, and one that misses the granted limit fails the rule. In between, the rule is
+ * inconclusive, because a slow store cannot be told from a slow machine.
  *
- * @param usual the limit derived from the harness's own times
+ * @param usual the limit derived from the harness's lease and timeouts
  * @param granted the usual limit, stretched if the machine is busy
  */
 public record Limit(Duration usual, Duration granted) {
@@ -24,7 +24,10 @@ public record Limit(Duration usual, Duration granted) {
     return new Limit(usual.dividedBy(2), granted.dividedBy(2));
   }
 
-  /** Whether something that took this long was accepted only because the limit was stretched. */
+  /**
+   * Returns whether something that took this long was accepted only because the limit was
+   * stretched.
+   */
   public boolean excuses(Duration taken) {
     return granted.compareTo(usual) > 0 && taken.compareTo(usual) > 0;
   }

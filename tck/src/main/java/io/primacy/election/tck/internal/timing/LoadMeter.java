@@ -6,12 +6,12 @@ import java.time.Duration;
 public interface LoadMeter extends AutoCloseable {
 
   /**
-   * The highest average load over any window of length {@code part}, for example one lease, within
-   * the most recent period of length {@code last}.
+   * Returns the highest average load in any {@code window}, for example one lease, within the most
+   * recent {@code period}.
    */
   MachineLoad highest(Duration last, Duration part);
 
-  /** The average load over the most recent period of this length. */
+  /** Returns the average load over the most recent period of this length. */
   default MachineLoad of(Duration last) {
     return highest(last, last);
   }

@@ -17,7 +17,8 @@ public record MachineLoad(double slowdown, double average, int processors) {
   public static final MachineLoad NONE = new MachineLoad(1, 0, 1);
 
   /*
-   * The slowdown from which the machine counts as busy. The kit itself causes about 2.
+   * The slowdown from which the machine counts as busy. The kit itself causes a slowdown of about
+   * 2.
    */
   private static final double BUSY_SLOWDOWN = 4;
 
@@ -26,7 +27,7 @@ public record MachineLoad(double slowdown, double average, int processors) {
    */
   private static final double MAX_STRETCH = 5;
 
-  /** The given slowdown, combined with the current load average. */
+  /** Combines the given slowdown with the current load average. */
   static MachineLoad now(double slowdown) {
     return new MachineLoad(
         slowdown,
@@ -38,12 +39,15 @@ public record MachineLoad(double slowdown, double average, int processors) {
     return average / processors;
   }
 
-  /** Whether the load could make a correct store answer too late. */
+  /** Returns whether the load could make a correct store answer too late. */
   public boolean isTooHigh() {
     return (slowdown > 0 ? slowdown : loadPerProcessor()) >= BUSY_SLOWDOWN;
   }
 
-  /** Stretches a time, in whole milliseconds, if the machine is busy or was a moment ago. */
+  /**
+   * Stretches a duration in proportion to the current or recent load, in whole milliseconds.
+   * Stretching begins at half of {@code BUSY_SLOWDOWN}.
+   */
   public Duration extend(Duration time) {
     double factor = 2 * Math.max(slowdown, loadPerProcessor()) / BUSY_SLOWDOWN;
     return Duration.ofMillis((long) (time.toMillis() * Math.min(MAX_STRETCH, Math.max(1, factor))));

@@ -19,7 +19,8 @@ public final class SlowdownMeter implements LoadMeter {
   private static final long PAUSE = Duration.ofMillis(200).toNanos();
 
   /*
-   * Longer than a scheduler time slice, so that other runnable threads get to preempt the work.
+   * The CPU time of one measurement. It is longer than a scheduler time slice, so that other
+   * runnable threads get to preempt the work.
    */
   private static final long WORK = Duration.ofMillis(5).toNanos();
 
@@ -28,9 +29,7 @@ public final class SlowdownMeter implements LoadMeter {
    */
   private static final long LONGEST_WORK = 50 * WORK;
 
-  /*
-   * Enough to cover the longest rule.
-   */
+  /* This many samples cover the longest rule. */
   private static final int MAX_SAMPLES = 2_000;
 
   /*
@@ -46,19 +45,21 @@ public final class SlowdownMeter implements LoadMeter {
   private long lastWallOffset; // Guarded by this.
 
   /**
-   * A pause, and the work after it. All times are in nanoseconds.
+   * One measurement: a pause, and the work after it. All times are in nanoseconds.
    *
    * @param end when the work ended
    * @param late how much longer than planned the pause was
    * @param taken how long the work took
-   * @param worked its CPU time
+   * @param worked the CPU time that the work used
    */
   record Sample(long end, long late, long taken, long worked) {
 
+    /** Returns the time in which the work ran or competed with other threads for a processor. */
     private long shared() {
       return Math.min(taken, LONGEST_WORK);
     }
 
+    /** Returns the time in which the whole process is assumed to have been paused. */
     private long stoodStill() {
       return late + taken - shared();
     }
@@ -100,8 +101,9 @@ public final class SlowdownMeter implements LoadMeter {
   }
 
   /*
-   * The monotonic clock can stop while a laptop or a virtual machine is suspended. The wall clock
-   * then jumps ahead, which ends the nodes' leases just as a stall of that length would.
+   * Records a forward jump of the wall clock as a stall. The monotonic clock can stop while a
+   * laptop or a virtual machine is suspended. The wall clock then jumps ahead, which ends the
+   * nodes' leases just as a stall of that length would.
    */
   private synchronized void noteSuspension() {
     long offset = wallOffset();
@@ -136,8 +138,8 @@ public final class SlowdownMeter implements LoadMeter {
   }
 
   /**
-   * How many times slower a thread ran than on a free processor, averaged over the worst window of
-   * length {@code part} within the period {@code last}.
+   * Returns how many times slower a thread ran than on a free processor, averaged over the worst
+   * {@code window} within the most recent {@code period}.
    *
    * @return 0 if nothing has been measured
    */
@@ -156,6 +158,7 @@ public final class SlowdownMeter implements LoadMeter {
     if (samples.isEmpty()) {
       return 0;
     }
+    // Both sums start at 1, so that their ratio is 1 if the period contains no sample.
     long shared = 1;
     long worked = 1;
     // The next sample may be overdue, which also counts as a stall.
@@ -169,6 +172,7 @@ public final class SlowdownMeter implements LoadMeter {
       }
     }
     long ran = Math.max(period - stoodStill, period / MAX_SLOWDOWN);
+    // The slowdown from stalls is multiplied by the slowdown from competing threads.
     return Math.min(MAX_SLOWDOWN, (double) period / ran * shared / worked);
   }
 
