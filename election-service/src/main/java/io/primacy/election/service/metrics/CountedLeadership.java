@@ -11,7 +11,8 @@ import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A leadership that counts the actions it refuses.
+ * Wraps a leadership to count the calls of {@link #whileHeld} that throw {@link
+ * NotLeadingException}.
  *
  * @param before counts actions that did not run
  * @param during counts actions that were still running when the leadership ended

@@ -94,8 +94,8 @@ public final class ElectionMetrics implements NodeExtension {
   }
 
   /**
-   * How long ago the recorded leader last renewed its session, in milliseconds; empty while it is
-   * alive, or if this node does not watch it.
+   * Returns how long ago the recorded leader last renewed its session, in milliseconds; empty while
+   * it is alive, or if this node does not watch it.
    */
   private static OptionalLong silence(NodeStatus node, ElectionView view) {
     Optional<NodeView> session =
@@ -144,7 +144,10 @@ public final class ElectionMetrics implements NodeExtension {
     elections.clear();
   }
 
-  /* The registry belongs to the application, which can have other elections and shard groups. */
+  /*
+   * Matches by labels and name, because the application's registry can also hold the meters of
+   * other elections and of shard groups.
+   */
   private boolean isOwn(Meter meter) {
     Meter.Id id = meter.getId();
     if (labels.stream().anyMatch(label -> isOther(label.getValue(), id.getTag(label.getKey())))) {
@@ -156,7 +159,7 @@ public final class ElectionMetrics implements NodeExtension {
         : id.getName().startsWith("primacy.") && elections.contains(election);
   }
 
-  /* One of the application's meter filters may have removed the label. */
+  /* A missing label is no difference, because an application's meter filter may have removed it. */
   private static boolean isOther(String own, @Nullable String found) {
     return found != null && !found.equals(own);
   }

@@ -23,7 +23,10 @@ final class LockMeters {
     this.labels = labels;
   }
 
-  /** Once the result is closed, no further meter appears. The caller removes the existing ones. */
+  /**
+   * Registers meters for each set of locks until the returned registration is closed. The caller is
+   * responsible for removing the meters.
+   */
   static Registration follow(Elections elections, MeterRegistry registry, Tags labels) {
     LockMeters meters = new LockMeters(registry, labels);
     Registration observing = elections.observeLocks(meters::register);

@@ -35,6 +35,7 @@ record StoreMeters(Elections elections, Tags labels) implements MeterBinder {
         .register(registry);
   }
 
+  /** Counts the unavailable voters. Returns NaN instead of 0 unless all groups are known. */
   static double unavailable(List<VoterGroup> groups) {
     int unavailable = groups.stream().mapToInt(VoterGroup::unavailable).sum();
     boolean isKnown = !groups.isEmpty() && groups.stream().allMatch(VoterGroup::isKnown);

@@ -13,7 +13,10 @@ import java.util.OptionalLong;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 
-/** Counts the changes of leader in the record of one election, from the first view on. */
+/**
+ * Counts the changes of leader in one election, and measures the time without a leader. Changes
+ * that are already in the record when it is first seen are not counted.
+ */
 final class TransitionMeters implements ElectionObserver {
 
   private static final String OTHER = "other";
@@ -37,16 +40,17 @@ final class TransitionMeters implements ElectionObserver {
   private final Function<ElectionView, OptionalLong> silence;
   private final Counter leaderless;
 
-  // Both confined to the calls of the observer.
+  // These two fields are used only by changed().
   private List<Transition> known = List.of();
   private boolean begun;
 
-  /* Both written by these calls. */
+  // These two fields are written by changed(), and read by the gauge.
   private volatile OptionalLong leaderlessSince = OptionalLong.empty();
   private volatile Optional<ElectionView> latest = Optional.empty();
 
   /**
-   * @param silence how long the recorded leader has not led, in milliseconds
+   * @param silence returns the milliseconds since the recorded leader last renewed its session;
+   *     empty while that leader is alive
    */
   TransitionMeters(
       MeterRegistry registry,
@@ -92,7 +96,8 @@ final class TransitionMeters implements ElectionObserver {
   }
 
   private void count(Transition transition) {
-    // A newer version may write other causes. Each label value would become a time series.
+    // Unknown causes from a newer release share one label value, to bound the number of time
+    // series.
     String cause = CAUSES.contains(transition.cause()) ? transition.cause() : OTHER;
     counter(cause).increment();
     transition.gapMillis().ifPresent(gap -> leaderless.increment(gap / 1e3));

@@ -24,6 +24,7 @@ final class WorkTimers {
     this.nanos = nanos;
   }
 
+  /** Registers the timers for the normal outcomes, so that they exist before the first event. */
   void register(String election) {
     start(election, LifecycleState.Phase.ACTIVE);
     stop(election, LifecycleState.Phase.STANDBY);
