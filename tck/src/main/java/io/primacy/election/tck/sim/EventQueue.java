@@ -24,7 +24,7 @@ final class EventQueue {
   private long added;
   private volatile long now;
 
-  /** The virtual time, in nanoseconds since the start. */
+  /** Returns the virtual time, in nanoseconds since the start. */
   long now() {
     return now;
   }

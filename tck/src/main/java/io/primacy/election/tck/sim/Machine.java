@@ -44,7 +44,7 @@ public final class Machine implements Environment {
    * Creates a machine.
    *
    * @param world the clock and threads of the test
-   * @param timers ends the freezes
+   * @param timers the loop that runs the timer that ends each freeze
    */
   public Machine(Environment world, EventLoop timers) {
     this.world = world;

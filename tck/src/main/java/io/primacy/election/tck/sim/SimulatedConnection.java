@@ -45,7 +45,7 @@ final class SimulatedConnection implements ElectionBackend {
 
   private final ArrayDeque<Runnable> requests = new ArrayDeque<>(); // Guarded by this.
   private final ArrayDeque<Runnable> answers = new ArrayDeque<>(); // Guarded by this.
-  // Guarded by this. Each element fails its call.
+  // The failure handler of each call in progress. Guarded by this.
   private final Set<Consumer<BackendException>> openCalls = new LinkedHashSet<>();
   private final Set<Watch> watches = new LinkedHashSet<>(); // Guarded by this.
   private boolean closed; // Guarded by this.
@@ -117,7 +117,7 @@ final class SimulatedConnection implements ElectionBackend {
     hint(Hint.UNKNOWN, watch -> true);
   }
 
-  /** Loses the connection and opens a new one. Calls in progress have an unknown outcome. */
+  /** Drops the connection and opens a new one. Calls in progress have an unknown outcome. */
   void reset() {
     synchronized (this) {
       lose(requests);
@@ -194,7 +194,10 @@ final class SimulatedConnection implements ElectionBackend {
     loop.schedule(network.latency(node()), () -> arrive(direction, lost));
   }
 
-  /* Timers can fire out of order. Taking the oldest message keeps the order. */
+  /*
+   * Delivers the oldest message, unless a fault drops it. Random latencies make the timers fire out
+   * of order, so a timer does not belong to a particular message.
+   */
   private void arrive(ArrayDeque<Runnable> direction, BooleanSupplier lost) {
     Runnable message;
     synchronized (this) {

@@ -23,7 +23,7 @@ final class SimulatedNetwork {
   private volatile boolean stopped;
   private final List<CountedWrite> counted = new CopyOnWriteArrayList<>();
 
-  /** The connection between one node and the store. */
+  /** The faults of the link between one node and the store. */
   record Link(boolean losesRequests, boolean losesAnswers, Duration delay) {
     static final Link HEALTHY = new Link(false, false, Duration.ZERO);
   }
@@ -50,7 +50,7 @@ final class SimulatedNetwork {
     links.remove(node);
   }
 
-  /** A stopped store loses all packets. */
+  /** Stops or restarts the store. While it is stopped, all packets are lost. */
   void setStopped(boolean isStopped) {
     stopped = isStopped;
   }
@@ -90,7 +90,7 @@ final class SimulatedNetwork {
     request.run();
   }
 
-  /** A new random latency of the connection to a node. */
+  /** Returns a random latency for one message to or from a node, including any injected delay. */
   Duration latency(String node) {
     int micros;
     synchronized (this) {

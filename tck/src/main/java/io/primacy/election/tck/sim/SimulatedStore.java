@@ -30,7 +30,7 @@ import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.function.LongSupplier;
 
 /**
- * A store in memory, shared by all nodes of one test, with faults on request.
+ * An in-memory store that all nodes of one test share, and into which the test can inject faults.
  *
  * <p>In {@link VirtualTime} each run with the same seed is identical. In {@link
  * Environment#system()} the store uses one thread. Open nodes with {@link #elections}, then inject
@@ -49,7 +49,7 @@ public final class SimulatedStore implements ElectionProvider, AutoCloseable {
   private final Set<SimulatedConnection> connections = new LinkedHashSet<>(); // Guarded by this.
   private final Map<String, Machine> machines = new HashMap<>(); // Guarded by this.
   private final Set<String> nodes = new ConcurrentSkipListSet<>(); // All that were ever opened.
-  private final Set<String> readOnly = ConcurrentHashMap.newKeySet(); // Namespaces.
+  private final Set<String> readOnly = ConcurrentHashMap.newKeySet();
 
   private record Place(String namespace, RecordKey key) {}
 
@@ -76,7 +76,7 @@ public final class SimulatedStore implements ElectionProvider, AutoCloseable {
     return Elections.open(config, machine(node));
   }
 
-  /** The machine of a node. It can be frozen. */
+  /** Returns the machine of a node, which can be frozen. */
   public synchronized Machine machine(String node) {
     return machines.computeIfAbsent(node, name -> new Machine(world, loop));
   }
@@ -99,7 +99,10 @@ public final class SimulatedStore implements ElectionProvider, AutoCloseable {
     return machine(node);
   }
 
-  /** A fault for a misspelled name would have no effect, and the test would prove nothing. */
+  /**
+   * Rejects an unknown name. A fault for a misspelled name would have no effect, and the test would
+   * prove nothing.
+   */
   private static void requireKnown(String what, String name, Set<String> known) {
     if (!known.contains(name)) {
       throw new IllegalArgumentException(

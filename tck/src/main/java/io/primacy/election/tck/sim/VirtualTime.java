@@ -118,7 +118,8 @@ public final class VirtualTime implements Environment {
   /**
    * Creates an executor for the callbacks of a machine.
    *
-   * @param frozen whether a callback that waits must not continue at present
+   * @param frozen tells whether the machine is frozen, in which case a waiting callback is not
+   *     resumed
    */
   Executor newCallbacks(BooleanSupplier frozen) {
     return task -> addNow(() -> callbacks.run(task, frozen));
@@ -142,8 +143,8 @@ public final class VirtualTime implements Environment {
   }
 
   /*
-   * Each posted task schedules one turn, and each turn runs the oldest task, so jitter cannot
-   * reorder tasks.
+   * An event loop in virtual time. Each posted task schedules one event, and each event runs the
+   * oldest task, so jitter cannot reorder tasks.
    */
   private final class Loop implements EventLoop {
 
@@ -205,7 +206,7 @@ public final class VirtualTime implements Environment {
    */
   private static final class Callbacks {
 
-    /** Real time after which a callback is assumed to wait by means other than virtual time. */
+    /** The real time after which a callback is assumed to be blocked outside virtual time. */
     private static final long STUCK_SECONDS = 20;
 
     private final ExecutorService threads =
@@ -215,9 +216,13 @@ public final class VirtualTime implements Environment {
               thread.setDaemon(true);
               return thread;
             });
-    private final Semaphore returned = new Semaphore(0); // The running callback ended or parked.
+    // Released when the running callback ends or parks.
+    private final Semaphore returned = new Semaphore(0);
 
-    /* Used only by the thread that may run at the moment. */
+    /*
+     * This list needs no lock, because the clock's thread and the callbacks never run at the same
+     * time.
+     */
     private final List<Callback> parked = new ArrayList<>();
 
     private volatile @Nullable Callback running;
@@ -244,7 +249,10 @@ public final class VirtualTime implements Environment {
       callback.resume.acquireUninterruptibly();
     }
 
-    /** Continues one callback whose condition holds, until it ends or parks, if there is one. */
+    /**
+     * Resumes one parked callback whose condition holds, and waits until it ends or parks again.
+     * Returns false if there is no such callback.
+     */
     boolean resumeOne() {
       for (Callback callback : parked) {
         if (!callback.frozen.getAsBoolean() && callback.over.getAsBoolean()) {
