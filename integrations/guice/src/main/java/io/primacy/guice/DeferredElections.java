@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class DeferredElections {
 
-  /** Answers a call before the start, or returns null if that needs the store. */
+  /** Handles a call before the elections are open. Returns null if the call needs the store. */
   private interface EarlyCall {
     @Nullable Object answer(String method, Object[] arguments);
   }

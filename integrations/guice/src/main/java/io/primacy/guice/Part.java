@@ -15,8 +15,9 @@ import java.util.Set;
 import java.util.function.Consumer;
 
 /**
- * Points to something that the application has bound. Parts are records, so that Guice merges equal
- * ones from different modules, and {@code Modules.override} can replace a contender or a check.
+ * Refers to components, a contender, a health check or extensions that the application has bound
+ * through {@link PrimacyBinder}. Parts are records, so that Guice merges equal ones from different
+ * modules, and {@code Modules.override} can replace a contender or a check.
  */
 sealed interface Part {
 

@@ -73,7 +73,7 @@ public final class PrimacyBinder {
   /**
    * Adds a health check. While it fails, this node does not lead.
    *
-   * @param elections those that depend on the check; none means all
+   * @param elections the elections that depend on the check; none means all
    */
   public LinkedBindingBuilder<HealthCheck> addHealthCheck(
       String name, Schedule schedule, String... elections) {
@@ -93,7 +93,10 @@ public final class PrimacyBinder {
     Multibinder.newSetBinder(binder, Part.class).addBinding().toInstance(part);
   }
 
-  /** Without this check, work that the module cannot see would silently never run. */
+  /**
+   * Fails the creation of an injector that has no {@link PrimacyModule}, in which the bound work
+   * would silently never run.
+   */
   static final class RequireModule {
 
     @Inject

@@ -63,7 +63,8 @@ public final class PrimacyModule extends AbstractModule {
     Multibinder.newSetBinder(binder(), Part.class);
     bind(DeferredElections.class).in(Singleton.class);
     bind(PrimacyService.class).in(Singleton.class);
-    // Eager in every stage, so that a mistake does not wait for the first failover.
+    // Create the parts eagerly in every Guice stage, so that a mistake shows up at startup rather
+    // than at the first failover.
     bind(ServiceParts.class).asEagerSingleton();
     try {
       ServiceConfig.electionNames(settings).forEach(this::bindElection);

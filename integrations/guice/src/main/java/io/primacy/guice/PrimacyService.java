@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Before {@link #start}, constructors can already call {@code config}, {@code node}, {@code
  * election}, {@code locks} and {@code failed} on the injected {@link Elections}, and {@code name},
  * {@code leadership}, {@code view}, {@code observe} and {@code raiseAbove} on a {@link
- * LeaderElection}. No stage completes before the start, and all other methods throw {@link
+ * LeaderElection}. No returned stage completes before the start, and all other methods throw {@link
  * IllegalStateException}.
  */
 public final class PrimacyService implements AutoCloseable {
@@ -67,7 +67,7 @@ public final class PrimacyService implements AutoCloseable {
   }
 
   /**
-   * The state of this node, its elections and its health checks.
+   * Returns the state of this node, its elections and its health checks.
    *
    * @throws IllegalStateException before {@link #start}
    */
@@ -94,7 +94,8 @@ public final class PrimacyService implements AutoCloseable {
     if (before == State.RUNNING) {
       opened.close();
     } else {
-      // Another call closes the rest, but this caller must also wait for the handover.
+      // A concurrent start() or an earlier close() closes the service. Close the elections here
+      // too, so that this caller also waits for the handover.
       opened.status().elections().close();
     }
   }
