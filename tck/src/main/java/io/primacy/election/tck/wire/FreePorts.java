@@ -19,9 +19,10 @@ import java.util.stream.Stream;
 /**
  * Reserves free loopback ports for test servers, which can be restarted on the same port.
  *
- * <p>On Linux the ports are outside the range for outgoing connections. Other processes of the same
- * user that use this class do not get the same port while this process runs: each port corresponds
- * to one byte of a shared file, and this process locks that byte.
+ * <p>On Linux the ports are outside the ephemeral range, which the kernel uses for outgoing
+ * connections. Other processes of the same user that use this class do not get the same port while
+ * this process runs: each port corresponds to one byte of a shared file, and this process locks
+ * that byte.
  */
 public final class FreePorts {
 
@@ -37,7 +38,7 @@ public final class FreePorts {
   }
 
   /**
-   * Reserves several rows of consecutive ports.
+   * Reserves several rows, each of which is a block of {@code length} consecutive ports.
    *
    * @return the first port of each row
    */
@@ -58,7 +59,7 @@ public final class FreePorts {
     return found;
   }
 
-  /** Whether no process listens on a port. */
+  /** Returns whether no process listens on a port. */
   public static boolean isFree(int port) {
     try (ServerSocket socket = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
       return socket.isBound();
@@ -68,9 +69,9 @@ public final class FreePorts {
   }
 
   /*
-   * Locks each port before probing it, because the probe listens on the port for a moment, which
-   * would disturb the server of a process that has reserved it. Locks on unused ports are never
-   * released; there are enough ports.
+   * Tries to reserve consecutive ports. Locks each port before probing it, because the probe
+   * listens on the port for a moment, which would disturb the server of a process that has reserved
+   * it. Locks on unused ports are never released; there are enough ports.
    */
   static boolean take(int first, int length) {
     for (int port = first; port < first + length; port++) {
@@ -92,7 +93,8 @@ public final class FreePorts {
   }
 
   private static Range range() {
-    try (Stream<String> lines = Files.lines(OUTGOING_PORTS)) { // A /proc file needs a single read.
+    // Files.lines is buffered, which matters because this /proc file must be read in one call.
+    try (Stream<String> lines = Files.lines(OUTGOING_PORTS)) {
       return Range.outside(lines.findFirst().orElse(""));
     } catch (IOException e) {
       return Range.DEFAULT;
@@ -100,7 +102,8 @@ public final class FreePorts {
   }
 
   private static FileChannel open() {
-    String user = System.getProperty("user.name"); // Other users' files are not writable.
+    // Each user has a separate file, because other users' files are not writable.
+    String user = System.getProperty("user.name");
 
     // Prefers /tmp, so that processes share the file even if their java.io.tmpdir differs.
     Path shared = Path.of("/tmp");
@@ -122,12 +125,12 @@ public final class FreePorts {
     private static final int HIGHEST = 65_535;
     private static final int MIN_SIZE = 2_000;
 
-    /** Below the default range for outgoing connections on all common systems. */
+    /** A range below the default range for outgoing connections on all common systems. */
     static final Range DEFAULT = new Range(20_000, 32_000);
 
     /**
-     * The larger range outside the ports for outgoing connections. If that range is unknown or too
-     * small, the default range.
+     * Returns the larger range outside the ports for outgoing connections. If that range is unknown
+     * or too small, returns the default range.
      *
      * @param outgoing the first and the last port for outgoing connections, as Linux writes them
      */

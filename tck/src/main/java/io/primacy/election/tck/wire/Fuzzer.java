@@ -18,7 +18,7 @@ public final class Fuzzer {
 
   private static final String DEFAULT_SECONDS = "0.2";
 
-  /** Much longer than one input needs, because the machine may be busy. */
+  /** The timeout for one input. It is generous, because the machine may be busy. */
   private static final Duration TIME_LIMIT = Duration.ofSeconds(60);
 
   /** The memory that the test may allocate for one input, in bytes. */
@@ -97,6 +97,7 @@ public final class Fuzzer {
     while (thread.isAlive()) {
       thread.join(TIME_LIMIT.toMillis());
       Current now = current;
+      // The trial hangs if it is still on the same input as one timeout ago.
       if (thread.isAlive() && now != null && now.number == before) {
         AssertionError hangs =
             new AssertionError("does not end within " + TIME_LIMIT.toSeconds() + " s");
@@ -177,6 +178,7 @@ public final class Fuzzer {
     return input.length > MAX_INPUT ? Arrays.copyOf(input, MAX_INPUT) : input;
   }
 
+  /** Applies one random mutation, such as deleting, repeating or replacing a range of bytes. */
   private byte[] change(byte[] input, SplittableRandom random) {
     int from = random.nextInt(input.length + 1);
     int to = Math.min(input.length, from + 1 + random.nextInt(1 << random.nextInt(1, 9)));
@@ -193,7 +195,8 @@ public final class Fuzzer {
         yield replaced(input, from, to, Arrays.copyOfRange(other, start, end));
       }
       case 5 -> {
-        byte[] bytes = new byte[1 << random.nextInt(4)]; // As a number of one to eight bytes.
+        // These bytes form an extreme binary integer of one to eight bytes.
+        byte[] bytes = new byte[1 << random.nextInt(4)];
         Arrays.fill(bytes, (byte) (random.nextBoolean() ? 0xff : 0));
         bytes[0] = (byte) random.nextInt(256);
         yield replaced(input, from, Math.min(input.length, from + bytes.length), bytes);

@@ -39,12 +39,15 @@ public final class NodeNetwork implements AutoCloseable {
   private static final long MIN_RESET_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
   private static final int MORE_RESET_NANOS = (int) TimeUnit.MILLISECONDS.toNanos(250);
 
+  /** Resets that last longer than this end only when the client begins a backoff pause. */
   private static final long LONG_NANOS = TimeUnit.SECONDS.toNanos(30);
+
   private static final long LONGEST_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(60);
   private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
   /*
-   * Longer than the gap between a client's attempts on one server and on the next.
+   * The time without connection attempts that counts as a backoff pause. It is longer than the gap
+   * between a client's attempts on one server and on the next.
    */
   private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
   private static final int ATTEMPTS_WITHOUT_PAUSE = 20;
@@ -77,7 +80,7 @@ public final class NodeNetwork implements AutoCloseable {
     return new NodeNetwork(proxies, lease);
   }
 
-  /** The addresses that the node must connect to, as {@code host:port,host:port}. */
+  /** Returns the addresses that the node must connect to, as {@code host:port,host:port}. */
   public String connect() {
     return proxies.stream().map(TcpProxy::connect).collect(joining(","));
   }
@@ -144,9 +147,9 @@ public final class NodeNetwork implements AutoCloseable {
   }
 
   /*
-   * Many clients back off more and more between connection attempts. The fault is ended just as a
-   * pause begins, so that the whole pause delays the next call; otherwise the result would depend
-   * on chance.
+   * Waits until the client has tried to connect and then pauses. Many clients back off more and
+   * more between connection attempts. The fault is ended just as a pause begins, so that the whole
+   * pause delays the next call; otherwise the result would depend on chance.
    */
   private void awaitEndOfAttempt() throws InterruptedException {
     long start = System.nanoTime();
@@ -169,7 +172,10 @@ public final class NodeNetwork implements AutoCloseable {
     return proxies.stream().mapToLong(TcpProxy::attempts).sum();
   }
 
-  /* The seed is fixed, so that every run uses the same intervals. */
+  /*
+   * Resets all connections at random intervals. The seed is fixed, so that every run uses the same
+   * intervals.
+   */
   private Outage resetRepeatedly() {
     Thread resetting =
         WireThreads.start(

@@ -23,8 +23,12 @@ import java.util.concurrent.TimeUnit;
  */
 public final class PowerLoss implements Outage {
 
-  private static final int CONNECT_MILLIS = 100; // On loopback only a dropped request takes longer.
-  private static final int MAX_CONNECTIONS = 70_000; // A backlog has 16 bits.
+  /** On loopback, connecting takes longer than this only if the kernel drops the request. */
+  private static final int CONNECT_MILLIS = 100;
+
+  /** More connections than fit into an accept queue, whose size is a 16-bit number. */
+  private static final int MAX_CONNECTIONS = 70_000;
+
   private static final long PORT_NANOS = TimeUnit.SECONDS.toNanos(10);
 
   private static final long NO_PROCESS = 0;
@@ -91,7 +95,10 @@ public final class PowerLoss implements Outage {
     }
   }
 
-  /* The kernel frees the port of a killed process shortly after the process has ended. */
+  /*
+   * Listens in place of the server. Retries, because the kernel frees the port of a killed process
+   * only shortly after the process has ended.
+   */
   private static ServerSocket listen(InetSocketAddress address) throws IOException {
     long end = System.nanoTime() + PORT_NANOS;
     while (true) {
@@ -105,7 +112,10 @@ public final class PowerLoss implements Outage {
     }
   }
 
-  /* Connections closed by the client stay in the queue until the server accepts them. */
+  /*
+   * Connects until the accept queue is full. The sockets can be closed at once, because their
+   * connections stay in the queue until the server accepts them.
+   */
   private static void fillQueue(InetSocketAddress address) throws IOException {
     for (int i = 0; i < MAX_CONNECTIONS; i++) {
       try (Socket socket = new Socket()) {

@@ -31,7 +31,7 @@ public final class TcpProxy implements AutoCloseable {
 
   private static final int BUFFER = 64 * 1024;
   private static final int MAX_COUNTED_BYTES = 256;
-  // A powered-off machine never refuses a connection.
+  // Connecting needs a timeout, because a powered-off server neither accepts nor refuses.
   private static final int CONNECT_MILLIS = 1_000;
   private static final long BETWEEN_BYTES_NANOS = TimeUnit.MICROSECONDS.toNanos(100);
 
@@ -43,7 +43,7 @@ public final class TcpProxy implements AutoCloseable {
   private final AtomicLong attempts = new AtomicLong();
   private final List<Counted> counted = new CopyOnWriteArrayList<>();
   private final Object held = new Object();
-  private boolean holdsRequests; // Guarded by held.
+  private boolean holdsRequests; // Guarded by holdLock.
 
   private volatile boolean refuses;
   private volatile boolean dropsRequests;
@@ -62,12 +62,12 @@ public final class TcpProxy implements AutoCloseable {
     start("accept", this::accept);
   }
 
-  /** The address of the proxy, as {@code host:port}. */
+  /** Returns the address of the proxy, as {@code host:port}. */
   public String connect() {
     return "127.0.0.1:" + listening.getLocalPort();
   }
 
-  /** How often a client has tried to connect. */
+  /** Returns how often a client has tried to connect. */
   long attempts() {
     return attempts.get();
   }
@@ -130,14 +130,14 @@ public final class TcpProxy implements AutoCloseable {
   }
 
   /**
-   * Drops all data on the current connections until {@link #heal}, and hides it if one side closes.
-   * New connections are not affected.
+   * Drops all data on the current connections until {@link #heal}, and does not tell one side when
+   * the other closes. New connections are not affected.
    */
   public void silence() {
     silent.addAll(sockets);
   }
 
-  /** Closes all connections. The faults also apply to new connections. */
+  /** Closes all connections. Active faults continue to apply to new connections. */
   public void reset() {
     // Removes them one by one, so that a connection opened in the meantime stays tracked.
     for (Socket socket : List.copyOf(sockets)) {
@@ -160,7 +160,8 @@ public final class TcpProxy implements AutoCloseable {
     delayNanos = 0;
     drips = false;
     reset();
-    refuses = false; // After the reset, which would otherwise close the first new connection.
+    // This must follow the reset, which could otherwise close the first new connection.
+    refuses = false;
     release();
   }
 
@@ -174,7 +175,9 @@ public final class TcpProxy implements AutoCloseable {
     while (!listening.isClosed()) {
       Socket client = listening.accept();
       attempts.incrementAndGet();
-      if (refuses) { // A suspended server would collect these connections until its queue is full.
+      // A refused client is never connected to the server, whose accept queue would fill up while
+      // it is suspended.
+      if (refuses) {
         closeQuietly(client);
         continue;
       }
@@ -236,7 +239,7 @@ public final class TcpProxy implements AutoCloseable {
 
   /*
    * Counts occurrences, treating each byte as one character. Content that spans two reads is found
-   * on the second.
+   * on the second. Returns the tail of the data, to be passed to the next call.
    */
   private String count(String before, String piece) {
     if (counted.isEmpty()) {

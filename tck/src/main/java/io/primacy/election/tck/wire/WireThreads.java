@@ -17,7 +17,10 @@ final class WireThreads {
     return thread;
   }
 
-  /** Sleeps. After an interrupt it returns false at once, and the thread stays interrupted. */
+  /**
+   * Sleeps, and returns true. If interrupted, returns false at once and keeps the interrupt flag
+   * set.
+   */
   static boolean sleep(long nanos) {
     try {
       TimeUnit.NANOSECONDS.sleep(nanos);
