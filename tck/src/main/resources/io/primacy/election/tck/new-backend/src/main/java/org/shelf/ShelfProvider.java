@@ -26,8 +26,9 @@ public final class ShelfProvider implements ElectionProvider {
   }
 
   /*
-   * Lets doctor count the servers. To have it name lost ones, also override the backend's voters().
-   * Remove this if the servers do not vote, as with a primary and its standby.
+   * Lets the doctor command count the servers. To have it report which ones are down, also override
+   * the backend's voters(). Remove this if the servers do not vote, as with a primary and its
+   * standby.
    */
   @Override
   public Set<String> servers(Settings settings) {

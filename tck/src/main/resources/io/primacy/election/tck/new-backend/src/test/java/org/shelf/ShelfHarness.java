@@ -26,7 +26,7 @@ final class ShelfHarness extends ServersHarness {
 
   @Override
   protected Server leader() throws Exception {
-    // Replace, for a cluster: ask the servers which one leads. Until then, the kit strikes each
+    // Replace, for a cluster: ask the servers which one leads. Until then, the kit targets each
     // server in turn, which takes longer.
     return super.leader();
   }
