@@ -18,7 +18,7 @@ final class StoreContents {
   private final Map<String, Map<String, Set<String>>> records = new TreeMap<>();
 
   /**
-   * @param paths as {@code NAMESPACE/KIND/NAME}; other texts are ignored
+   * Indexes a store's listing. Paths that lack the form {@code NAMESPACE/KIND/NAME} are ignored.
    */
   StoreContents(Collection<String> paths) {
     for (String path : paths) {
@@ -32,20 +32,22 @@ final class StoreContents {
     }
   }
 
-  /** The namespaces with an election, in alphabetical order. */
+  /** Returns the namespaces with an election, in alphabetical order. */
   List<String> namespaces() {
     return withRecords(RecordKinds.ELECTIONS);
   }
 
   /**
-   * The namespaces in which a node has run. Elections alone do not show that, because a command can
-   * create one.
+   * Returns the namespaces in which a node has run. Elections alone do not show that, because a
+   * command can create one.
    */
   List<String> namespacesWithNodes() {
     return withRecords(RecordKinds.SESSIONS);
   }
 
-  /** The elections of a namespace, without those of single shards, in alphabetical order. */
+  /**
+   * Returns the elections of a namespace, without those of single shards, in alphabetical order.
+   */
   List<String> elections(String namespace) {
     Set<String> groups = names(namespace, RecordKinds.PLANS);
     return names(namespace, RecordKinds.ELECTIONS).stream()
@@ -60,19 +62,19 @@ final class StoreContents {
     return List.copyOf(names(namespace, RecordKinds.PLANS));
   }
 
-  /** The nodes that have ever had a session in a namespace. */
+  /** Returns the nodes that have ever had a session in a namespace. */
   List<String> nodes(String namespace) {
     return List.copyOf(names(namespace, RecordKinds.SESSIONS));
   }
 
-  /** The number of {@link #nodes} in each namespace. */
+  /** Returns the number of {@link #nodes} in each namespace. */
   Map<String, Integer> nodeCounts() {
     Map<String, Integer> counts = new TreeMap<>();
     records.keySet().forEach(name -> counts.put(name, names(name, RecordKinds.SESSIONS).size()));
     return counts;
   }
 
-  /** Whether a command could mean more than one namespace. */
+  /** Returns whether a command could mean more than one namespace. */
   boolean isShared() {
     int used = namespacesWithNodes().size();
     return (used > 0 ? used : records.size()) > 1;
@@ -82,18 +84,21 @@ final class StoreContents {
     return !names(namespace, RecordKinds.MOVES).isEmpty();
   }
 
-  /** Whether the store has taken part in a move, and has no elections besides those of the move. */
+  /**
+   * Returns whether the store has taken part in a move between stores, and all its elections belong
+   * to namespaces of that move.
+   */
   boolean containsOnlyMove() {
     return !withRecords(RecordKinds.MOVES).isEmpty()
         && namespaces().stream().allMatch(this::tookPartInMove);
   }
 
-  /** The namespaces in which a lock was ever requested, in alphabetical order. */
+  /** Returns the namespaces in which a lock was ever requested, in alphabetical order. */
   List<String> namespacesWithLocks() {
     return withRecords(RecordKinds.LOCKS);
   }
 
-  /** The namespaces with an election or with locks, in alphabetical order. */
+  /** Returns the namespaces with an election or with locks, in alphabetical order. */
   List<String> namespacesWithWork() {
     return Stream.concat(namespaces().stream(), namespacesWithLocks().stream())
         .distinct()
@@ -101,7 +106,7 @@ final class StoreContents {
         .toList();
   }
 
-  /** The sets of locks of a namespace, in alphabetical order. */
+  /** Returns the sets of locks of a namespace, in alphabetical order. */
   List<String> lockSets(String namespace) {
     return names(namespace, RecordKinds.LOCKS).stream()
         .flatMap(record -> LockSets.ofRecord(record).stream())

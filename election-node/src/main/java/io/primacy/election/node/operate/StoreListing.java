@@ -21,7 +21,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 
-/** Asks a store what it contains. */
+/** Lists the records of a store for a command. During a move between stores, it lists both. */
 final class StoreListing implements AutoCloseable {
 
   private static final int MAX_RECORDS = 200_000;
@@ -49,19 +49,18 @@ final class StoreListing implements AutoCloseable {
     }
   }
 
-  /** Like {@link #ask}, on connections that stay open. */
+  /** Like {@link #ask}, but uses the caller's connections and leaves them open. */
   static CompletableFuture<Optional<StoreContents>> askOn(
       RawBackends backends, CommandConfig config) {
     return new StoreListing(config, backends).ask();
   }
 
   /**
-   * Lists the store once. Empty if the store cannot list its records or the list is truncated,
-   * because a partial list would mislead.
+   * Lists the store once. The result is empty if the store cannot list its records or the list is
+   * truncated, because a partial list would mislead.
    */
   CompletableFuture<Optional<StoreContents>> ask() {
-    // A backend should finish each call within the call timeout. This limit covers one that does
-    // not.
+    // This timeout only guards against a backend that overruns its own call timeout.
     Duration limit = config.store().timing().callTimeout().multipliedBy(2);
     return paths()
         .thenApplyAsync(
@@ -71,7 +70,10 @@ final class StoreListing implements AutoCloseable {
         .orTimeout(limit.toNanos(), TimeUnit.NANOSECONDS);
   }
 
-  /* During a move, the new store may be unreachable, and may contain other services. */
+  /**
+   * Lists the record paths. During a move, the result is based on the old store, because the new
+   * one may be unreachable, or may also hold other services.
+   */
   private CompletionStage<Optional<Set<String>>> paths() {
     CompletionStage<Optional<Set<String>>> paths = list(backend, config.store().namespace());
     if (oldStore.isEmpty()) {
@@ -85,14 +87,20 @@ final class StoreListing implements AutoCloseable {
             (ofOld, ofNew) -> ofOld.map(old -> merge(old, before, ofNew.orElse(Set.of()), after)));
   }
 
-  /* Without a named namespace, the default one would look like the only one. */
+  /**
+   * Lists one store. Falls back to listing a single namespace only if the command names it, because
+   * otherwise the default namespace would appear to be the only one.
+   */
   private CompletionStage<Optional<Set<String>>> list(ElectionBackend store, String namespace) {
     return config.hasNamespace()
         ? NamespaceListing.listAtLeast(namespace, store, MAX_RECORDS)
         : store.listRecords(MAX_RECORDS);
   }
 
-  /** The paths that a move leads to: those of the old store, and what was added to them since. */
+  /**
+   * Returns the paths as they will be after a move: those of the old store under their new
+   * namespace, plus the new store's records in the same namespaces.
+   */
   static Set<String> merge(Set<String> ofOld, String before, Set<String> ofNew, String after) {
     Set<String> all = new HashSet<>();
     for (String path : ofOld) {
@@ -111,13 +119,14 @@ final class StoreListing implements AutoCloseable {
     return path.split("/", 2)[0];
   }
 
+  /** Returns whether the store may have lost writes, and so needs a recovery. */
   boolean isSuspect() {
     return oldStore.orElse(backend).recovery().filter(StoreRecovery::isNeeded).isPresent();
   }
 
   /**
-   * Lists the store, retrying until the timeout. Empty if the store refuses because it needs a
-   * recovery.
+   * Lists the store, retrying until the timeout. Returns empty if the store refuses because it
+   * needs a recovery.
    */
   Optional<StoreContents> readUnlessSuspect(Duration wait) {
     long end = System.nanoTime() + wait.toNanos();

@@ -66,12 +66,12 @@ public final class StoreOptions {
 
   public StoreOptions() {}
 
-  /** The same as {@code --config FILE} on a command line. */
+  /** Creates the options for the command line {@code --config FILE}. */
   StoreOptions(Path config) {
     this.config = config;
   }
 
-  /** Reads the file or the URL. An option takes precedence over both variables. */
+  /** Reads the file or the URL. An option takes precedence over both environment variables. */
   CommandConfig read(Map<String, String> environment) {
     boolean hasOption = url != null || config != null;
     Optional<String> address =
@@ -99,8 +99,9 @@ public final class StoreOptions {
   }
 
   /**
-   * The configuration of {@code exec}. PRIMACY_CONFIG takes precedence over PRIMACY_URL, which may
-   * be meant for the program. Never prompts, because the supervisor and its node both call this.
+   * Reads the node configuration for {@code exec}. PRIMACY_CONFIG takes precedence over
+   * PRIMACY_URL, which may be meant for the program. Never prompts, because the supervisor and its
+   * node both call this.
    */
   public NodeConfig readNode(String election, Map<String, String> environment) {
     Optional<Path> file =
@@ -126,7 +127,7 @@ public final class StoreOptions {
     return NodeConfig.read(file.get());
   }
 
-  /** Repeats --namespace in the commands that a text suggests, so that they mean the same one. */
+  /** Adds the given {@code --namespace} to the commands that a text suggests. */
   String completeAdvice(String text) {
     return namespace == null || !Names.isValid(namespace)
         ? text
@@ -148,7 +149,10 @@ public final class StoreOptions {
     return Optional.ofNullable(environment.get(name)).filter(value -> !value.isBlank());
   }
 
-  /** The store of {@code --from}. The credentials of the new store are never sent to it. */
+  /**
+   * Returns the configuration of the old store that {@code move --from} names. It sees only the
+   * {@code PRIMACY_FROM_} variables, so the new store's credentials are never sent to it.
+   */
   static CommandConfig oldStore(
       String address,
       @Nullable String user,
@@ -177,7 +181,8 @@ public final class StoreOptions {
 
   private CommandConfig ofUrl(String address, Map<String, String> environment, String prompt) {
     StoreUrl store = parse(address, environment);
-    // 'exec' does not need this, because a node logs all warnings of its store.
+    // Tell the backend if the TLS mode is implied, so that it can warn. readNode omits this,
+    // because a node logs all warnings of its store anyway.
     store = store.with(UnlistedSettings.IMPLIED_TLS.name(), store.withImpliedTls());
     Providers providers = InstalledBackends.providers();
     Console terminal = terminal();
@@ -190,7 +195,10 @@ public final class StoreOptions {
     return CommandConfig.of(store.keys(), providers);
   }
 
-  /* Like psql, this tries without a password first: many databases trust a certificate or the host. */
+  /**
+   * Returns whether the database rejects a login without a password. Like psql, a command tries
+   * that before it prompts, because many databases trust a certificate or the host.
+   */
   static boolean asksForPassword(CommandConfig config) {
     try (StoreListing listing = new StoreListing(config)) {
       listing.ask().join();
@@ -202,7 +210,10 @@ public final class StoreOptions {
     }
   }
 
-  /** Since Java 22, System.console() can be non-null without a terminal. */
+  /**
+   * Returns the console if it is a terminal, or else null. Since Java 22, {@code System.console()}
+   * can be non-null without a terminal.
+   */
   @SuppressWarnings("SystemConsoleNull") // Java 17 has no isTerminal, so it is found by reflection.
   private static @Nullable Console terminal() {
     Console console = System.console();

@@ -78,6 +78,7 @@ record StoreUrl(String provider, Map<String, String> settings) {
     Map<String, String> settings = new TreeMap<>();
     String place = url.group("address").replaceFirst("/$", "");
     if (!place.isEmpty()) {
+      // A list of NAME=HOST:PORT entries names voters. Anything else is an address to connect to.
       String voters = place.contains("=") ? "members" : "connect";
       settings.put(provider.equals("kubernetes") ? "namespace" : voters, place);
     }
@@ -145,24 +146,30 @@ record StoreUrl(String provider, Map<String, String> settings) {
                 .findFirst());
   }
 
-  /** Whether the store is a database, where only the server knows if a user needs a password. */
+  /**
+   * Returns whether the store is a database. Only its server then knows whether a user needs a
+   * password.
+   */
   boolean isDatabase() {
     return provider.equals(POSTGRES) || provider.equals(MYSQL);
   }
 
-  /** Whether a login is needed but no password is known. */
+  /** Returns whether a login is needed but no password is known. */
   boolean lacksPassword() {
     return (isDatabase() || settings.containsKey(USER)) && !settings.containsKey(PASSWORD);
   }
 
-  /** The URL as the store gets it, if it has a TLS mode that the user did not choose. */
+  /**
+   * Returns the URL that the backend receives, if {@link MysqlTlsMode} adds a TLS mode that the
+   * user did not choose.
+   */
   Optional<String> withImpliedTls() {
     return Optional.ofNullable(settings.get("url"))
         .filter(url -> provider.equals(MYSQL) && MysqlTlsMode.isImplied(url))
         .map(MysqlTlsMode::makeExplicit);
   }
 
-  /** The keys and values of a configuration. */
+  /** Returns the settings under their full configuration keys. */
   Map<String, String> keys() {
     Map<String, String> own = new TreeMap<>(settings);
     if (provider.equals(ZOOKEEPER) && own.containsKey(USER) && own.containsKey(PASSWORD)) {

@@ -19,7 +19,7 @@ import java.util.Optional;
 
 /**
  * Explains which node leads an election, which one would take over, and why the others do not.
- * {@link Succession} decides this.
+ * {@link Succession} determines the order; this class puts it into words for the commands.
  */
 record SuccessionPreview(ElectionSnapshot election) {
 
@@ -35,7 +35,7 @@ record SuccessionPreview(ElectionSnapshot election) {
     return election.sessions();
   }
 
-  /** A clock fixed at the moment of the snapshot. */
+  /** Returns a clock fixed at the moment of the snapshot. */
   Clock clock() {
     return Clock.fixed(election.readAt(), ZoneOffset.UTC);
   }
@@ -49,13 +49,13 @@ record SuccessionPreview(ElectionSnapshot election) {
         && view().leader().filter(leader -> leader.node().equals(node)).isPresent();
   }
 
-  /** Whether the leader is known to be alive. */
+  /** Returns whether the leader is known to be alive. */
   boolean hasLivingLeader() {
     return view().leader().filter(leader -> sessions().containsKey(leader.node())).isPresent()
         && succession().leader().leads();
   }
 
-  /** What happened to the recorded leader, if it no longer leads. */
+  /** Describes what happened to the recorded leader, if it no longer leads. */
   Optional<String> loss() {
     String leader = view().leader().map(Holder::node).map(this::withProcess).orElse("");
     return switch (succession().leader()) {
@@ -65,20 +65,23 @@ record SuccessionPreview(ElectionSnapshot election) {
     };
   }
 
-  /** Whether a candidate has an open session that is renewed in time. */
+  /** Returns whether a candidate has an open session that is renewed in time. */
   boolean isAlive(Candidate candidate) {
     return succession().isAlive(candidate);
   }
 
   /**
-   * The candidate that would continue the work if a node stopped. Does not consider a pause of that
-   * node.
+   * Returns the candidate that would continue the work if a node stopped. Does not consider a pause
+   * of that node.
    */
   Optional<Candidate> successorOf(String node) {
     return followersOf(node).stream().filter(next -> !election.failedToStart(next)).findFirst();
   }
 
-  /** The candidates that would try, the best one first. */
+  /**
+   * Returns the candidates that would try to take over from a node, best first. Unlike {@link
+   * #successorOf}, it includes those whose start is expected to fail.
+   */
   List<Candidate> followersOf(String node) {
     return succession().successorsOf(node).stream().filter(this::continuesTheWork).toList();
   }
@@ -87,20 +90,24 @@ record SuccessionPreview(ElectionSnapshot election) {
     return new FailedWork(election);
   }
 
-  /** False for {@code exec --once} in a service's election, because it leaves after its run. */
+  /**
+   * Returns whether a candidate would keep the work running. A node of {@code exec --once} in a
+   * service's election does not, because it leaves after its run.
+   */
   boolean continuesTheWork(Candidate candidate) {
     return election.details().onDemand()
         || !candidate.attributes().containsKey(ElectionDetails.ONCE);
   }
 
   /**
-   * An active pause that prevents this node from taking over, and others from taking over from it.
+   * Returns an active pause that prevents this node from taking over, and others from taking over
+   * from it.
    */
   Optional<Directive> pause(String node) {
     return succession().pause(node);
   }
 
-  /** The node with its process, if that is known: {@code n1 (4711@host-a)}. */
+  /** Formats a node's name with its process, if known, as in {@code n1 (4711@host-a)}. */
   String withProcess(String node) {
     return node
         + Optional.ofNullable(sessions().get(node))
@@ -110,7 +117,7 @@ record SuccessionPreview(ElectionSnapshot election) {
             .orElse("");
   }
 
-  /** Why a candidate does not lead; empty for the leader. */
+  /** Explains why a candidate does not lead. Returns empty for the leader. */
   Optional<String> whyNot(Candidate candidate) {
     String node = candidate.node();
     if (isLedBy(node)) {
@@ -175,14 +182,14 @@ record SuccessionPreview(ElectionSnapshot election) {
             + " --reason maintenance'.");
   }
 
-  /** For an election in which no live candidate may lead. */
+  /** Explains why nobody may lead. Call this only if no live candidate may. */
   String whyNobodyMayLead() {
     return election.livingCandidates().isEmpty()
         ? "no candidate is alive"
         : "every live candidate is drained or ineligible";
   }
 
-  /** The cool-down of a candidate, and how to end it. */
+  /** Describes the cool-down of a candidate, and how to end it. */
   Optional<String> coolDown(Candidate candidate) {
     return election
         .coolDown(candidate)
@@ -197,7 +204,7 @@ record SuccessionPreview(ElectionSnapshot election) {
                     + howToEndCoolDown(candidate));
   }
 
-  /* The remedy for a failure is the same command. */
+  /** Returns no advice after a failure, because {@link FailedWork} suggests the same command. */
   private String howToEndCoolDown(Candidate candidate) {
     return election.failure(candidate).isPresent()
         ? ""
@@ -213,7 +220,11 @@ record SuccessionPreview(ElectionSnapshot election) {
         .isPresent();
   }
 
-  /** Nodes also fall silent when they distrust the store, and a restart makes them forget why. */
+  /**
+   * Returns a warning against restarting the nodes if all have stopped renewing their sessions.
+   * They also stop when they suspect that the store has lost writes, and a restart would erase that
+   * knowledge.
+   */
   Optional<String> silence() {
     return election.needsLeader()
             && succession().leader() == LeaderState.SILENT
@@ -222,7 +233,7 @@ record SuccessionPreview(ElectionSnapshot election) {
         : Optional.empty();
   }
 
-  /** Why the election needs no leader. */
+  /** Explains why the election needs no leader, if it is idle. */
   Optional<String> idle() {
     return election
         .idle()
@@ -244,7 +255,7 @@ record SuccessionPreview(ElectionSnapshot election) {
                 });
   }
 
-  /** The failed health checks of a candidate. */
+  /** Returns the failed health checks of a candidate. */
   static Optional<String> health(Candidate candidate) {
     return Optional.ofNullable(candidate.attributes().get(ElectionService.HEALTH_ATTRIBUTE));
   }
@@ -259,7 +270,7 @@ record SuccessionPreview(ElectionSnapshot election) {
             clock());
   }
 
-  /* The position among the candidates that do not lead, from 0. */
+  /** Returns the node's zero-based position among the candidates that do not lead. */
   private int place(String node) {
     List<String> others =
         view().candidates().stream().map(Candidate::node).filter(name -> !isLedBy(name)).toList();

@@ -21,20 +21,23 @@ import java.util.Optional;
 import java.util.TimeZone;
 import java.util.stream.Collectors;
 
-/** Times, directives and sessions as text. */
+/** Formats times, directives and sessions for the output of commands. */
 public final class Texts {
 
   private static final DateTimeFormatter TIME = DateTimeFormatter.ofPattern("yyyy-MM-dd HH:mm:ss");
   private static final Duration WEEK = Duration.ofDays(7);
 
-  /** Before this, an adaptive lease is about as long as it can be, whatever was observed. */
+  /**
+   * The observation time needed before a lease is recommended. With less, an adaptive lease stays
+   * near its maximum, whatever was observed.
+   */
   private static final Duration ENOUGH_FOR_ADVICE = Duration.ofMinutes(10);
 
   private static final int MAX_NAMES = 30;
 
   private Texts() {}
 
-  /** A length of time in at most two units. */
+  /** Formats a duration in at most two units, such as {@code 3 min 20 s}. */
   public static String length(Duration duration) {
     long seconds = Math.max(0, duration.toSeconds());
     if (seconds < 60) {
@@ -48,7 +51,7 @@ public final class Texts {
         : seconds / 86_400 + " d " + seconds % 86_400 / 3600 + " h";
   }
 
-  /** A time in the time zone of this machine, to the second, with its offset from UTC. */
+  /** Formats a time in the time zone of this machine, to the second, with its offset from UTC. */
   public static String moment(long wallMillis) {
     // Avoid ZoneId, whose first use makes Java search all jars for time zone providers.
     long millis = StoredTime.millis(wallMillis);
@@ -59,20 +62,22 @@ public final class Texts {
         + (offset == 0 ? "UTC" : ZoneOffset.ofTotalSeconds(offset / 1_000).getId());
   }
 
-  /** A sentence, with a leading space, that suggests the closest name or lists the choices. */
+  /**
+   * Returns a sentence, with a leading space, that suggests the closest name or lists the choices.
+   */
   static String closest(String name, Collection<String> known) {
     return Nearest.to(name, known)
         .map(found -> " Closest: " + found + ".")
         .orElse(known.isEmpty() ? "" : " There are: " + some(known) + ".");
   }
 
-  /** The first names of a list that can be long. */
+  /** Joins names with commas, and truncates a long list. */
   static String some(Collection<String> names) {
     return names.stream().limit(MAX_NAMES).collect(Collectors.joining(", "))
         + (names.size() > MAX_NAMES ? " and " + (names.size() - MAX_NAMES) + " more" : "");
   }
 
-  /** The effect of a directive. */
+  /** Describes the effect of a directive. */
   public static String directive(Directive directive, Clock clock) {
     String node = directive.node().orElse("");
     return switch (directive.kind()) {
@@ -88,7 +93,7 @@ public final class Texts {
     };
   }
 
-  /** A directive as a noun, for example "preference for n2". */
+  /** Names a directive with a noun, for example "preference for n2". */
   public static String kind(Directive.Kind kind, Optional<String> node) {
     String noun =
         switch (kind) {
@@ -101,7 +106,7 @@ public final class Texts {
     return noun + node.map(name -> preposition + name).orElse("");
   }
 
-  /** The result of clearing a directive. */
+  /** Describes the result of clearing a directive. */
   static String cleared(Directive.Kind kind, Optional<String> node, boolean wasSet) {
     String subject = node.orElse("the election");
     String verb = wasSet ? " is no longer " : " was not ";
@@ -123,7 +128,7 @@ public final class Texts {
     return left.isNegative() ? ", over" : ", " + length(left) + " left";
   }
 
-  /** The state of the session with this incarnation. */
+  /** Describes the state of the session with this incarnation. */
   public static String session(NodeView node, long incarnation, Clock clock) {
     long age = clock.millis() - node.renewedAt().orElse(0);
     return switch (Liveness.of(node, incarnation, clock.millis())) {
@@ -138,7 +143,7 @@ public final class Texts {
     };
   }
 
-  /** A shard with a problem, for example {@code 17: no owner}. */
+  /** Describes a shard's problem, for example {@code 17: no owner}. */
   static String problem(ShardGroupView.Problem problem) {
     String owner = problem.owner().orElse("?");
     return problem.shard()
@@ -150,7 +155,8 @@ public final class Texts {
   }
 
   /**
-   * The interruptions of renewals, the lease that suits them, and what it changes.
+   * Describes the longest observed delay of a renewal, the lease that would tolerate it, and the
+   * resulting failover time.
    *
    * @param present the leases of the leaders, by node
    */
@@ -201,12 +207,12 @@ public final class Texts {
             .collect(Collectors.joining(", ", " (", ")"));
   }
 
-  /** Whether the renewals were not observed long enough to choose a lease. */
+  /** Returns whether longer observation of the same renewals would lead to a different lease. */
   static boolean isLearning(Interruptions found, ElectionsConfig config) {
     return !whileLearning(found, config).isEmpty();
   }
 
-  /** Why a lease is longer than its interruptions require; empty if it is not. */
+  /** Returns a remark that the lease will shrink with longer observation, or "" if it will not. */
   private static String whileLearning(Interruptions found, ElectionsConfig config) {
     Duration later = new Interruptions(found.longest(), WEEK).lease(config);
     return later.equals(found.lease(config))

@@ -8,17 +8,18 @@ import java.util.TreeSet;
 import java.util.function.Supplier;
 
 /**
- * Detects names that no node has ever used. They are either typos or will be used later. In an
- * empty namespace, every command would report that nobody leads, which could falsely reassure an
- * operator.
+ * Detects names of nodes, elections and namespaces that have never been used. Such a name is either
+ * a typo or will be used later. Without this check, in a mistyped namespace every command would
+ * report that nobody leads, which could falsely reassure an operator.
  *
  * @param views the elections that the command concerns
- * @param contents empty if the store cannot list its records; only called to explain a finding
+ * @param contents supplies the store's listing, or empty if it has none; only called to explain a
+ *     finding
  */
 record UnknownNames(
     String namespace, List<ElectionView> views, Supplier<Optional<StoreContents>> contents) {
 
-  /** Whether a node is a candidate or has led, according to these elections. */
+  /** Returns whether a node is a candidate or the recorded leader in one of these elections. */
   boolean shows(String node) {
     return nodes().contains(node);
   }
@@ -37,7 +38,10 @@ record UnknownNames(
                 + store.map(found -> elsewhere(node, found)).orElse(""));
   }
 
-  /* A command never chooses a namespace with only locks while another has elections. */
+  /**
+   * Points to another namespace that contains the node. A command does not choose a namespace with
+   * only locks by itself while another one has elections.
+   */
   private static String elsewhere(String node, StoreContents store) {
     return store.namespacesWithNodes().stream()
         .filter(other -> store.nodes(other).contains(node))

@@ -7,7 +7,7 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** A URL whose login has been taken out, so that no driver can log it. */
+/** A store URL with its user and password split off, so that no driver can log them. */
 record UrlLogin(String url, Optional<String> user, Optional<String> password) {
 
   /*
@@ -20,7 +20,7 @@ record UrlLogin(String url, Optional<String> user, Optional<String> password) {
               + "(?![\\w.%-]*:(?!\\d+[,/?]).*@)" // What follows a host's colon must be a port.
               + "(?<rest>(?:\\([^()]*\\)|[^?@])*+(?:\\?(?:[^@]*|[\\w.&-]+=.*))?)");
 
-  /** MySQL's form with a login before each host. */
+  /** Matches MySQL's form that repeats the login before each host. */
   private static final Pattern REPEATED = Pattern.compile("//([^@/]+@)[^@/]+,\\1");
 
   static UrlLogin split(String text) {
@@ -61,7 +61,10 @@ record UrlLogin(String url, Optional<String> user, Optional<String> password) {
         .map(found -> asDriverReads(found.group(found.group(1) == null ? 2 : 1)));
   }
 
-  /* MariaDB's driver decodes nothing. The other two also read + as a space, unlike psql. */
+  /**
+   * Decodes a parameter as the URL's usual client would. MariaDB's driver decodes nothing. The JDBC
+   * drivers of PostgreSQL and MySQL also read + as a space, which psql does not.
+   */
   private String asDriverReads(String value) {
     return url.startsWith("jdbc:mariadb:")
         ? value

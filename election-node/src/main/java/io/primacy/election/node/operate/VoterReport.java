@@ -18,7 +18,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
-/** The voters of the embedded stores, for {@code status}, {@code doctor} and {@code stop-check}. */
+/** The state of the stores' voters, for {@code status}, {@code doctor} and {@code stop-check}. */
 record VoterReport(List<VoterGroup> groups) {
 
   static final VoterReport NONE = new VoterReport(List.of());
@@ -28,7 +28,8 @@ record VoterReport(List<VoterGroup> groups) {
       CompletableFuture.delayedExecutor(300, TimeUnit.MILLISECONDS, Runnable::run);
 
   /**
-   * Asks again before it reports a problem, because a command's first connections are slow.
+   * Reads the voters. Retries before it reports a problem, because a command's first connections
+   * are slow.
    *
    * @throws CommandException if the store cannot be asked
    */
@@ -45,9 +46,7 @@ record VoterReport(List<VoterGroup> groups) {
     return new VoterReport(groups);
   }
 
-  /**
-   * Like {@link #read}, but for a command that has more to show: a failure counts as "cannot tell".
-   */
+  /** Like {@link #read}, but reports the voters as unknown instead of failing the command. */
   static VoterReport readIfPossible(OperatorSession operator) {
     try {
       return read(operator);
@@ -61,12 +60,15 @@ record VoterReport(List<VoterGroup> groups) {
     return group.isKnown() && group.unavailable() == 0;
   }
 
-  /** What a line about this group begins with. */
+  /** Returns the label for this group in a command's output. */
   String subject(VoterGroup group) {
     return groups.size() == 1 && group.inUse() ? "voters" : "voters of " + group.store();
   }
 
-  /** Asks a store without a session, also one with servers of its own. */
+  /**
+   * Reads the voters over a new connection, without an {@link OperatorSession}. This also works for
+   * a store that runs on separate servers.
+   */
   static VoterReport probe(ElectionsConfig store) {
     if (store.provider().servers(store.settings()).isEmpty()) {
       return NONE;
@@ -94,7 +96,10 @@ record VoterReport(List<VoterGroup> groups) {
         : error;
   }
 
-  /* If no voter answers at all, the error has said so already. */
+  /**
+   * Describes the unavailable voters. Skips a group in which no voter responds, because the error
+   * already says that.
+   */
   private String losses() {
     return groups.stream()
         .filter(group -> group.inUse() && group.unavailable() > 0)
@@ -105,7 +110,10 @@ record VoterReport(List<VoterGroup> groups) {
         .collect(Collectors.joining());
   }
 
-  /** The node in whose process the voter or node with this name runs; empty if it is no voter. */
+  /**
+   * Resolves the name of a voter, or of its node, to the node's name. Returns empty if no voter
+   * matches.
+   */
   Optional<String> nodeOf(String name) {
     List<VoterStatus> all = groups.stream().flatMap(group -> group.voters().stream()).toList();
     return all.stream()

@@ -44,8 +44,8 @@ public final class WatchCommand implements Callable<Integer> {
   private static final Duration LIST_EVERY = Duration.ofSeconds(5);
 
   /**
-   * The pause between reads, as a multiple of their duration, because reading many elections is
-   * slow.
+   * The delay between polls, as a multiple of the last poll's duration. It limits the load if there
+   * are many elections to read.
    */
   private static final int PAUSE_FACTOR = 3;
 
@@ -118,7 +118,10 @@ public final class WatchCommand implements Callable<Integer> {
     }
   }
 
-  /* The views come from the observers, which deliver them in order. The snapshot adds the rest. */
+  /**
+   * Prints the elections whose state has changed. The views come from the observers, which deliver
+   * changes in order. A fresh snapshot adds only the sessions and the work state.
+   */
   private void judge(Snapshots snapshots, List<ElectionView> views, boolean isChange) {
     ClusterSnapshot snapshot;
     try {
@@ -138,7 +141,8 @@ public final class WatchCommand implements Callable<Integer> {
       if (problem.isPresent()) {
         show(WatchedElection.unknown(view, problem.get()), isChange);
       } else if (isChange
-          || same.isPresent()) { // Otherwise an observer is about to report a change.
+          // A poll skips an outdated view, whose change an observer will report.
+          || same.isPresent()) {
         Succession succession =
             new Succession(view, snapshot.sessions(), snapshot.readAt().toEpochMilli());
         show(WatchedElection.of(succession, same.flatMap(ElectionSnapshot::work)), isChange);
@@ -160,7 +164,7 @@ public final class WatchCommand implements Callable<Integer> {
     if (isChange || before == null || !now.hasStateOf(before)) {
       Clock clock = Clock.fixed(Instant.now().truncatedTo(ChronoUnit.MILLIS), ZoneOffset.UTC);
       options.print(() -> now.line(clock), () -> now.json(clock));
-      // Java ignores SIGPIPE, so 'watch | grep -m 1' would never return.
+      // Java ignores SIGPIPE, so 'watch | grep -m 1' would never return without this check.
       if (options.hasLostOutput()) {
         throw new CommandException(
             ExitCode.CANNOT_WRITE, "The output is closed or its disk is full, so 'watch' ends.");

@@ -16,7 +16,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * One line of {@code watch}.
+ * The state of an election as the command {@code watch} prints it in one line.
  *
  * @param gone the candidates that do not renew their sessions
  * @param problem why it is unknown who leads; then the view is the last one that was read
@@ -42,7 +42,10 @@ record WatchedElection(
         view, LeaderState.NONE, List.of(), Optional.of(problem), Optional.empty());
   }
 
-  /** Ignores the text of a problem, because it changes during an outage. */
+  /**
+   * Returns whether the other line shows the same state. The text of a problem is ignored, because
+   * it changes during an outage.
+   */
   boolean hasStateOf(WatchedElection other) {
     return state == other.state
         && work.equals(other.work)
@@ -50,7 +53,7 @@ record WatchedElection(
         && problem.isPresent() == other.problem.isPresent();
   }
 
-  /** As text that fits into a terminal. */
+  /** Returns the line as text, wrapped to fit a terminal. */
   String line(Clock clock) {
     String begin = Texts.moment(clock.millis()) + "  " + view.election() + ": ";
     return Table.wrapped(

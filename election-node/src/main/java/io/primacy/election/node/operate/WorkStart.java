@@ -13,10 +13,10 @@ import java.util.OptionalLong;
 import picocli.CommandLine.Option;
 
 /**
- * What became of the work of a new leader.
+ * The result of waiting for a new leader's work to start after a handover.
  *
  * @param millis how long the command waited for this result
- * @param reason why it failed, if the node has published that
+ * @param reason why the work failed, if the node has published that
  * @param isProgram whether the node runs a program under {@code exec}
  */
 record WorkStart(
@@ -24,15 +24,15 @@ record WorkStart(
 
   enum Result {
     ACTIVE,
-    /** A single run has already succeeded. */
+    /** The program of {@code exec --once} has already run and succeeded. */
     FINISHED,
-    /** The command stopped waiting. */
+    /** The work is still starting. As a final result, this means that the wait timed out. */
     STARTING,
     /** The leadership ended before the work was seen to be active. */
     FAILED,
     /** The node lost the election while a drill let it work. */
     ENDED,
-    /** The node does not publish it. */
+    /** The node does not publish the state of its work. */
     UNKNOWN
   }
 
@@ -44,7 +44,10 @@ record WorkStart(
     return result == Result.ACTIVE || result == Result.FINISHED;
   }
 
-  /** For JSON, where the answer must not depend on how quickly a successful run ends. */
+  /**
+   * Returns the result for JSON. A finished run counts as active, so that the output does not
+   * depend on how quickly the run ends.
+   */
   String word() {
     return Json.word(hasRun() ? Result.ACTIVE : result);
   }
@@ -79,7 +82,7 @@ record WorkStart(
   }
 
   /**
-   * Judges the first leadership after a token.
+   * Determines the result for the first leadership whose token is above {@code afterToken}.
    *
    * @param target only a leadership of this node counts; empty for any
    */
@@ -95,7 +98,8 @@ record WorkStart(
         elected.flatMap(ElectionView.Transition::node).or(() -> target).orElse("the new leader");
     Result result;
     if (elected.isEmpty()) {
-      result = view.exists() ? Result.STARTING : Result.FAILED; // The read may be stale.
+      // The read may be too old to show the new leadership, so keep waiting if the record exists.
+      result = view.exists() ? Result.STARTING : Result.FAILED;
     } else if (election
         .details()
         .finished()
@@ -133,7 +137,10 @@ record WorkStart(
         view.candidate(node).filter(NodeCommand.EXEC::started).isPresent());
   }
 
-  /** This result after the node has led for a while. A failback is not its failure. */
+  /**
+   * Returns the result after the node has led for a while: {@code ENDED} if it lost the election
+   * other than by failback, and otherwise unchanged.
+   */
   WorkStart after(Duration held, ElectionView before, ElectionView now) {
     boolean lost =
         now.transitions().stream()
@@ -153,12 +160,18 @@ record WorkStart(
     return reason.map(why -> " (" + why + ")").orElse("");
   }
 
-  /* A start that has failed is over only when its remains have stopped. */
+  /*
+   * Stopping work counts as starting, because a failed start is over only when its partly started
+   * work has stopped.
+   */
   private static Result result(WorkState work) {
     return work == WorkState.ACTIVE ? Result.ACTIVE : Result.STARTING;
   }
 
-  /** Waits for the result. The nodes have their own start limits, so this one is a last resort. */
+  /**
+   * The option {@code --start-timeout}, and the wait that it limits. Nodes enforce their own start
+   * limits, so this timeout is a last resort.
+   */
   static final class Waiter {
     private static final int LONGEST = 86_400;
 
@@ -172,7 +185,7 @@ record WorkStart(
                 + " check the work. Default: ${DEFAULT-VALUE}.")
     private int timeout;
 
-    /** For a command whose option has another default. */
+    /** Creates a waiter for a command that declares the option itself, with another default. */
     static Waiter within(int seconds) {
       Waiter waiter = new Waiter();
       waiter.timeout = seconds;
@@ -186,7 +199,7 @@ record WorkStart(
     }
 
     /**
-     * Follows the new leader until its work is active, or has failed.
+     * Polls until the new leader's work is active or has failed.
      *
      * @param before the election before the handover
      * @return empty if the operator does not want to wait
