@@ -11,8 +11,9 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Warns when a node started by {@code run} competes with an application, usually because someone
- * started it with a file meant for operator commands. Used by one thread.
+ * Warns when a node started by {@code primacy run}, which does no work, competes with an
+ * application, usually because someone started it with a file meant for operator commands. Used by
+ * one thread.
  */
 final class ApplicationWarning {
 

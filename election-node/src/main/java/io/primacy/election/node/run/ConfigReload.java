@@ -26,6 +26,8 @@ public final class ConfigReload implements Runnable {
   }
 
   /**
+   * Creates a reload that adjusts each candidacy before publishing it.
+   *
    * @param adjust turns a configured candidacy into the one that the node publishes
    */
   ConfigReload(
@@ -57,7 +59,7 @@ public final class ConfigReload implements Runnable {
     change.candidacies().forEach(this::publish);
   }
 
-  /** Adjusts the present candidacies again, without reading the file. */
+  /** Adjusts and publishes the current candidacies again, without reading the file. */
   synchronized void refresh() {
     current.candidacies().forEach(this::publish);
   }

@@ -61,7 +61,7 @@ final class EventReporter implements NodeExtension {
 
     /*
      * During a handover, the node still leads until its work has stopped or the drain limit
-     * expires.
+     * expires, so the end is reported at whichever comes first. Any other end is reported at once.
      */
     @Override
     public void revoked(Leadership leadership, EndReason reason) throws Exception {
@@ -89,7 +89,10 @@ final class EventReporter implements NodeExtension {
     }
   }
 
-  /** Reports other leaders, and when the candidacy of this node is recorded. One per election. */
+  /**
+   * Reports other leaders, and when the candidacy of this node is recorded. Each election has its
+   * own observer.
+   */
   private final class RecordObserver implements ElectionObserver {
 
     private record Leader(Optional<String> node, Optional<FencingToken> token) {}
@@ -100,7 +103,7 @@ final class EventReporter implements NodeExtension {
 
     @Override
     public void changed(ElectionView view) {
-      // The record may still list an earlier run of this node.
+      // Match the incarnation, because the record may still list an earlier run of this node.
       long incarnation = elections.session().incarnation();
       view.candidates().stream()
           .filter(candidate -> candidate.node().equals(elections.node()))
@@ -122,7 +125,7 @@ final class EventReporter implements NodeExtension {
       Leader leader = new Leader(view.leader().map(ElectionView.Holder::node), view.token());
       boolean changed = !leader.equals(last);
       last = leader;
-      // The contender reports the leaderships of this node.
+      // Skip this node's own leaderships, which EventLoggingContender reports.
       if (changed && !leader.node().equals(Optional.of(elections.node()))) {
         events.accept(
             NodeEvents.leaderSeen(

@@ -5,7 +5,7 @@ import java.lang.System.Logger.Level;
 import java.lang.reflect.Proxy;
 
 /**
- * The signal SIGHUP, which requests a reload of the configuration.
+ * Handles the signal SIGHUP, which requests a reload of the configuration.
  *
  * <p>Java offers only {@code sun.misc.Signal} for this. The compiler warns about that class, so it
  * is called by reflection. On systems without the signal (Windows, {@code -Xrs}) the configuration
@@ -31,6 +31,7 @@ public final class HangupSignal {
                   run(action);
                   return null;
                 }
+                // The remaining methods are those of Object.
                 return method.invoke(action, arguments);
               });
       Object hangup = signal.getConstructor(String.class).newInstance("HUP");

@@ -41,8 +41,8 @@ public final class LeaseStatistics implements NodeExtension {
   /**
    * What was observed in an hour.
    *
-   * @param number of the hour since 1970
-   * @param observed how long the node observed
+   * @param number the hour, counted from 1970
+   * @param observed how much of the hour the node observed
    * @param renewal the slowest confirmed renewal
    * @param gap the longest time since the last confirmed renewal was sent. It includes every
    *     failover inside the store during which a renewal was due
@@ -93,7 +93,7 @@ public final class LeaseStatistics implements NodeExtension {
   }
 
   /**
-   * What the file of a node shows.
+   * The statistics of all hours in a node's file.
    *
    * @param observed the observed time
    * @param renewal the slowest renewal
@@ -103,12 +103,12 @@ public final class LeaseStatistics implements NodeExtension {
   public record Summary(Duration observed, Duration renewal, Duration gap, Duration pause) {
 
     /**
-     * The shortest stable lease, if there is enough data.
+     * Returns the shortest stable lease, if there is enough data.
      *
      * <p>A node renews after each quarter of the lease, so it survives an interruption of three
-     * quarters. The factor 1.5 adds a reserve. A shorter interruption than the time between two
-     * renewals can remain unseen, but never exceeds the gap, so the result is safe. It decreases
-     * further after the node has run with a shorter lease.
+     * quarters. The factor 1.5 adds a reserve. An interruption that falls between two renewals can
+     * go unnoticed, but is never longer than {@code gap}, so the result is safe. The recommendation
+     * decreases further after the node has run with a shorter lease.
      */
     public Optional<Duration> recommendedLease() {
       if (observed.compareTo(REQUIRED) < 0) {
@@ -129,7 +129,7 @@ public final class LeaseStatistics implements NodeExtension {
   private long lastSample;
   private long lastWrite;
   private long lastRenewal;
-  private boolean renewed; // Whether lastRenewal is known.
+  private boolean renewed;
 
   /** Creates the extension without opening the file. */
   public LeaseStatistics(Path file) {
@@ -219,7 +219,7 @@ public final class LeaseStatistics implements NodeExtension {
       String text = new String(ShortFile.read(file, MAX_BYTES), StandardCharsets.UTF_8);
       return text.lines().map(Hour::parse).toList();
     } catch (NoSuchFileException e) {
-      return List.of(); // The first start.
+      return List.of(); // There is no file before the first start.
     }
   }
 

@@ -12,19 +12,21 @@ import java.util.TreeMap;
 
 /**
  * The command that started a node. The node publishes it as a candidate attribute, because nothing
- * else distinguishes a node that does no work from one that does.
+ * else distinguishes a node of {@code run}, which does no work, from one that works.
  */
 public enum NodeCommand {
   RUN,
   EXEC;
 
-  /** The attribute of a candidate. */
+  /** The key of the candidate attribute that holds the command. */
   public static final String ATTRIBUTE = "primacy.command";
 
-  /** An application that lists its work publishes this attribute, also if it has no name. */
+  /** An application that lists its work publishes this attribute, even if it has no name. */
   private static final String WORK = "primacy.work";
 
-  /** A candidacy has 16 attributes at most, and the node can add two others later. */
+  /**
+   * Leaves room, within a candidacy's limit of 16, for two attributes that the node may add later.
+   */
   private static final int MAX_ATTRIBUTES = 14;
 
   /** Adds this command to a candidacy, if there is room for it. */
@@ -48,7 +50,9 @@ public enum NodeCommand {
     return attributes.size() > MAX_ATTRIBUTES ? candidacy : candidacy.withAttributes(attributes);
   }
 
-  /** Whether this command started a candidate. Always false for nodes of earlier releases. */
+  /**
+   * Returns whether this command started a candidate. Always false for nodes of earlier releases.
+   */
   public boolean started(Candidate candidate) {
     return word().equals(candidate.attributes().get(ATTRIBUTE));
   }

@@ -11,9 +11,12 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Closes the node of this process once: because its work is finished, or because it has to stop.
- * Only a finished node stays for a session that it cannot close. It does so before the JVM begins
- * to shut down, after which signals would have no effect. Thread-safe.
+ * Closes the node of this process exactly once, either because its work has finished or because the
+ * process must stop. Thread-safe.
+ *
+ * <p>If the work has finished but the store is unavailable, the process <em>stays</em>: it keeps
+ * running for a while, and retries closing its session. This happens before the JVM begins to shut
+ * down, so that a signal can still end the wait.
  */
 final class NodeEnding {
 
@@ -24,7 +27,7 @@ final class NodeEnding {
   private boolean hasBegun; // Guarded by this.
   private volatile boolean mustStop;
 
-  /** Completes when the process may exit, with whether it stays for its session. */
+  /** Completes when a stop need not wait any longer. The value is whether the process stays. */
   private final CompletableFuture<Boolean> mayExit = new CompletableFuture<>();
 
   NodeEnding(ElectionService service, EventSink events) {
@@ -42,14 +45,14 @@ final class NodeEnding {
               closePatiently();
             } finally {
               mayExit.complete(false);
-              // The shutdown hook replaces this code, unless the node has failed.
+              // The shutdown hook replaces this exit code, unless the node has failed.
               System.exit(ExitCode.SOFTWARE);
             }
           }
         });
   }
 
-  /** Closes the node, or cuts its stay short. Returns whether it has stayed. */
+  /** Closes the node, or cuts a stay short. Returns whether the process has stayed. */
   boolean stop() {
     mustStop = true;
     if (begin()) {
@@ -64,7 +67,10 @@ final class NodeEnding {
     return mayExit.join();
   }
 
-  /** The work can finish at once, but a service must not be closed while it starts. */
+  /**
+   * Runs the start-up, and delays any closing until it returns. The work can finish immediately,
+   * but the service must not be closed while it starts.
+   */
   synchronized void holdOffDuring(Runnable start) {
     start.run();
   }

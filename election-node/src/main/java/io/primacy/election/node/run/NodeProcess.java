@@ -119,7 +119,7 @@ public final class NodeProcess {
     }
   }
 
-  /** Everything that a running node consists of. */
+  /** Returns a builder with all the parts of a running node. */
   static ElectionService.Builder describe(
       NodeConfig config, Elections elections, EventSink events) {
     NodeMetrics metrics = new NodeMetrics();

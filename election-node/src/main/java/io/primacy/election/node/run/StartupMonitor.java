@@ -20,8 +20,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 /**
- * Reports why a node cannot become a candidate, if that takes longer than two calls to the store.
- * Reports each reason once.
+ * Reports why a node cannot become a candidate, if that takes longer than two call timeouts.
+ * Reports each reason once. It runs on the main thread for the node's whole life, so it also covers
+ * a lost session and runs the {@link ApplicationWarning}.
  */
 final class StartupMonitor {
 
@@ -81,7 +82,10 @@ final class StartupMonitor {
     }
   }
 
-  /* A hint for when two node names are the same number in HOCON, such as 1.1 and 1.10. */
+  /**
+   * Returns a hint if the node's name is an unquoted number, or else "". HOCON reads 1.1 and 1.10
+   * as the same number, so two such nodes would share a name.
+   */
   private String sameNumber() {
     return config
         .snapshot()
@@ -118,14 +122,17 @@ final class StartupMonitor {
       reportedState = session.state();
       String detail = session.detail().replaceFirst("\\.$", "");
       String why = whyNoSession().orElse("It is " + detail + ".");
-      // The session may have opened while the store was asked.
+      // The session may have opened while the store was being probed.
       if (node.session().state() == SessionView.State.OPENING && reasons.add(withoutNumbers(why))) {
         events.accept(NodeEvents.waiting(why));
       }
     }
   }
 
-  /* A new connection would accept a server that the node refuses because of what it has seen. */
+  /**
+   * Probes the store for the reason. Tries the node's own connection first, because it may refuse a
+   * server based on what it saw earlier, whereas a new connection would accept that server.
+   */
   private Optional<String> whyNoSession() throws InterruptedException {
     if (hadSession && config.elections().moveFrom().isEmpty()) {
       ElectionBackend own = Internals.administration(node.elections()).rawBackends().store();

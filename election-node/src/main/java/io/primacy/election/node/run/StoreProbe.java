@@ -38,7 +38,8 @@ public final class StoreProbe {
       return ofOld;
     }
     try (ElectionBackend backend = open(config)) {
-      // As nodes and commands do, because a server that is too old may fail only then.
+      // Start a watch as nodes and commands do, because a server that is too old may fail only
+      // then.
       backend.watch(new RecordKey(RecordKinds.SESSIONS, config.node()), version -> {});
       Optional<String> problem = whyUnavailable(backend, config);
       for (int i = 0; i < elections.size() && problem.isEmpty(); i++) {
@@ -95,12 +96,12 @@ public final class StoreProbe {
     return tryToWrite(backends.store(), records, limit(config)).or(() -> inOld);
   }
 
-  /** Asks a store for its voters. Empty if it does not report them. */
+  /** Asks a store for its voters. Returns an empty list if it does not report them. */
   public static List<VoterStatus> voters(ElectionBackend backend, ElectionsConfig config)
       throws InterruptedException {
     try {
       List<VoterStatus> found = await(backend.voters(), limit(config));
-      // The first connections of a process are slow, especially with TLS.
+      // Retry once, because the first connections of a process are slow, especially with TLS.
       return found.stream().anyMatch(voter -> voter.state() == State.UNREACHABLE)
           ? await(backend.voters(), limit(config))
           : found;
@@ -113,7 +114,9 @@ public final class StoreProbe {
     Optional<T> of(ElectionsConfig store) throws InterruptedException;
   }
 
-  /* A process with move-from needs the old store, too. */
+  /**
+   * Probes the old store if {@code move-from} is set, because the process then needs both stores.
+   */
   private static <T> Optional<T> inOldStore(ElectionsConfig config, Probe<T> probe)
       throws InterruptedException {
     return config.moveFrom().isPresent() ? probe.of(config.moveFrom().get()) : Optional.empty();
@@ -169,9 +172,7 @@ public final class StoreProbe {
     }
   }
 
-  /*
-   * A backend should finish each call within the call timeout. This limit covers one that does not.
-   */
+  /** Returns a timeout that only guards against a backend that overruns its own call timeout. */
   private static Duration limit(ElectionsConfig config) {
     return config.timing().callTimeout().multipliedBy(2);
   }

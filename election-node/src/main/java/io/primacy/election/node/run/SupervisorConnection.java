@@ -34,7 +34,7 @@ public final class SupervisorConnection {
   /** The prefix of the message with the run id. */
   public static final String RUN = "run ";
 
-  /** The prefix of the message with the name of the node, which may have taken a free one. */
+  /** The prefix of the message with the node's name, which the node may have chosen at start-up. */
   public static final String NODE = "node ";
 
   /** The heartbeat message. */
@@ -46,7 +46,10 @@ public final class SupervisorConnection {
   /** The message that somebody asked this process to end, so it must not be restarted. */
   public static final String ASKED_TO_END = "asked-to-end";
 
-  /** The message that this process has stayed for its session, so the supervisor need not. */
+  /**
+   * The message that this process has already kept trying to close its session, so the supervisor
+   * need not try; see {@link NodeEnding}.
+   */
   public static final String STAYED = "stayed";
 
   /**
@@ -117,7 +120,7 @@ public final class SupervisorConnection {
    * Asks the supervisor to kill a program when the lease is almost over. The program must not do
    * anything before this method has returned true.
    *
-   * @return whether the supervisor has confirmed within the limit
+   * @return whether the supervisor has confirmed within the timeout
    */
   public boolean guard(String node, long pid, Duration limit) throws InterruptedException {
     long end = System.nanoTime() + limit.toNanos();
@@ -156,7 +159,10 @@ public final class SupervisorConnection {
     }
   }
 
-  /* The clocks are read first, so the reported end is never later than the real one. */
+  /**
+   * Builds the lease messages. The clocks are read before the remaining time, so the reported end
+   * is never later than the real one.
+   */
   private String lease() {
     OptionalLong uptime = Environment.system().time().uptimeNanos();
     long nanos = System.nanoTime();
@@ -192,7 +198,7 @@ public final class SupervisorConnection {
     }
   }
 
-  /* The end of the connection shows that the supervisor is dead. */
+  /** Reads replies until the connection closes, which means that the supervisor is dead. */
   private void awaitEnd(Runnable orphaned) {
     try {
       ByteBuffer next = ByteBuffer.allocate(1);

@@ -114,7 +114,7 @@ public final class WitnessProcess {
     }
   }
 
-  /* Like a node, a witness logs these at startup and once a day. */
+  /** Logs the store's new warnings. Like a node, a witness does so at start-up and once a day. */
   private void logStoreWarnings() {
     warningsAskedAt = System.nanoTime();
     backend
@@ -138,7 +138,10 @@ public final class WitnessProcess {
         .thenApply(all -> List.of(new VoterGroup(config.provider().name(), true, all)));
   }
 
-  /* The other voters can answer its reads even if this one has left them. */
+  /**
+   * Returns why the local voter is not ready. A successful read does not rule that out, because the
+   * other voters can serve it even if this voter has left the group.
+   */
   private Optional<String> whyNotReady() {
     return voters.latest().stream()
         .flatMap(group -> group.voters().stream())
