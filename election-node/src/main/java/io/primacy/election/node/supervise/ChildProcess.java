@@ -21,7 +21,10 @@ final class ChildProcess implements AutoCloseable {
     Process start(Path lifeline);
   }
 
-  /* A search for child processes takes milliseconds, because it reads all processes of the machine. */
+  /**
+   * How often to look for the node's children. Each scan reads all processes of the machine, which
+   * takes milliseconds.
+   */
   private static final Duration CHECK_INTERVAL = Duration.ofSeconds(1);
 
   private final Process process;
@@ -56,7 +59,7 @@ final class ChildProcess implements AutoCloseable {
     return process.pid();
   }
 
-  /** The time since the last heartbeat if it exceeds the limit, otherwise zero. */
+  /** Returns the time since the last heartbeat if it exceeds the limit, otherwise zero. */
   Duration silentTooLong() {
     return monitor.silentTooLong(System.nanoTime());
   }
@@ -89,7 +92,7 @@ final class ChildProcess implements AutoCloseable {
 
   private void scanChildren() {
     if (process.isAlive()) {
-      // Keeps the known ones: a process that has just died no longer has children.
+      // Keep the known children, because the scan finds none if the process has just died.
       Stream<ProcessHandle> before = children.stream().filter(ProcessHandle::isAlive);
       children = Stream.concat(before, process.children()).distinct().toList();
     }
@@ -110,7 +113,7 @@ final class ChildProcess implements AutoCloseable {
    * Waits for the process to exit. This is proof of death: the operating system reports the exit
    * status only when no thread of the process is left.
    *
-   * @return whether the process ended within the limit
+   * @return whether the process ended within the timeout
    */
   boolean awaitEnd(Duration limit) throws InterruptedException {
     return process.waitFor(limit.toNanos(), TimeUnit.NANOSECONDS);
@@ -120,17 +123,19 @@ final class ChildProcess implements AutoCloseable {
     return process.exitValue();
   }
 
-  /** The run id whose session may still be open. Call this when the process is dead. */
+  /** Returns the run id whose session may still be open. Call this when the process is dead. */
   Optional<String> awaitRunId() throws InterruptedException {
     return server.awaitRunId();
   }
 
-  /** The name under which the node last ran a program. Call this after {@link #awaitRunId}. */
+  /**
+   * Returns the name under which the node last ran a program. Call this after {@link #awaitRunId}.
+   */
   Optional<String> node() {
     return server.node();
   }
 
-  /** Whether somebody asked the process to end. Call this after {@link #awaitRunId}. */
+  /** Returns whether somebody asked the process to end. Call this after {@link #awaitRunId}. */
   boolean wasAskedToEnd() {
     return server.wasAskedToEnd();
   }

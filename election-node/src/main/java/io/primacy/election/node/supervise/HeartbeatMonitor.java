@@ -7,7 +7,7 @@ import java.time.Duration;
  * Decides from the last heartbeat whether a process hangs. All times come from the same monotonic
  * clock. Thread-safe.
  *
- * <p>If the supervisor itself was paused, the process gets the full limit again.
+ * <p>If the supervisor itself was paused, the process gets the full timeout again.
  */
 final class HeartbeatMonitor {
 
@@ -33,20 +33,21 @@ final class HeartbeatMonitor {
     this.limit = startNanos;
   }
 
-  /** The process sent a heartbeat. */
+  /** Records a heartbeat. */
   synchronized void beat(long now) {
     since = now;
     limit = stallNanos;
   }
 
-  /** The process reported that its elections are closed. */
+  /** Records that the process has closed its elections, and must exit soon. */
   synchronized void closed(long now) {
     since = now;
     limit = EXIT_TIMEOUT.toNanos();
   }
 
-  /** The time since the last heartbeat if it exceeds the limit, otherwise zero. */
+  /** Returns the time since the last heartbeat if it exceeds the timeout, otherwise zero. */
   synchronized Duration silentTooLong(long now) {
+    // A long gap between two checks means that the supervisor itself was paused.
     if (now - lookedAt > longestGap) {
       since = now;
     }

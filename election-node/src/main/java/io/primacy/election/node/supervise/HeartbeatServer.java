@@ -55,8 +55,8 @@ final class HeartbeatServer implements AutoCloseable {
   }
 
   /**
-   * Waits for the connection of one process and passes its messages to the monitor, and those about
-   * a program to the guard.
+   * Starts a server for one process. A background thread passes its heartbeats to the monitor, and
+   * its messages about a program to the guard.
    */
   static HeartbeatServer begin(HeartbeatMonitor monitor, Optional<ProgramGuard> guard) {
     Path socket = Path.of("");
@@ -80,15 +80,15 @@ final class HeartbeatServer implements AutoCloseable {
     }
   }
 
-  /** The socket to which the process connects. */
+  /** Returns the socket to which the process connects. */
   Path socket() {
     return socket;
   }
 
   /**
-   * The run id that the process sent. Call this only when the process is dead: it waits until all
-   * messages are read. Empty if the process opened no elections, and so no session, or if it has
-   * stayed to close the session itself.
+   * Returns the run id that the process sent. Call this only when the process is dead: it waits
+   * until all messages are read. Returns empty if there is no session for the supervisor to close:
+   * the process opened no elections, or has already kept trying to close the session itself.
    */
   Optional<String> awaitRunId() throws InterruptedException {
     // Unblock the listener in case the process never connected. A real connection is accepted
@@ -96,19 +96,21 @@ final class HeartbeatServer implements AutoCloseable {
     try (SocketChannel wakeUp = SocketChannel.open(UnixDomainSocketAddress.of(socket))) {
       wakeUp.shutdownOutput();
     } catch (IOException e) {
-      // The process had connected, and its death closed the connection.
+      // The socket is gone, so the process had connected, and its death unblocks the listener.
     }
     listener.join(FINAL_READ_TIMEOUT.toMillis());
     close();
     return run;
   }
 
-  /** The name under which the node last ran a program. Call this after {@link #awaitRunId}. */
+  /**
+   * Returns the name under which the node last ran a program. Call this after {@link #awaitRunId}.
+   */
   Optional<String> node() {
     return node;
   }
 
-  /** Whether somebody asked the process to end. Call this after {@link #awaitRunId}. */
+  /** Returns whether somebody asked the process to end. Call this after {@link #awaitRunId}. */
   boolean wasAskedToEnd() {
     return askedToEnd;
   }

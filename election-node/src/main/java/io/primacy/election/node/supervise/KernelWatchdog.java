@@ -13,9 +13,9 @@ import java.util.Optional;
 
 /**
  * The watchdog of the Linux kernel. While its device is armed, the kernel resets the machine unless
- * this process writes to the device regularly. If the driver supports this, the device stays armed
- * when it is closed without writing the letter V, for example because this process was killed. With
- * {@code nowayout}, it always stays armed. Other drivers disarm it at each close.
+ * this process writes to the device regularly. If the driver supports "magic close", the device
+ * stays armed when it is closed without writing the letter V, for example because this process was
+ * killed. With {@code nowayout}, it always stays armed. Other drivers disarm it at each close.
  *
  * <p>Source: Documentation/watchdog/watchdog-api.rst of Linux. Used by the supervising thread only.
  */

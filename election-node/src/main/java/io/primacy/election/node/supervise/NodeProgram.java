@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * Starts the node with the program of this process, and with the same standard input, output and
+ * Starts the node in a new JVM, with this process's class path and its standard input, output and
  * error. The node gets the JVM options of this process without those in {@code
  * PRIMACY_SUPERVISOR_OPTS}, which only keep the supervisor small, and in addition those in {@code
  * PRIMACY_OPTS}.
@@ -45,7 +45,7 @@ final class NodeProgram implements ChildProcess.Program {
     List<String> command = new ArrayList<>();
     command.add(java());
     command.addAll(ManagementFactory.getRuntimeMXBean().getInputArguments());
-    // Only once each, because the launcher may have set the same option for both processes.
+    // Remove each option only once, because the launcher may have set it for both processes.
     words("PRIMACY_SUPERVISOR_OPTS").forEach(command::remove);
     command.addAll(words("PRIMACY_OPTS"));
     command.add("-D" + SupervisorConnection.PROPERTY + "=" + lifeline);
@@ -54,7 +54,10 @@ final class NodeProgram implements ChildProcess.Program {
     return command;
   }
 
-  /* An update can remove the folder of this Java. The new one is where the launcher would look. */
+  /**
+   * Returns the Java executable. An update may have removed the running JVM's directory, so this
+   * falls back to JAVA_HOME and then the PATH, as the launcher script does.
+   */
   private static String java() {
     return Stream.of(System.getProperty("java.home"), System.getenv().getOrDefault("JAVA_HOME", ""))
         .filter(home -> !home.isEmpty())

@@ -15,11 +15,13 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Kills the program of a node when the lease is almost over, even if the node hangs, and when the
- * node has ended. The node reports the end of its lease regularly.
+ * Runs in the supervisor, and kills the program that a node runs under {@code exec} if the node has
+ * exited or its lease is about to expire. This works even if the node hangs. The node reports the
+ * end of its lease regularly.
  *
  * <p>If this process was suspended, it may not have read the last report yet. It therefore kills
- * the program only when it has seen it overdue for a quarter of {@code kill-before}.
+ * the program only after it has been overdue for a quarter of {@code kill-before}, the configured
+ * margin before the end of the lease.
  *
  * <p>Thread-safe.
  */
@@ -60,14 +62,14 @@ final class ProgramGuard implements AutoCloseable {
     this.events = events;
   }
 
-  /** Begins to watch. */
+  /** Creates a guard and starts its thread. */
   static ProgramGuard start(NodeConfig node, ProcessGroup group, EventSink events) {
     ProgramGuard guard = new ProgramGuard(node, group, events);
     NodeThreads.start("program-guard", guard::watch);
     return guard;
   }
 
-  /** Reacts to a message of the node. Returns the answer, if there is one. */
+  /** Handles a message from the node, and returns the reply if there is one. */
   synchronized Optional<String> handleMessage(String message) {
     Matcher uptime = LEASE_BY_UPTIME.matcher(message);
     if (uptime.matches()) {
@@ -97,8 +99,9 @@ final class ProgramGuard implements AutoCloseable {
   }
 
   /**
-   * The time until the program must be killed. The monotonic clock can stand still while the
-   * machine is suspended, so a second clock counts, too: the uptime, or else the wall clock.
+   * Returns the nanoseconds until the program must be killed. The monotonic clock can stand still
+   * while the machine is suspended, so a second clock counts, too: the uptime, or else the wall
+   * clock.
    */
   private long left() {
     long monotonic = leaseEnd - System.nanoTime();
@@ -142,7 +145,7 @@ final class ProgramGuard implements AutoCloseable {
     }
   }
 
-  /** Begins to end the program of a dead node. */
+  /** Kills the program of a dead node, without waiting for it to exit. */
   void kill() {
     boolean skipsStopCommand = hasStopCommand && group.isRunning();
     group.kill();

@@ -6,9 +6,9 @@ import java.util.ArrayDeque;
 import java.util.Optional;
 
 /**
- * Decides when a dead process is restarted: after pauses that double, and at most a configured
- * number of times within a period. Used by the supervising thread only. All times are of the same
- * monotonic clock.
+ * Decides when a dead process is restarted: with exponential backoff, and at most a configured
+ * number of times within a period. Used by the supervising thread only. All times are in
+ * nanoseconds on the same monotonic clock.
  */
 final class RestartPlan {
 
@@ -21,7 +21,7 @@ final class RestartPlan {
     this.pause = limits.firstPause();
   }
 
-  /** Returns the pause before the next start, or empty if the process died too often. */
+  /** Returns the delay before the next start, or empty if the process died too often. */
   Optional<Duration> next(long started, long died) {
     long window = limits.within().toNanos();
     while (!restarts.isEmpty() && died - restarts.peek() >= window) {
@@ -31,6 +31,7 @@ final class RestartPlan {
       return Optional.empty();
     }
     restarts.add(died);
+    // A process that ran for the whole period resets the backoff.
     if (died - started >= window) {
       pause = limits.firstPause();
     }

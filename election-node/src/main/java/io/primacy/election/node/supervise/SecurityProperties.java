@@ -15,12 +15,12 @@ import java.util.stream.Stream;
 
 /**
  * Gives the supervisor the node's system properties for JAAS, Kerberos and TLS, without which it
- * could not close the node's session. The launcher does not pass them, because any user can read a
- * command line, and they may come from an argument file that keeps a password off it.
+ * could not close the node's session. The launcher does not put them on the supervisor's command
+ * line, which any user can read, because they may include a password from an argument file.
  */
 public final class SecurityProperties {
 
-  /** Without the switches for debugging, which print keys. */
+  /** Matches the properties to inherit. Debug switches are excluded, because they print keys. */
   private static final Pattern LOGIN =
       Pattern.compile(
           "(?!.*debug$)(javax?\\.security\\.(auth|krb5)|sun\\.security\\.(krb5|jgss)"
@@ -34,13 +34,18 @@ public final class SecurityProperties {
 
   private SecurityProperties() {}
 
-  /** Call this before anything uses TLS or JAAS, which read their properties only once. */
+  /**
+   * Copies the properties. Call this before anything uses TLS or JAAS, which read their properties
+   * only once.
+   */
   public static void inheritFromNode() {
     inherited(NodeProgram.words("PRIMACY_OPTS"), NodeProgram.words("PRIMACY_SUPERVISOR_OPTS"))
         .forEach(System::setProperty);
   }
 
-  /** The node's login, except for what the supervisor's own options replace. */
+  /**
+   * Returns the node's security properties, except those that the supervisor's options override.
+   */
   static Map<String, String> inherited(List<String> nodeOptions, List<String> ownOptions) {
     Set<String> own = login(ownOptions).keySet();
     Map<String, String> login = login(nodeOptions);
@@ -48,7 +53,10 @@ public final class SecurityProperties {
     return login;
   }
 
-  /* The password, type or section of the node's file would not fit a file of the supervisor's own. */
+  /**
+   * Returns the property that names the file to which a password, type or JAAS section belongs. If
+   * the supervisor has its own file, the node's values would not fit it.
+   */
   private static String fileProperty(String name) {
     return name.equals("zookeeper.sasl.clientconfig")
         ? "java.security.auth.login.config"
@@ -69,7 +77,7 @@ public final class SecurityProperties {
   private static Stream<String> expand(String option) {
     Matcher file = FILE_OPTION.matcher(option);
     try {
-      // Reading a pipe would leave nothing for the node.
+      // Expand only regular files, because reading a pipe would leave nothing for the node.
       if (!file.matches() || !Files.isRegularFile(Path.of(file.group(1)))) {
         return Stream.of(option);
       }
@@ -84,7 +92,7 @@ public final class SecurityProperties {
                       .matcher(word.group())
                       .replaceAll(part -> Matcher.quoteReplacement(unquote(part.group()))));
     } catch (IOException | InvalidPathException e) {
-      return Stream.empty(); // The node's JVM refuses to start, and names the file.
+      return Stream.empty(); // The node's JVM will report the unreadable file.
     }
   }
 

@@ -17,8 +17,9 @@ import java.util.function.Function;
 /**
  * Closes the sessions of dead processes. The connection to the store is opened in advance, so that
  * closing takes one read and one write. If the session cannot be read, the connection is replaced,
- * at most once per lease: after the store was wiped or replaced, an old connection rejects its
- * answers. Used only by the thread that supervises, except for the callbacks of the store.
+ * at most once per lease: after the store was wiped or replaced, an old connection rejects the
+ * store's responses. Used only by the thread that supervises, except for the callbacks of the
+ * store.
  */
 final class SessionCloser implements AutoCloseable {
 
@@ -51,7 +52,10 @@ final class SessionCloser implements AutoCloseable {
     this.keepWarm = clientConfig.timing().lease();
   }
 
-  /** A supervisor's heap is too small for all records of a large store. */
+  /**
+   * Opens a connection that never inspects the store for a recovery. An inspection loads all
+   * records, and those of a large store would not fit into the supervisor's heap.
+   */
   static Elections connect(ElectionsConfig clientConfig) {
     Elections opened = Elections.open(clientConfig);
     Internals.recovery(opened).skipInspections();
@@ -115,7 +119,7 @@ final class SessionCloser implements AutoCloseable {
             .toCompletableFuture();
   }
 
-  /** Waits until the last session is closed, at most for the given limit. */
+  /** Waits until the last session is closed, or the timeout expires. */
   void await(Duration limit) throws InterruptedException {
     try {
       lastClose.get(limit.toNanos(), TimeUnit.NANOSECONDS);

@@ -158,7 +158,7 @@ public final class Supervisor {
     try {
       return runWithRestarts();
     } finally {
-      // Waits for the last session to be closed. This wait has a limit.
+      // Give the close of the last session a limited time to complete.
       sessionCloser.await(node.elections().timing().callTimeout().multipliedBy(2));
       kernel.flatMap(KernelWatchdog::disarm).ifPresent(this::deviceFails);
       sessionCloser.close();
@@ -186,13 +186,14 @@ public final class Supervisor {
     }
   }
 
-  /* Returns the exit code. */
+  /** Starts the node, supervises it until it exits, and returns its exit code. */
   private int runNode() throws InterruptedException {
     ChildProcess child;
     try {
       child = ChildProcess.start(program, config, guard);
     } catch (RuntimeException | Error e) {
-      // A lack of memory, processes or disk space may be temporary.
+      // Treat this like a crash, because a lack of memory, processes or disk space may be
+      // temporary.
       LOG.log(Level.ERROR, "The node cannot be started", e);
       return ExitCode.SOFTWARE;
     }
@@ -221,9 +222,9 @@ public final class Supervisor {
     }
   }
 
-  /*
-   * Deliberately does not reset the watchdog timer: if the kernel cannot kill the process, it
-   * should reset the machine.
+  /**
+   * Waits for a killed process to exit. Deliberately does not reset the kernel's watchdog: if the
+   * kernel cannot kill the process, it should reset the machine.
    */
   private void awaitGone(ChildProcess child) throws InterruptedException {
     if (!child.awaitEnd(config.stallLimit())) {
@@ -250,9 +251,9 @@ public final class Supervisor {
     return code;
   }
 
-  /*
-   * A node that shuts down cleanly has decided which child processes survive it. A crashed node has
-   * not.
+  /**
+   * Kills the child processes of a crashed node. After a clean shutdown they are left alone,
+   * because the node has decided which of them survive it.
    */
   private void endOrphans(ChildProcess child) {
     List<Long> ended = child.killOrphans().stream().map(ProcessHandle::pid).toList();
@@ -261,7 +262,10 @@ public final class Supervisor {
     }
   }
 
-  /* Waits out the restart delay. No node is running, so this keeps resetting the watchdog timer. */
+  /**
+   * Waits out the restart delay, and returns true if asked to stop meanwhile. Keeps resetting the
+   * kernel's watchdog, which is safe because no node is running.
+   */
   private boolean awaitStop(Duration pause) throws InterruptedException {
     long end = System.nanoTime() + pause.toNanos();
     while (true) {
@@ -277,9 +281,9 @@ public final class Supervisor {
     }
   }
 
-  /*
-   * A temporary lack of memory, threads or file handles must not stop the supervisor, because the
-   * node would stop with it.
+  /**
+   * Runs a task and logs any failure. A temporary lack of memory, threads or file handles must not
+   * stop the supervisor, because the node would stop with it.
    */
   private void attempt(Runnable task) {
     try {

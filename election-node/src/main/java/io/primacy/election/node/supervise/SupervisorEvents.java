@@ -63,7 +63,7 @@ final class SupervisorEvents {
         .with("orphans", List.copyOf(orphans));
   }
 
-  /** The session of a dead process was closed, or did not need it. */
+  /** The session of a dead process was closed, or needed no closing. */
   static NodeEvent sessionClosed(long pid, ReapOutcome outcome, long millis) {
     String what =
         switch (outcome) {
