@@ -27,8 +27,8 @@ public record Answer(int status, JsonNode body, Duration retryAfter, String date
           + " patch]}";
 
   /*
-   * Generous, because the cause, such as a missing Role, can be at the end of the server's
-   * message.
+   * The limit is generous, because the cause, such as a missing Role, can be at the end of the
+   * server's message.
    */
   private static final int LONGEST_TEXT = 600;
 
@@ -62,7 +62,7 @@ public record Answer(int status, JsonNode body, Duration retryAfter, String date
     return new Answer(status, json == null ? MissingNode.getInstance() : json, pause, dateHeader);
   }
 
-  /** The server's time, in whole seconds. */
+  /** Returns the server's time from the Date header, in whole seconds. */
   public Optional<Instant> date() {
     try {
       return Optional.of(DateTimeFormatter.RFC_1123_DATE_TIME.parse(dateHeader, Instant::from));
@@ -72,7 +72,7 @@ public record Answer(int status, JsonNode body, Duration retryAfter, String date
   }
 
   /**
-   * What the answer means.
+   * Classifies this response.
    *
    * @param isCreation whether the request creates the object. If so, a missing namespace is
    *     reported as not found, and a quota problem can be reported as a conflict
@@ -93,7 +93,7 @@ public record Answer(int status, JsonNode body, Duration retryAfter, String date
     };
   }
 
-  /** Explains a response that the caller cannot use. */
+  /** Returns an exception that explains this unusable response, and suggests a remedy. */
   public BackendException failure(Access access) {
     return failure(access, "Primacy's Lease objects", RULE);
   }
@@ -127,7 +127,7 @@ public record Answer(int status, JsonNode body, Duration retryAfter, String date
         : new BackendException(message);
   }
 
-  /** Whether this response says that the namespace does not exist. */
+  /** Returns whether this response says that the namespace does not exist. */
   public boolean isMissingNamespace() {
     return status == 404 && body.path("details").path("kind").asText().equals("namespaces");
   }

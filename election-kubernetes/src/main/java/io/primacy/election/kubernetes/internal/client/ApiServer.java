@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * Sends requests to the API server. Each one is sent at most once, and not after its deadline.
  *
  * <p>The state is confined to the event loop, where all futures complete. Requests are prepared on
- * other threads, because that can be slow.
+ * other threads, because getting the credentials can block.
  */
 public final class ApiServer {
 
@@ -44,7 +44,7 @@ public final class ApiServer {
   private final ArrayDeque<Exchange> waiting = new ArrayDeque<>();
   private final Set<Sent> underWay = ConcurrentHashMap.newKeySet();
   private final List<Registration> reservedThreads;
-  private int open; // The number of requests in flight.
+  private int open; // How many of the MAX_CONNECTIONS slots are taken.
   private long notBefore; // The server has asked us to back off until then.
   private volatile boolean closed;
 
@@ -99,7 +99,7 @@ public final class ApiServer {
     return link.access();
   }
 
-  /** What to check if a request takes too long. */
+  /** Returns what an operator should check, for the message of a request that has timed out. */
   public String delay() {
     return access().credentials().delay().orElse("check " + access().routes().get(0) + ".");
   }

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class LimitedBody implements BodySubscriber<byte[]> {
 
-  /** More than Kubernetes stores in one object. */
+  /** The limit for a body or a line, which is more than Kubernetes stores in one object. */
   static final int MAX_BYTES = 4 * 1024 * 1024;
 
   private final @Nullable Consumer<byte[]> lines;

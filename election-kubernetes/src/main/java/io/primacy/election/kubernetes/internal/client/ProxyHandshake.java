@@ -21,7 +21,7 @@ final class ProxyHandshake {
 
   private static final int MAX_HEAD = 16 * 1024;
 
-  /* RFC 1928 and RFC 1929. */
+  /* SOCKS 5 constants, see RFC 1928 and RFC 1929. */
   private static final int SOCKS = 5;
   private static final int ANONYMOUS = 0;
   private static final int PASSWORD = 2;
@@ -79,10 +79,12 @@ final class ProxyHandshake {
             login == null
                 ? new byte[] {SOCKS, 1, ANONYMOUS}
                 : new byte[] {SOCKS, 2, ANONYMOUS, PASSWORD});
+    // The reply is the version and the chosen method. With another version, no method matches.
     int method = in.readUnsignedShort() - (SOCKS << 8);
     boolean isAccepted = method == ANONYMOUS;
     if (method == PASSWORD && login != null) {
       ByteArrayOutputStream request = new ByteArrayOutputStream();
+      // The password exchange has its own version number, 1.
       request.write(1);
       for (String part : login.split(":", 2)) {
         writeText(request, part);
@@ -97,6 +99,7 @@ final class ProxyHandshake {
 
   private static void socksConnect(Socket socket, String host, int port) throws IOException {
     ByteArrayOutputStream request = new ByteArrayOutputStream();
+    // The version is followed by the command CONNECT and a reserved byte.
     request.writeBytes(new byte[] {SOCKS, 1, 0});
     Optional<byte[]> address = IpAddress.parse(host).map(InetAddress::getAddress);
     if (address.isPresent()) {
@@ -116,7 +119,7 @@ final class ProxyHandshake {
     }
     int type = in.readUnsignedShort() & 0xff;
     int length = type == IPV4 ? 4 : type == IPV6 ? 16 : in.readUnsignedByte();
-    in.readFully(new byte[length + 2]); // The address and port that the proxy uses.
+    in.readFully(new byte[length + 2]); // Skip the address and port that the proxy uses.
   }
 
   private static void writeText(ByteArrayOutputStream out, String text) throws IOException {

@@ -31,8 +31,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 
 /**
- * Gives each request its route, credentials and connections. Thread-safe; only {@link #prepare}
- * blocks.
+ * Gives each request to the API server its {@link Route}, credentials and HTTP client. Thread-safe;
+ * only {@link #prepare} blocks.
  *
  * <p>Credentials and certificates are read again after a failure. The server and the namespace
  * never change, whatever the files say later: a node that moved could lead at the same time as one
@@ -49,7 +49,7 @@ final class ServerLink {
   private static final Duration HEAD_START = Duration.ofSeconds(1);
   private static final Duration PROBE_LIMIT = Duration.ofSeconds(10);
 
-  /** The headers of one request, and the connections that must send it. */
+  /** The headers of one request, and the HTTP client that must send it. */
   record Prepared(Route route, HttpRequest.Builder request, SharedHttpClient connections) {
 
     /** Sets the path and query, relative to the server's address. */
@@ -66,7 +66,7 @@ final class ServerLink {
   private final AtomicBoolean isStale = new AtomicBoolean();
   private final Map<Route, Tunnel> tunnels = new ConcurrentHashMap<>();
   private volatile Access access;
-  // A strong reference, to prevent garbage collection.
+  // Keeps the client from being garbage collected, since the shared cache refers to it weakly.
   private volatile SharedHttpClient connections;
   private volatile boolean hasReportedMove;
   private volatile boolean closed;
@@ -86,8 +86,9 @@ final class ServerLink {
     return access;
   }
 
-  /** Prepares a request, which can read files, run a program and try routes. */
+  /** Prepares a request. This may read files, run an exec plugin and probe routes. */
   Prepared prepare() throws IOException {
+    // Several routes mean that none has been chosen yet.
     Access now = isStale.get() || access.routes().size() > 1 ? renewal.get() : access;
     Optional<String> token = now.credentials().token();
     Prepared prepared = prepare(now.routes().get(0), now.credentials().tls(now.tls()));
@@ -140,12 +141,15 @@ final class ServerLink {
     }
   }
 
-  /** A request has failed, possibly because the files contain new certificates. */
+  /**
+   * Makes the next request reload the configuration. Called after a request has failed, because the
+   * certificates may have been replaced.
+   */
   void failed() {
     isStale.set(true);
   }
 
-  /** The server has not accepted the credentials. */
+  /** Makes the next request get new credentials, after the server has rejected the current ones. */
   void rejected() {
     access.credentials().rejected();
     isStale.set(true);
@@ -194,7 +198,7 @@ final class ServerLink {
     }
   }
 
-  /* The first route on which a server with the right certificate answers. */
+  /* Returns the first route on which a server with the right certificate answers. */
   private Route choose(List<Route> routes) throws IOException, InterruptedException {
     BlockingQueue<Probe> results = new LinkedBlockingQueue<>();
     List<CompletableFuture<?>> started = new ArrayList<>();
@@ -239,7 +243,7 @@ final class ServerLink {
     return sent;
   }
 
-  /** Explains why there is no answer. */
+  /** Returns an exception that explains why a request got no response. */
   BackendException problem(Throwable failure) {
     Route route = access.routes().get(0);
     String what = describe(route, failure);

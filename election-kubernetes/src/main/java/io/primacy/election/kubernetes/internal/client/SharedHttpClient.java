@@ -87,9 +87,9 @@ final class SharedHttpClient {
   }
 
   /**
-   * Sends a request from another thread. The client's {@code sendAsync} would answer on the common
-   * pool, which the application can block. Cancelling the result aborts the request, or prevents it
-   * if it still waits for a thread.
+   * Sends a request from another thread. The client's {@code sendAsync} is avoided because it
+   * completes on the common pool, which the application can block. Cancelling the result aborts the
+   * request, or prevents it if it still waits for a thread.
    */
   CompletableFuture<HttpResponse<byte[]>> send(HttpRequest request, BodyHandler<byte[]> body) {
     CompletableFuture<HttpResponse<byte[]>> response = new CompletableFuture<>();

@@ -30,7 +30,7 @@ import javax.net.ssl.SSLSocket;
  */
 final class Tunnel {
 
-  /** The client sends headers with this prefix only to its proxy. */
+  /** Carries the key. The JDK's client sends headers that begin with "Proxy-" only to its proxy. */
   static final String KEY_HEADER = "Proxy-Primacy-Key";
 
   private static final int HANDSHAKE_MILLIS = 10_000;
@@ -44,7 +44,8 @@ final class Tunnel {
   private volatile Optional<Exception> failure = Optional.empty();
 
   /**
-   * @param tls as in {@code kubectl}, the cluster's certificates also apply to a proxy with TLS
+   * @param tls the cluster's certificates which, as in {@code kubectl}, also apply to a proxy with
+   *     TLS
    */
   Tunnel(Route route, Supplier<KubernetesTls> tls) throws IOException {
     this.route = route;
@@ -65,7 +66,7 @@ final class Tunnel {
     return listener.isClosed();
   }
 
-  /** Why the last connection failed, which the client only sees as a status code. */
+  /** Returns why the last connection failed. The HTTP client itself sees only status 502. */
   Optional<Exception> failure() {
     return failure;
   }
@@ -161,7 +162,7 @@ final class Tunnel {
     try {
       socket.close();
     } catch (IOException e) {
-      // Nothing more can be done with it.
+      // Nothing more can be done with the socket.
     }
   }
 }
