@@ -18,9 +18,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * The API server's address and this process's credentials.
  *
- * <p>Where the rules of {@code kubectl} differ from those of earlier releases, the earlier rules
- * win. Otherwise an updated node could use a different cluster or namespace from its peers, and
- * both would lead.
+ * <p>Where the rules of {@code kubectl} differ from those of earlier Primacy releases, the earlier
+ * rules win. Otherwise an updated node could use a different cluster or namespace from its peers,
+ * and both would lead.
  *
  * @param routes the routes to the server, in order of preference
  * @param namespace the Kubernetes namespace that contains the objects
@@ -41,7 +41,7 @@ public record Access(
 
   private static final String HOST = "KUBERNETES_SERVICE_HOST";
 
-  /** The server's address, without a trailing slash. */
+  /** Returns the server's address, without a trailing slash. */
   public URI server() {
     return routes.get(0).server();
   }
@@ -51,8 +51,8 @@ public record Access(
   }
 
   /**
-   * Finds the API server. Tries the setting, the KUBECONFIG variable, the pod's service account and
-   * ~/.kube/config, in that order.
+   * Finds the API server. Tries the setting {@code kubeconfig}, the KUBECONFIG variable, the pod's
+   * service account and ~/.kube/config, in that order.
    *
    * @param variables the environment variables
    * @param account the directory that contains the pod's token
@@ -197,6 +197,9 @@ public record Access(
       }
     }
 
+    /*
+     * Appends a fallback through HTTPS_PROXY for each direct route that NO_PROXY does not exempt.
+     */
     private List<Route> withProxies(List<Route> routes) {
       List<Route> all = new ArrayList<>(routes);
       for (Route route : routes) {

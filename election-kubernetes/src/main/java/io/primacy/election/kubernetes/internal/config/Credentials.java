@@ -12,21 +12,22 @@ import java.util.Optional;
  */
 public interface Credentials {
 
+  /** The maximum size of a token, certificate or key file. */
   int MAX_BYTES = 1024 * 1024;
 
   /** No token: the client certificate is enough, or no authentication is needed. */
   Credentials NONE = Optional::empty;
 
   /**
-   * The current token. Called for each request, and may read a file or run a program.
+   * Returns the current token. Called for each request, and may read a file or run a program.
    *
-   * @throws IOException with a message that ends with what to do
+   * @throws IOException if the token cannot be obtained; the message ends with a remedy
    */
   Optional<String> token() throws IOException;
 
   /**
-   * The configured certificates, with the client certificate of an exec plugin if there is one.
-   * Fails as {@link #token} does.
+   * Returns the configured certificates, with the client certificate of an exec plugin if there is
+   * one. Fails as {@link #token} does.
    */
   default KubernetesTls tls(KubernetesTls configured) throws IOException {
     return configured;
@@ -35,14 +36,14 @@ public interface Credentials {
   /** Called when Kubernetes has rejected the last credentials. */
   default void rejected() {}
 
-  /** What requests are waiting for, as a clause that ends with what to do. */
+  /** Describes a login that is holding up requests, with a remedy; empty if there is none. */
   default Optional<String> delay() {
     return Optional.empty();
   }
 
   /**
-   * Whether these credentials, with their cached state, can stay in use after the configuration was
-   * reread.
+   * Returns whether these credentials, with their cached state, can stay in use after the
+   * configuration was reread.
    */
   default boolean isSameAs(Credentials other) {
     return false;
@@ -55,7 +56,7 @@ public interface Credentials {
     return () -> Optional.of(token);
   }
 
-  /** The content of a one-line Kubernetes file, such as a token. */
+  /** Reads a small text file, such as a token, and strips surrounding whitespace. */
   static String text(Path file) throws IOException {
     return new String(ShortFile.read(file, MAX_BYTES), StandardCharsets.UTF_8).strip();
   }

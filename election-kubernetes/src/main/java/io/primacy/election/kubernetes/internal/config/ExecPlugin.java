@@ -44,12 +44,12 @@ public final class ExecPlugin implements Credentials {
   /**
    * How the program is run.
    *
-   * @param entry the user's {@code exec} entry
+   * @param entry the {@code exec} entry of the kubeconfig's user
    * @param directory the kubeconfig's directory
    * @param cluster what {@code provideClusterInfo} tells the program
-   * @param isOptional whether the user also has a certificate, with which {@code kubectl} would not
-   *     run the program at all. Earlier releases did, and the server may accept only the program's
-   *     token
+   * @param isOptional whether the user also has a client certificate, so that a failure of the
+   *     program is tolerated. {@code kubectl} would not run the program at all then. Primacy does,
+   *     because its earlier releases did, and the server may accept only the program's token
    */
   public record Program(
       JsonNode entry, Path directory, JsonNode cluster, boolean isOptional, Duration limit) {}
@@ -66,7 +66,7 @@ public final class ExecPlugin implements Credentials {
   private record Failure(IOException cause, long at) {}
 
   /*
-   * A command opens several stores, one after the other. They share the process's last login,
+   * A CLI command opens several stores, one after the other. They share the process's last login,
    * because the program can take seconds or ask for a one-time code.
    */
   private static final AtomicReference<@Nullable LoginOf> LATEST = new AtomicReference<>();
@@ -89,7 +89,7 @@ public final class ExecPlugin implements Credentials {
 
   @Override
   public KubernetesTls tls(KubernetesTls configured) throws IOException {
-    // No expiry check: the request has just made one when it asked for the token.
+    // The expiry is not checked here, because the same request has just called token().
     Login last = login;
     Login present = last == null ? valid() : last;
     return present.certificate.isEmpty() || program.isOptional
@@ -257,7 +257,7 @@ public final class ExecPlugin implements Credentials {
     try {
       List<String> command = new ArrayList<>(List.of(command()));
       entry.path("args").forEach(argument -> command.add(argument.asText()));
-      // Its error output is meant for the user at the terminal.
+      // The program's error output is meant for the user at the terminal.
       ProcessBuilder builder = new ProcessBuilder(command).redirectError(Redirect.INHERIT);
       builder.redirectInput(isInteractive ? Redirect.INHERIT : Redirect.PIPE);
       for (JsonNode each : entry.path("env")) {

@@ -25,7 +25,7 @@ import java.util.Optional;
  * if they are invalid or unsupported.
  *
  * @param files the kubeconfig's file names, for error messages
- * @param warnings about the namespace
+ * @param warnings any warnings about how the namespace was determined
  */
 record KubeContext(
     String files, String namespace, Entry cluster, Entry user, List<String> warnings) {
@@ -72,6 +72,7 @@ record KubeContext(
     return route.through(proxy.get());
   }
 
+  /* Returns the server's URL without user, query or trailing slash. Only loopback may use http. */
   private URI server() {
     String text = cluster.text("server").replaceFirst("[?#].*", "").replaceFirst("/+$", "");
     String[] parts = text.split("://", 2);
@@ -111,7 +112,10 @@ record KubeContext(
     return pem(cluster, "certificate-authority");
   }
 
-  /* Inline data takes precedence over a file. */
+  /*
+   * Returns the PEM text for a key, or "" if there is none. Inline data takes precedence over a
+   * file.
+   */
   private String pem(Entry entry, String key) {
     String data = entry.text(key + "-data");
     String file = entry.text(key);
@@ -163,6 +167,7 @@ record KubeContext(
             ExecPlugin.LIMIT));
   }
 
+  /* Returns the description of the cluster that an exec plugin gets with provideClusterInfo. */
   private JsonNode clusterInfo() {
     ObjectNode info = Json.MAPPER.createObjectNode();
     for (String key : List.of("server", "tls-server-name", "proxy-url", "disable-compression")) {
@@ -185,7 +190,7 @@ record KubeContext(
     return !user.text("username").isEmpty();
   }
 
-  /** The headers for a password and for impersonation. */
+  /** Returns the headers for basic authentication and for impersonation. */
   List<Map.Entry<String, String>> headers() {
     List<Map.Entry<String, String>> headers = new ArrayList<>();
     if (!user.text("as-uid").isEmpty()) {

@@ -59,7 +59,8 @@ public final class KubeYaml {
     LoaderOptions options = new LoaderOptions();
     options.setCodePointLimit(MAX_BYTES);
     options.setMaxAliasesForCollections(MAX_VALUES);
-    options.setTagInspector(tag -> true); // No object is ever created from a tag.
+    // Allowing all tags is safe, because no object is ever created from a tag.
+    options.setTagInspector(tag -> true);
     try {
       Iterator<Node> all = new Yaml(options).composeAll(new StringReader(asYaml(text))).iterator();
       return all.hasNext() ? new KubeYaml().convert(all.next(), 0) : MissingNode.getInstance();
@@ -72,8 +73,8 @@ public final class KubeYaml {
   }
 
   /**
-   * Parses as earlier releases did, which ignored merge keys. Returns a missing node if they could
-   * not parse the input.
+   * Parses as earlier Primacy releases did, which ignored merge keys. Returns a missing node if
+   * they could not parse the input.
    */
   static JsonNode parseAsReleased(byte[] bytes) {
     try {

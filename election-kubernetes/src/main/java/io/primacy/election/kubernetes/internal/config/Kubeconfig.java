@@ -87,7 +87,7 @@ final class Kubeconfig {
     JsonNode context = entry("context", name).content();
     KubeContext.Entry cluster = entry("cluster", context.path("cluster").asText());
     String userName = context.path("user").asText();
-    // Behind 'kubectl proxy', the user does not matter.
+    // With plain HTTP, as behind 'kubectl proxy', the user does not matter and may be missing.
     boolean isPlain = cluster.text("server").startsWith("http://");
     KubeContext.Entry user =
         userName.isEmpty() || (isPlain && find("user", userName, Content::root).isEmpty())
@@ -116,8 +116,9 @@ final class Kubeconfig {
   }
 
   /*
-   * Whether an earlier release would have used the default namespace with this context. If one is
-   * still running, switching to another namespace would create a second leader.
+   * Returns whether an earlier Primacy release could have connected with this context, and would
+   * have used the default namespace. If such a node is still running, switching to another
+   * namespace would create a second leader.
    */
   private boolean usedDefaultNamespace(String name, JsonNode context) {
     JsonNode released = released("context", name);
@@ -130,6 +131,9 @@ final class Kubeconfig {
     return server.startsWith("http://") || (server.startsWith("https://") && hadLogin);
   }
 
+  /*
+   * Returns an entry as earlier Primacy releases read it, without resolving merge keys or aliases.
+   */
   private JsonNode released(String kind, String name) {
     return find(kind, name, each -> KubeYaml.parseAsReleased(each.bytes))
         .map(KubeContext.Entry::content)

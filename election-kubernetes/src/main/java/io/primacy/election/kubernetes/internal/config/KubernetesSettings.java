@@ -59,7 +59,7 @@ public final class KubernetesSettings {
   private KubernetesSettings() {}
 
   /**
-   * The settings for the EndpointSlice, if there is one.
+   * Returns the settings for the EndpointSlice, if one is configured.
    *
    * @throws BackendException if they are incomplete
    */

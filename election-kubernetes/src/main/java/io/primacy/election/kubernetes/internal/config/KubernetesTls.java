@@ -42,6 +42,7 @@ public record KubernetesTls(String authorities, String certificate, String key) 
       Pattern.compile("-----BEGIN (RSA |EC |)PRIVATE KEY-----([^-]+)-----END");
   private static final Pattern CERTIFICATE =
       Pattern.compile("-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFICATE-----");
+  // DER values and tags for converting a private key to PKCS #8.
   private static final byte[] VERSION_0 = {2, 1, 0};
   private static final byte[] RSA = HexFormat.of().parseHex("06092a864886f70d0101010500");
   private static final byte[] EC = HexFormat.of().parseHex("06072a8648ce3d0201");

@@ -12,7 +12,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** The proxy that {@code kubectl} takes from HTTPS_PROXY and NO_PROXY. */
+/** Chooses a proxy from the variables HTTPS_PROXY and NO_PROXY, as {@code kubectl} does. */
 final class ProxyVariables {
 
   private static final Pattern NETWORK = Pattern.compile("(.+)/(\\d{1,3})");
@@ -21,8 +21,8 @@ final class ProxyVariables {
   private ProxyVariables() {}
 
   /**
-   * The proxy for a server. Loopback addresses, the only ones that may use plain HTTP, are never
-   * proxied.
+   * Returns the proxy for a server. Loopback addresses, the only ones that may use plain HTTP, are
+   * never proxied.
    */
   static Optional<URI> proxyFor(Route route, Function<String, @Nullable String> variables) {
     String host = route.server().getHost().toLowerCase(Locale.ROOT);
@@ -44,6 +44,10 @@ final class ProxyVariables {
         .orElse("");
   }
 
+  /*
+   * Matches one NO_PROXY entry: a CIDR block, "*", or an IP address or domain with an optional
+   * port.
+   */
   private static boolean matches(String entry, String host, int port) {
     Optional<InetAddress> address = IpAddress.parse(host);
     Matcher network = NETWORK.matcher(entry);

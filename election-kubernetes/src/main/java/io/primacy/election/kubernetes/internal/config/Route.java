@@ -6,10 +6,10 @@ import java.util.Locale;
 import java.util.Optional;
 
 /**
- * One route to the API server.
+ * One way to reach the API server, either directly or through a proxy.
  *
- * @param server its address, without a trailing slash
- * @param proxy with a port, and possibly with a password
+ * @param server the server's URL, without a trailing slash
+ * @param proxy the proxy's URL, with a port, and possibly with a password
  * @param serverName the name in the server's certificate, if it is not the host of the address
  */
 public record Route(URI server, Optional<URI> proxy, Optional<String> serverName) {
@@ -30,13 +30,13 @@ public record Route(URI server, Optional<URI> proxy, Optional<String> serverName
     return server.getScheme().equals("https");
   }
 
-  /** Whether the JDK's HTTP client needs a {@code Tunnel} to use this route. */
+  /** Returns whether the JDK's HTTP client needs a {@code Tunnel} to use this route. */
   public boolean needsTunnel() {
     return serverName.isPresent()
         || proxy.filter(p -> !p.getScheme().equals("http") || p.getUserInfo() != null).isPresent();
   }
 
-  /** The prefix of request URLs. The client verifies the certificate against its host. */
+  /** Returns the prefix of request URLs. The client verifies the certificate against its host. */
   public String base() {
     return serverName
         .map(name -> name.contains(":") ? "[" + name + "]" : name)

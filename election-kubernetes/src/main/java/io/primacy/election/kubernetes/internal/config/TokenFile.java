@@ -5,8 +5,8 @@ import java.nio.file.Path;
 import java.util.Optional;
 
 /**
- * The token in a file, which Kubernetes replaces before the old one expires. While the file is
- * missing or empty, the last token stays in use.
+ * Reads the token from a file for each request, because Kubernetes rotates it before it expires.
+ * While the file is missing or empty, the last token stays in use.
  */
 final class TokenFile implements Credentials {
 
@@ -15,7 +15,7 @@ final class TokenFile implements Credentials {
   private volatile String last;
 
   /**
-   * @param first the token until the file can be read; empty if there is none
+   * @param first the token to use until the file can be read; empty if there is none
    */
   TokenFile(Path file, String first) {
     this.file = file;

@@ -2,7 +2,8 @@
  * Finds the API server and the credentials: in the settings, in the pod's service account or in a
  * kubeconfig.
  *
- * <p>Start at {@code Access}. Uses only the shared helpers.
+ * <p>Start at {@code Access}. Within this store, it depends only on the helpers in the parent
+ * package.
  */
 @NullMarked
 package io.primacy.election.kubernetes.internal.config;
