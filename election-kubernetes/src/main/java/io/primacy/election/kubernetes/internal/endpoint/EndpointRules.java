@@ -12,7 +12,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Decides how a node changes the leader's EndpointSlice.
+ * Decides how a node changes the leader's EndpointSlice. The leader writes its own address and
+ * fencing token. Other nodes only remove an address whose token is outdated.
  *
  * @param election the Primacy namespace and the election name: {@code default/ledger}
  * @param addresses the IP addresses of this pod
@@ -24,10 +25,10 @@ record EndpointRules(String election, List<String> addresses) {
   private static final String LEADER = "primacy.io/leader";
 
   /**
-   * The body of a PATCH, which succeeds only while the slice is unchanged; empty if nothing has to
-   * change.
+   * Returns the body of a PATCH, which succeeds only while the slice is unchanged; empty if nothing
+   * has to change.
    *
-   * @param term the leadership, which must have been read after the slice
+   * @param term the current leadership, which must have been read after the slice
    * @param own the session of this process
    * @throws BackendException if the slice cannot be used
    */
