@@ -19,10 +19,11 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One watch for all records of a namespace. It starts at the version of a list, and resumes from
- * the last change that it reported. It lists again only if Kubernetes no longer has the changes
- * since then, if the connection was lost, or if a restored cluster was recovered; all watchers are
- * then told that they may have missed something.
+ * Watches all records of a Primacy namespace with a single Kubernetes watch, and turns its events
+ * into hints. It gets its first resourceVersion from a list request, and each later watch request
+ * resumes from the last event. It lists again only if the watch failed or was refused, for example
+ * because Kubernetes has discarded the events since then, or if a restored cluster was recovered;
+ * all watchers are then told that they may have missed something.
  *
  * <p>The state is confined to the event loop. Hints run on other threads.
  */
@@ -55,8 +56,8 @@ public final class ChangeWatch {
   private final class Stream {
 
     final long begun = time.nanoTime();
-    final int era; // The era that the position belongs to.
-    volatile long position; // The version of the last change.
+    final int era; // The VersionHistory.era() to which the position belongs.
+    volatile long position; // The resourceVersion of the last event.
     volatile boolean isGone;
     CompletableFuture<Answer> end = new CompletableFuture<>();
 
@@ -88,7 +89,8 @@ public final class ChangeWatch {
         records.markerFreshness().invalidate();
       } else if (!type.equals("BOOKMARK")) {
         long added = LeaseObject.added(object);
-        // With an outdated offset, the sum would look like a version that is already known.
+        // A record's version is its resourceVersion plus the offset. If the object's offset is
+        // outdated, the sum would look like a version that is already known, so the hint has none.
         boolean hasVersion = !type.equals("DELETED") && added >= records.offset();
         watchers.hint(LeaseObject.name(object), hasVersion ? version + added : Hint.UNKNOWN);
       }
@@ -118,7 +120,10 @@ public final class ChangeWatch {
         "?labelSelector=" + LeaseObject.NAMESPACE + "%3D" + LeaseObject.label(namespace);
   }
 
-  /** Called when the first record is watched, because a CLI command may never watch one. */
+  /**
+   * Starts the watch unless it is running. It starts lazily, because a CLI command may never watch
+   * a record.
+   */
   public void start() {
     loop.execute(
         () -> {
@@ -129,7 +134,7 @@ public final class ChangeWatch {
         });
   }
 
-  /** Why Kubernetes refuses the watch; empty if it does not. */
+  /** Returns why Kubernetes refuses the watch; empty if it does not. */
   public Optional<String> problem() {
     return Optional.of(problem).filter(found -> !found.isEmpty());
   }
@@ -159,7 +164,8 @@ public final class ChangeWatch {
 
   private void follow(long position, int era) {
     if (era != records.era()) {
-      // The position predates a restore, so the server would send nothing until it got there again.
+      // The position predates a restore of etcd, so list again. A watch would stay silent until the
+      // cluster reached that resourceVersion a second time.
       stream = null;
       list();
       return;
@@ -183,7 +189,7 @@ public final class ChangeWatch {
 
   private void ended(Stream ended, @Nullable Answer answer, @Nullable Throwable failure) {
     if (ended != stream) {
-      return; // It was replaced.
+      return; // The stream was replaced.
     }
     stream = null;
     boolean isRefused = answer != null && answer.status() != 200;
@@ -192,7 +198,8 @@ public final class ChangeWatch {
     } else if (failure == null) {
       problem = "";
     }
-    // A server that was down may return with a restored etcd, and would not report what it lost.
+    // List again after any failure: a server that was down may return with a restored etcd, and a
+    // resumed watch would not report the lost writes.
     if (ended.isGone || isRefused || failure != null) {
       again(this::list);
     } else if (ended.hasLasted()) {
@@ -224,7 +231,10 @@ public final class ChangeWatch {
     }
   }
 
-  /** This process has written a record, so the watch must report it soon. */
+  /**
+   * Checks that the watch reports a write of this process within the call timeout, and replaces the
+   * watch if it does not.
+   */
   public void written(long resourceVersion) {
     Stream current = stream;
     if (current != null && current.era != records.era()) {

@@ -8,6 +8,8 @@ import java.util.Optional;
 
 /**
  * The Leases of one Primacy namespace as a recovery found them, and the versions derived from them.
+ * A recovery raises all record versions above a <i>floor</i>, by increasing the offset that {@link
+ * VersionHistory} adds to each resourceVersion.
  *
  * @param offsetLease empty if it is missing and this process may not create it
  * @param objects the records, by path
@@ -19,15 +21,18 @@ record InspectedLeases(
     Map<String, JsonNode> objects,
     long resourceVersion) {
 
-  /** The version that the cluster had when this recovery began, or has if it begins now. */
+  /**
+   * Returns the cluster's resourceVersion at the start of the recovery, or its current one if no
+   * recovery has started.
+   */
   long began() {
     return marker.progress().isPresent() ? marker.began() : resourceVersion;
   }
 
   /**
-   * The records. Each uses its own offset, so that raising one does not make the others look
-   * raised. No version is lower than the cluster's at the start of the recovery, so that the floor
-   * includes etcd's {@code --bump-revision}.
+   * Returns the records by path. Each uses its own offset, so that raising one does not make the
+   * others look raised. No version is lower than the cluster's at the start of the recovery, so
+   * that the floor includes etcd's {@code --bump-revision}.
    */
   Map<String, StoredRecord> records() {
     Map<String, StoredRecord> records = new HashMap<>();
@@ -42,9 +47,10 @@ record InspectedLeases(
   }
 
   /**
-   * The offset that puts every write after the marker's last one just above the floor. With the
-   * floor itself as the offset, tokens would be ahead of the clock by the version of the cluster,
-   * and a second restore of the same backup could repeat them.
+   * Returns the offset that gives a version just above the floor to writes that follow the marker's
+   * last update. The floor itself would be too high an offset: it is derived from the clock, so
+   * tokens would run ahead of the clock by the cluster's resourceVersion, and a second restore of
+   * the same backup could repeat them.
    */
   long offsetFor(long floor) {
     return objects.values().stream()
@@ -53,9 +59,9 @@ record InspectedLeases(
   }
 
   /**
-   * The floor that all versions were raised above, either by a recovery or by the manual command
-   * that earlier releases print; 0 if there is no evidence of either. That command raises the
-   * offset, waits for the last leader, and then deletes the records, so it counts only once no
+   * Returns the floor that all versions were raised above, either by a recovery or by the manual
+   * command that earlier releases print; 0 if there is no evidence of either. That command raises
+   * the offset, waits for the last leader, and then deletes the records, so it counts only once no
    * older record is left.
    */
   long raisedAbove() {

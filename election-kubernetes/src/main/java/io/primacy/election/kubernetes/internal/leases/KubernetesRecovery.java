@@ -18,8 +18,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
- * The requests that recover one Primacy namespace after etcd was restored. They need only a node's
- * Role, and all answers arrive on the event loop.
+ * Implements the steps that recover one Primacy namespace after etcd was restored from a backup.
+ * {@link StoreRecovery} describes the steps, and {@link VersionHistory} the offset by which they
+ * raise versions. They need no permissions beyond a node's Role. All responses are handled on the
+ * event loop.
  */
 public final class KubernetesRecovery implements StoreRecovery {
 
@@ -51,7 +53,7 @@ public final class KubernetesRecovery implements StoreRecovery {
   }
 
   @Override
-  public void release() {} // It has no connections of its own.
+  public void release() {} // A recovery has no connections of its own.
 
   @Override
   public CompletionStage<Inspection> inspect() {
@@ -74,8 +76,8 @@ public final class KubernetesRecovery implements StoreRecovery {
   }
 
   /*
-   * Rounds up, because the Date header has only whole seconds and the recovery's time must not be
-   * too early.
+   * Returns the server's time. Rounds up, because the Date header has only whole seconds and the
+   * recovery's time must not be too early.
    */
   private Instant time(Answer answer) {
     return answer
@@ -92,8 +94,8 @@ public final class KubernetesRecovery implements StoreRecovery {
 
   private Findings findings(InspectedLeases leases, Instant now) {
     records.inspected(leases);
-    // A process never changes its API server address, so only the UID can reveal a different
-    // cluster.
+    // A process never changes its API server address, so only the UID of the offset Lease can
+    // reveal a different cluster.
     String cluster = leases.offsetLease().map(LeaseObject::uid).orElse(UNKNOWN_CLUSTER);
     boolean isSame = offsetLease.firstUid().map(cluster::equals).orElse(true);
     return new Findings(
@@ -162,14 +164,12 @@ public final class KubernetesRecovery implements StoreRecovery {
       return rewrite(session, 0);
     }
 
-    /*
-     * Writes the first record before all others, because it sets the time of the recovery.
-     */
     @Override
     public int recordsPerRaise() {
       return RECORDS_PER_STEP;
     }
 
+    /* Writes the first record before all others, because it sets the time of the recovery. */
     @Override
     public CompletionStage<Void> raise(long floor, List<Rewrite> all) {
       long offset = leases.offsetFor(floor);
@@ -186,7 +186,8 @@ public final class KubernetesRecovery implements StoreRecovery {
     }
 
     /*
-     * The offset is raised only now, because nodes of earlier releases resume as soon as it rises.
+     * The offset is published only in this last step, because nodes of earlier releases resume as
+     * soon as it rises.
      */
     @Override
     public CompletionStage<Void> finish(long floor) {
@@ -203,7 +204,7 @@ public final class KubernetesRecovery implements StoreRecovery {
           LeaseObject.marker(namespace, progress, annotation, number, version));
     }
 
-    /** An offset of 0 leaves the object's own offset unchanged. */
+    /** Rewrites one record. An offset of 0 leaves the object's own offset unchanged. */
     private CompletableFuture<Void> rewrite(Rewrite record, long offset) {
       String path = record.path();
       JsonNode object = leases.objects().get(path);

@@ -15,7 +15,10 @@ public final class LeaseListing {
 
   private static final int PAGE = 500;
 
-  /** This many maximum-size records fit into one response; see {@code LimitedBody.MAX_BYTES}. */
+  /**
+   * The page size after a failure, since the response may have been too large. This many
+   * maximum-size records fit into one response; see {@code LimitedBody.MAX_BYTES}.
+   */
   private static final int SMALL_PAGE = 40;
 
   private final ApiServer api;
@@ -34,7 +37,7 @@ public final class LeaseListing {
     this.deadline = deadline;
   }
 
-  /** The paths of the records in all Primacy namespaces. */
+  /** Returns the paths of the records in all Primacy namespaces. */
   public CompletableFuture<Set<String>> paths() {
     return from(LeaseObject.NAMESPACE, "", object -> {}).thenApply(version -> Set.copyOf(found));
   }

@@ -18,8 +18,9 @@ import java.util.HexFormat;
 import java.util.Locale;
 
 /**
- * The Lease object that contains a record: its name, the JSON to write it, and what can be read
- * from it. The record is in an annotation; {@link LeaseSpec} only shows it to people.
+ * Maps records to Kubernetes Lease objects: derives object names, builds request bodies, and reads
+ * fields from responses. The record itself is stored in an annotation, and {@link LeaseSpec} fills
+ * in the standard fields only for display.
  */
 public final class LeaseObject {
 
@@ -43,8 +44,8 @@ public final class LeaseObject {
   private LeaseObject() {}
 
   /**
-   * The object's name. Kubernetes names allow neither upper case nor underscores, so a hash keeps
-   * different paths distinct.
+   * Returns the object name for a path. Kubernetes names allow neither upper case nor underscores,
+   * so a hash keeps different paths distinct.
    */
   public static String name(String path) {
     String readable = path.toLowerCase(Locale.ROOT).replaceAll("[^a-z0-9]", "-");
@@ -55,8 +56,8 @@ public final class LeaseObject {
   }
 
   /**
-   * The label value for a namespace: the namespace itself, or its hash if Kubernetes would reject
-   * it.
+   * Returns the label value for a namespace: the namespace itself, or its hash if Kubernetes would
+   * reject it.
    */
   public static String label(String namespace) {
     return namespace.matches("[A-Za-z0-9]([A-Za-z0-9._-]{0,61}[A-Za-z0-9])?")
@@ -64,18 +65,18 @@ public final class LeaseObject {
         : hash(namespace);
   }
 
-  /** A hash that is valid in both a name and a label. */
+  /** Returns a hash that is valid in both a name and a label. */
   static String hash(String text) {
     try {
       byte[] digest = MessageDigest.getInstance("SHA-256").digest(text.getBytes(UTF_8));
       return HexFormat.of().formatHex(Arrays.copyOf(digest, HASH_BYTES));
     } catch (NoSuchAlgorithmException e) {
-      throw new AssertionError(e); // Every JDK has it.
+      throw new AssertionError(e); // Every JDK has SHA-256.
     }
   }
 
   /**
-   * The body of a request that creates the object.
+   * Returns the body of a request that creates a record's object.
    *
    * @param added the object's version offset; see {@link VersionHistory}
    * @param write a random number: without it, Kubernetes would not give equal content a new version
@@ -89,7 +90,7 @@ public final class LeaseObject {
   }
 
   /**
-   * The body of a request that creates the {@link OffsetLease}. Its label differs from the
+   * Returns the body of a request that creates the {@link OffsetLease}. Its label differs from the
    * records', so that an administrator can delete the records without deleting it.
    */
   static byte[] offsetCreated(String namespace, long added) {
@@ -102,7 +103,7 @@ public final class LeaseObject {
     return bytes(object);
   }
 
-  /** The body of a PATCH that sets the offset if the object has this resourceVersion. */
+  /** Returns the body of a PATCH that sets the offset if the object has this resourceVersion. */
   static byte[] offsetRaised(long added, long resourceVersion) {
     ObjectNode object = Json.MAPPER.createObjectNode();
     withAdded(object.putObject("metadata"), added)
@@ -110,7 +111,10 @@ public final class LeaseObject {
     return bytes(object);
   }
 
-  /** The body of a PATCH that gives a record a new version and offset, and keeps its content. */
+  /**
+   * Returns the body of a PATCH that gives a record a new version and offset, and keeps its
+   * content.
+   */
   static byte[] raised(long added, long resourceVersion, long write) {
     ObjectNode object = Json.MAPPER.createObjectNode();
     ObjectNode metadata = object.putObject("metadata");
@@ -120,7 +124,8 @@ public final class LeaseObject {
   }
 
   /**
-   * The body of a request that writes the {@link RecoveryMarker}, and one of its numbers.
+   * Returns the body of a request that writes the {@link RecoveryMarker}, with its progress and one
+   * numeric annotation.
    *
    * @param resourceVersion the expected version; 0 to create the marker
    */
@@ -141,8 +146,8 @@ public final class LeaseObject {
   }
 
   /**
-   * The name of the {@link RecoveryMarker}. {@code kubectl delete} works in name order, so the
-   * marker is deleted after the records, whose names start with "primacy-".
+   * Returns the name of the {@link RecoveryMarker}. {@code kubectl delete} works in name order, so
+   * the marker is deleted after the records, whose names start with "primacy-".
    */
   public static String markerName(String namespace) {
     return "recovery-of-" + name(namespace);
@@ -155,7 +160,9 @@ public final class LeaseObject {
     return metadata;
   }
 
-  /** The body of a PATCH that replaces the record if the object has this resourceVersion. */
+  /**
+   * Returns the body of a PATCH that replaces the record if the object has this resourceVersion.
+   */
   static byte[] replaced(
       String namespace, String path, byte[] value, long added, long resourceVersion, long write) {
     ObjectNode object = Json.MAPPER.createObjectNode();
@@ -164,6 +171,7 @@ public final class LeaseObject {
     return bytes(object);
   }
 
+  /* Adds a record's labels, annotations and spec to the object, and returns its metadata. */
   private static ObjectNode content(
       ObjectNode object, String namespace, String path, byte[] value, long write) {
     ObjectNode metadata = object.putObject("metadata");
@@ -181,13 +189,13 @@ public final class LeaseObject {
     try {
       return Json.MAPPER.writeValueAsBytes(object);
     } catch (JsonProcessingException e) {
-      throw new AssertionError(e); // Cannot happen: the tree contains only strings.
+      throw new AssertionError(e); // Cannot happen: the tree has only plain values.
     }
   }
 
   /**
-   * The record's bytes. If another program has damaged the encoding, returns the raw text, which no
-   * node can parse.
+   * Returns the record's bytes. If another program has damaged the encoding, returns the raw text,
+   * which no node can parse.
    */
   static byte[] value(JsonNode object) {
     String text = annotation(object, RECORD);
@@ -198,33 +206,38 @@ public final class LeaseObject {
     }
   }
 
-  /** The object's version offset. */
+  /** Returns the version offset in the object's annotation; 0 if it has none. */
   public static long added(JsonNode object) {
     return count(object, ADDED);
   }
 
-  /** The positive number in an annotation; 0 without it. */
+  /** Returns the positive number in an annotation; 0 if the annotation is missing. */
   static long count(JsonNode object, String annotation) {
     String text = annotation(object, annotation);
     return text.isEmpty() ? 0 : number(annotation, text);
   }
 
-  /** Differs for each creation of an object, but survives a restore of etcd. */
+  /**
+   * Returns the UID, which differs for each creation of an object, but survives a restore of etcd.
+   */
   static String uid(JsonNode object) {
     return object.path("metadata").path("uid").asText();
   }
 
-  /** False for Primacy's other Leases, and for a copy of a record under another name. */
+  /**
+   * Returns whether the object holds a record. False for Primacy's other Leases, and for a copy of
+   * a record under another name.
+   */
   static boolean isRecord(JsonNode object) {
     return path(object).contains("/") && name(object).equals(name(path(object)));
   }
 
-  /** The resourceVersion of an object or of a list. */
+  /** Returns the resourceVersion of an object or of a list. */
   public static long resourceVersion(JsonNode object) {
     return number("resourceVersion", object.path("metadata").path("resourceVersion").asText());
   }
 
-  /** When the API server created the object, on its own clock. */
+  /** Returns when the API server created the object, on its own clock. */
   static Instant createdAt(JsonNode object) {
     String text = object.path("metadata").path("creationTimestamp").asText();
     try {
@@ -243,7 +256,7 @@ public final class LeaseObject {
     return object.path("metadata").path("name").asText();
   }
 
-  /** The record that an object contains, as {@code NAMESPACE/KIND/NAME}. */
+  /** Returns the path of the record that an object contains, as {@code NAMESPACE/KIND/NAME}. */
   static String path(JsonNode object) {
     return annotation(object, PATH);
   }
@@ -259,7 +272,7 @@ public final class LeaseObject {
         return number;
       }
     } catch (NumberFormatException e) {
-      // Explained below.
+      // Falls through to the exception below.
     }
     throw BackendException.refused(
         "the "

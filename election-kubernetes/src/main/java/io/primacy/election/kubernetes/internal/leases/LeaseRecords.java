@@ -19,8 +19,12 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads and writes records. A write is one request with the expected version, which Kubernetes
- * checks. It uses PATCH, because PUT would recreate a deleted object.
+ * Reads and writes records in Lease objects. A write is one request with the expected version,
+ * which Kubernetes checks. It uses PATCH, because PUT would recreate a deleted object.
+ *
+ * <p>A record's version is its resourceVersion plus an offset, see {@link VersionHistory}. All
+ * calls are refused once a restore of etcd is detected, or while the {@link RecoveryMarker} shows a
+ * recovery in progress.
  *
  * <p>The state is confined to the event loop.
  */
@@ -34,7 +38,8 @@ public final class LeaseRecords {
   private final VersionHistory history = new VersionHistory();
   private final MarkerFreshness freshness;
   private final OffsetLease offsetLease;
-  private volatile boolean isMarked; // Until an inspection finds no recovery under way.
+  // Set when the marker shows a recovery in progress. Only an inspection clears it.
+  private volatile boolean isMarked;
   private @Nullable CompletableFuture<Void> markerRead;
   private @Nullable CompletableFuture<Answer> namespaceCheck;
   private @Nullable CompletableFuture<Void> offsetRead;
@@ -50,12 +55,12 @@ public final class LeaseRecords {
     this.offsetLease = new OffsetLease(api, this::collection, namespace);
   }
 
-  /** The URL path of all Lease objects. */
+  /** Returns the URL path of all Lease objects. */
   public String collection() {
     return "/apis/coordination.k8s.io/v1/namespaces/" + api.access().namespace() + "/leases";
   }
 
-  /** The URL path of a record. */
+  /** Returns the URL path of a record. */
   String object(String path) {
     return collection() + "/" + LeaseObject.name(path);
   }
@@ -74,8 +79,8 @@ public final class LeaseRecords {
 
   /*
    * Checks that the namespace exists, because Kubernetes reports an object in a missing namespace
-   * like any other missing object. A node may not read its namespace, but that is harmless: its
-   * Role could not exist without the namespace.
+   * like any other missing object. A node may lack the permission to read its namespace, but that
+   * is harmless: its Role could not exist without the namespace.
    */
   private CompletableFuture<?> requireNamespace(long deadline) {
     CompletableFuture<Answer> check = namespaceCheck;
@@ -93,7 +98,7 @@ public final class LeaseRecords {
         });
   }
 
-  /* Without a resourceVersion, the answer contains everything that was committed before. */
+  /* The GET names no resourceVersion, so its response reflects every write committed before it. */
   private CompletableFuture<Optional<StoredRecord>> readNow(String path, long deadline) {
     long least = history.least(path);
     int era = history.era();
@@ -253,7 +258,10 @@ public final class LeaseRecords {
     return collection() + "/" + LeaseObject.markerName(namespace);
   }
 
-  /** Why calls are refused until a recovery has ended. Can be called on any thread. */
+  /**
+   * Returns why calls are refused until a recovery has ended; empty if they are allowed. Can be
+   * called on any thread.
+   */
   Optional<String> suspicion() {
     return history
         .restore()
@@ -261,7 +269,8 @@ public final class LeaseRecords {
   }
 
   /**
-   * Only an inspection clears a suspected restore, because the verdict can depend on all records.
+   * Applies the result of a recovery's inspection. Only an inspection clears a suspected restore,
+   * because the verdict can depend on all records.
    */
   void inspected(InspectedLeases leases) {
     isMarked = leases.marker().progress().isPresent();
@@ -279,6 +288,9 @@ public final class LeaseRecords {
     }
   }
 
+  /*
+   * Runs a request on the loop unless a recovery is needed. Rereads the marker first if necessary.
+   */
   private <T> CompletableFuture<T> whenTrusted(
       long deadline, Supplier<CompletableFuture<T>> request) {
     return completedFuture(history)
@@ -322,7 +334,8 @@ public final class LeaseRecords {
   }
 
   /*
-   * A resourceVersion from before a recovery must not be combined with the offset from after it.
+   * Fails a request that spans a recovery. A resourceVersion from before a recovery must not be
+   * combined with the offset from after it.
    */
   private void requireEra(int era) {
     if (era != history.era()) {

@@ -12,8 +12,8 @@ import java.util.Optional;
 import java.util.OptionalLong;
 
 /**
- * The standard fields of a Lease, which {@code kubectl} shows. They are derived from the record,
- * and Primacy never reads them.
+ * Fills in the standard fields of a Lease, which {@code kubectl} shows. They are derived from the
+ * record, and Primacy never reads them.
  *
  * <p>A field is only set where it means what Kubernetes documents. An election is not renewed, so
  * it has no duration, which would make it look expired. Tokens have gaps, so they cannot serve as
@@ -36,7 +36,8 @@ final class LeaseSpec {
   private LeaseSpec() {}
 
   /**
-   * The fields for a record. The others are null, so that a PATCH removes their old values.
+   * Returns the spec for a record. Fields that do not apply are null, so that a PATCH removes their
+   * old values.
    *
    * @param path namespace, kind and name of the record
    */

@@ -10,15 +10,20 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
 /**
- * The Lease with the offset that is added to the versions in a Primacy namespace.
+ * Reads and writes the Lease that holds a Primacy namespace's version offset, which {@link
+ * VersionHistory} adds to each resourceVersion.
  *
- * <p>The offset is at least the time at which the API server created this Lease. No client can set
- * that time, so deleting the Lease, or recreating it from a backup, cannot lower the offset. Nodes
- * write it into the annotation, because earlier releases read nothing else.
+ * <p>The offset is at least a value derived from the time at which the API server created this
+ * Lease. No client can set that time, so deleting the Lease, or recreating it from a backup, cannot
+ * lower the offset. Nodes also <i>publish</i> the offset in the Lease's annotation, because earlier
+ * releases read only the annotation.
  */
 final class OffsetLease {
 
-  /* Enough to create the Lease, to raise it, and to lose both races against other nodes. */
+  /*
+   * Enough attempts to create the Lease, to raise its offset, and to lose both races against other
+   * nodes.
+   */
   private static final int MAX_ATTEMPTS = 4;
 
   private final ApiServer api;
@@ -32,14 +37,14 @@ final class OffsetLease {
     this.namespace = namespace;
   }
 
-  /** The offset, or 0 without a Lease. Needs no permission to write. */
+  /** Reads the offset, which is 0 if the Lease is missing. Needs no permission to write. */
   CompletableFuture<Long> read(long deadline) {
     return get(deadline).thenApply(found -> used(found).map(OffsetLease::offset).orElse(0L));
   }
 
   /**
-   * The Lease, whose UID identifies the cluster in a recovery. A missing one is created without an
-   * offset, if this process may do that.
+   * Returns the Lease, whose UID identifies the cluster in a recovery. A missing one is created
+   * without an offset, if this process has the permission.
    */
   CompletableFuture<Optional<JsonNode>> findOrCreate(long deadline) {
     return get(deadline)
@@ -50,7 +55,7 @@ final class OffsetLease {
                     : create(0, deadline).exceptionallyCompose(failure -> get(deadline)));
   }
 
-  /** The UID of the Lease from which this process first took the offset. */
+  /** Returns the UID of the Lease from which this process first took the offset. */
   Optional<String> firstUid() {
     return firstUid;
   }
@@ -91,7 +96,9 @@ final class OffsetLease {
         .thenCompose(next -> publish(next, wanted, attempts - 1, deadline));
   }
 
-  /** Whether the annotation is above the offset that the Lease has had since its creation. */
+  /**
+   * Returns whether the annotation is above the offset that the Lease has had since its creation.
+   */
   static boolean wasRaised(JsonNode lease) {
     return LeaseObject.added(lease) > VersionHistory.offsetAt(LeaseObject.createdAt(lease));
   }
@@ -117,8 +124,8 @@ final class OffsetLease {
   }
 
   /*
-   * Conditional on the Lease's version, so that a higher offset set by an administrator is not
-   * overwritten.
+   * The write is conditional on the Lease's version, so that a higher offset set by an
+   * administrator is not overwritten.
    */
   private CompletableFuture<Optional<JsonNode>> raise(JsonNode lease, long offset, long deadline) {
     byte[] body = LeaseObject.offsetRaised(offset, LeaseObject.resourceVersion(lease));

@@ -7,20 +7,21 @@ import io.primacy.election.kubernetes.internal.config.Access;
 import java.util.Optional;
 
 /**
- * The Lease that holds the progress of a recovery. It exists from the first recovery on.
+ * The Lease that holds the progress of a recovery. The first recovery creates it, and it remains
+ * afterwards.
  *
  * <p>It has the same label as the records, for two reasons: the records' watch reports it, so nodes
  * need not poll it; and the command that earlier releases print for deleting all records then ends
  * a recovery too.
  *
- * @param object missing if there is no such Lease
+ * @param object the Lease's JSON; a missing node if there is no such Lease
  */
 record RecoveryMarker(JsonNode object) {
 
   static final String BEGAN = "primacy.io/recovery-began-at-version";
   static final String FLOOR = "primacy.io/recovered-above";
 
-  /** The marker in the answer to a GET. */
+  /** Returns the marker from the response to a GET request. */
   static RecoveryMarker of(Answer answer, Access access) {
     return switch (answer.kind(false)) {
       case DONE -> new RecoveryMarker(answer.body());
@@ -29,22 +30,25 @@ record RecoveryMarker(JsonNode object) {
     };
   }
 
-  /** The marker's resourceVersion; 0 if it does not exist. */
+  /** Returns the marker's resourceVersion; 0 if it does not exist. */
   long resourceVersion() {
     return object.isMissingNode() ? 0 : LeaseObject.resourceVersion(object);
   }
 
-  /** Empty if no recovery is under way. */
+  /** Returns the saved progress; empty if no recovery is under way. */
   Optional<byte[]> progress() {
     return Optional.of(LeaseObject.value(object)).filter(bytes -> bytes.length > 0);
   }
 
-  /** The cluster's resourceVersion when the current recovery began; 0 if there is none. */
+  /** Returns the cluster's resourceVersion when the current recovery began; 0 if there is none. */
   long began() {
     return progress().isPresent() ? LeaseObject.count(object, BEGAN) : 0;
   }
 
-  /** The floor of the last completed recovery; 0 if there was none. */
+  /**
+   * Returns the version above which the last completed recovery raised all records; 0 if there was
+   * no recovery.
+   */
   long floor() {
     return LeaseObject.count(object, FLOOR);
   }

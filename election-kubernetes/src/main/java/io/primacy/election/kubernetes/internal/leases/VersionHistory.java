@@ -7,8 +7,8 @@ import java.util.Optional;
 
 /**
  * Converts Kubernetes resourceVersions into record versions by adding an offset that never
- * decreases. An object that was recreated from a backup carries an old offset, so the current one
- * is used instead.
+ * decreases. An object that was recreated from a backup carries an old offset, so the current
+ * offset is used instead.
  *
  * <p>Also detects that etcd was restored from a backup, which makes resourceVersions go backwards.
  * Nothing is then read or written until {@link KubernetesRecovery} has raised all versions.
@@ -17,41 +17,47 @@ import java.util.Optional;
  */
 final class VersionHistory {
 
-  /** More versions per millisecond than a cluster uses, yet below 2^53 for 28,000 years. */
+  /**
+   * How fast the offset grows with time. This is more than a cluster uses, yet keeps versions below
+   * 2^53 for 28,000 years.
+   */
   static final long PER_MILLI = 10;
 
   /** An object's resourceVersion and the offset in its annotation. */
   record Seen(long resourceVersion, long added) {}
 
-  private final Map<String, Long> seen = new HashMap<>(); // resourceVersions, by path.
-  private long latest; // The highest resourceVersion.
-  private long highest; // The highest version, including the offset.
+  private final Map<String, Long> seen = new HashMap<>();
+  private long latest;
+  private long highest; // Includes the offset.
   private volatile long offset;
   private volatile Optional<String> restore = Optional.empty();
   private long lastFloor;
   private int era;
 
-  /** The offset that belongs to a time. */
+  /** Returns the minimum offset for an {@link OffsetLease} that was created at the given time. */
   static long offsetAt(Instant time) {
     return time.getEpochSecond() * 1000 * PER_MILLI;
   }
 
-  /** Increases with each recovery. resourceVersions from different eras cannot be compared. */
+  /**
+   * Returns the era, a counter that increases with each recovery. The resourceVersions from
+   * different eras cannot be compared.
+   */
   int era() {
     return era;
   }
 
-  /** The highest resourceVersion that this process has seen in this era. */
+  /** Returns the highest resourceVersion that this process has seen in this era. */
   long latest() {
     return latest;
   }
 
-  /** The highest version of a record that this process has ever seen. */
+  /** Returns the highest version of a record that this process has ever seen. */
   long highest() {
     return highest;
   }
 
-  /** The highest offset that this process has seen. */
+  /** Returns the highest offset that this process has seen. */
   long offset() {
     return offset;
   }
@@ -68,15 +74,16 @@ final class VersionHistory {
     return seen.containsKey(path);
   }
 
-  /** The lowest resourceVersion that a read of this record may return if it starts now. */
+  /** Returns the lowest resourceVersion that a read of this record may return if it starts now. */
   long least(String path) {
     return seen.getOrDefault(path, 0L);
   }
 
   /**
-   * An object was read.
+   * Records the result of a read, and detects a restore if the resourceVersion went backwards.
    *
-   * @param least what {@link #least} returned when the request began: a write can overtake a read
+   * @param least what {@link #least} returned when the request began. Its current value may be
+   *     higher, because a write can overtake a read
    * @return the version of the record
    */
   long read(String path, Seen now, long least) {
@@ -87,7 +94,7 @@ final class VersionHistory {
   }
 
   /**
-   * An object was written.
+   * Records a committed write, and detects a restore if the resourceVersion went backwards.
    *
    * @param before what {@link #latest} returned when the request began
    * @return the version of the record
@@ -100,7 +107,10 @@ final class VersionHistory {
     return remember(path, now);
   }
 
-  /** A list had this version. A low one proves nothing: the list can come from a lagging cache. */
+  /**
+   * Records the resourceVersion of a list. A low value does not prove a restore, because the list
+   * can come from a lagging cache.
+   */
   void listed(long resourceVersion) {
     latest = Math.max(latest, resourceVersion);
   }
@@ -127,15 +137,17 @@ final class VersionHistory {
     return restore.isPresent();
   }
 
-  /** The evidence that etcd was restored, as a clause for an error message. */
+  /** Returns the evidence that etcd was restored, as a clause for an error message. */
   Optional<String> restore() {
     return restore;
   }
 
   /**
-   * All versions of records have been raised above a floor.
+   * Records that a recovery has raised all versions above a floor. Begins a new era if the floor is
+   * new or a restore was detected, unless this process has already seen a version above the floor.
    *
-   * @return whether a new era begins, because this process has seen nothing above the floor
+   * @param floor 0 if there has been no recovery
+   * @return whether a new era has begun
    */
   boolean raisedAbove(long floor) {
     boolean isNews = floor > lastFloor && latest > 0;
