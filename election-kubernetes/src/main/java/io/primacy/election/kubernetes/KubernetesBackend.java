@@ -69,8 +69,8 @@ final class KubernetesBackend implements ElectionBackend {
     this.recovery = new KubernetesRecovery(api, records, context);
     this.changes = new ChangeWatch(api, records, watchers, loop, time, callTimeout, namespace);
     this.endpoint = slice.map(found -> new LeaderEndpoint(found, api, records, loop, context));
-    // A node logs these warnings immediately, because they may explain why it never connects. A
-    // command keeps them for 'doctor'.
+    // A node logs these warnings immediately, because they may explain why it never connects. A CLI
+    // command returns them from warnings() instead, where 'doctor' finds them.
     this.accessWarnings = context.clientOnly() ? api.access().warnings() : List.of();
     if (context.clientOnly()) {
       logIn();

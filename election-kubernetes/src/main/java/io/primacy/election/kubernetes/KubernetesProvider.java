@@ -27,7 +27,7 @@ public final class KubernetesProvider implements ElectionProvider {
     return KubernetesSettings.ALL;
   }
 
-  /** All capabilities. Durability is that of etcd, which syncs each write to its disk. */
+  /** Returns all capabilities. Durability is that of etcd, which syncs each write to its disk. */
   @Override
   public Set<Capability> capabilities() {
     return EnumSet.allOf(Capability.class);

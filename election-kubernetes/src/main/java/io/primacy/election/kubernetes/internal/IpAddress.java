@@ -11,18 +11,19 @@ public final class IpAddress {
 
   private IpAddress() {}
 
+  /** Returns whether the text is an IPv4 or IPv6 address without brackets. */
   public static boolean isLiteral(String text) {
     return !text.startsWith("[") && parse(text).isPresent();
   }
 
-  /** Whether the host of a URL is on the loopback interface. */
+  /** Returns whether the host of a URL is on the loopback interface. */
   public static boolean isThisMachine(String host) {
     return host.equalsIgnoreCase("localhost")
         || host.matches("127[.][.0-9]+")
         || parse(host).filter(InetAddress::isLoopbackAddress).isPresent();
   }
 
-  /** The address, with or without the brackets of a URL; empty for a host name. */
+  /** Parses an address, with or without the brackets of a URL. Returns empty for a host name. */
   public static Optional<InetAddress> parse(String text) {
     String plain = text.replaceFirst("^\\[(.*)]$", "$1");
     try {

@@ -10,17 +10,23 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs tasks that must not block an event loop. If the system refuses to create a thread, the task
- * waits for the next available one, because throwing would kill the event loop or the HTTP client,
- * and with it every election in this process. Callers have their own timeouts.
+ * A thread pool that grows on demand, for tasks that must not block an event loop. If the system
+ * refuses to create a thread, the task waits for the next available thread, because throwing would
+ * kill the event loop or the HTTP client, and with it every election in this process. Callers have
+ * their own timeouts.
  */
 public final class KubernetesThreads implements Executor {
 
-  /** For tasks that block. Shared by all stores in this process, like their HTTP clients. */
+  /**
+   * The pool for tasks that block. Shared by all stores in this process, like their HTTP clients.
+   */
   public static final KubernetesThreads SHARED =
       new KubernetesThreads(task -> daemon("kubernetes-client", task));
 
-  /** For the HTTP clients' own tasks, which must never queue behind a call that waits for them. */
+  /**
+   * The pool for the HTTP clients' own tasks, which must never queue behind a call that waits for
+   * them.
+   */
   public static final KubernetesThreads HTTP =
       new KubernetesThreads(task -> daemon("kubernetes-client-http", task));
 
@@ -29,8 +35,9 @@ public final class KubernetesThreads implements Executor {
   private final ThreadFactory factory;
 
   /*
-   * All guarded by this. A ThreadPoolExecutor either grows or queues. Making it do both takes a
-   * LinkedTransferQueue, which is faulty on JDK 17 (JDK-8301341) and 21.0.2 (JDK-8323659).
+   * All guarded by this. A ThreadPoolExecutor is not used, because it either grows or queues.
+   * Making it do both takes a LinkedTransferQueue, which is faulty on JDK 17 (JDK-8301341) and
+   * 21.0.2 (JDK-8323659).
    */
   private final Queue<Runnable> waiting = new ArrayDeque<>();
   private int threads; // Bounded in practice by the limit on open requests.
@@ -48,14 +55,17 @@ public final class KubernetesThreads implements Executor {
     }
   }
 
-  /** Returns whether another thread is needed. */
+  /** Queues a task, and returns whether another thread is needed. */
   private synchronized boolean enqueue(Runnable task) {
     waiting.add(task);
     notify();
     return waiting.size() > idle || threads < reserved;
   }
 
-  /** Keeps idle threads for the time when none can be created. Close the result only once. */
+  /**
+   * Keeps this many more threads alive even when they are idle, in case the system later refuses
+   * new ones. Closing the result releases them, and must be done only once.
+   */
   public Registration reserve(int count) {
     for (int missing = addReserve(count); missing > 0; missing--) {
       startThread();
@@ -63,7 +73,7 @@ public final class KubernetesThreads implements Executor {
     return () -> addReserve(-count);
   }
 
-  /** Returns how many threads are missing. */
+  /** Changes the number of reserved threads, and returns how many must still be started. */
   private synchronized int addReserve(int count) {
     reserved += count;
     notifyAll();
@@ -89,7 +99,10 @@ public final class KubernetesThreads implements Executor {
     }
   }
 
-  /* The thread survives a failed task, because there may be no replacement. */
+  /*
+   * Runs one task, or returns false if the thread should exit. The thread survives a failed task,
+   * because it may be impossible to start a replacement.
+   */
   private boolean runNext() {
     Runnable task = next();
     if (task == null) {
@@ -108,11 +121,11 @@ public final class KubernetesThreads implements Executor {
     try {
       thread.getUncaughtExceptionHandler().uncaughtException(thread, failure);
     } catch (RuntimeException | Error ignored) {
-      // There is nobody left to tell, which is why the JVM ignores a handler's failure too.
+      // Like the JVM, ignore a failure of the handler: there is nowhere left to report it.
     }
   }
 
-  /** Returns null if this thread is no longer needed. */
+  /** Waits for the next task. Returns null if this thread is no longer needed. */
   private synchronized @Nullable Runnable next() {
     long end = System.nanoTime() + IDLE_NANOS;
     while (waiting.isEmpty()) {
@@ -125,7 +138,7 @@ public final class KubernetesThreads implements Executor {
       try {
         TimeUnit.NANOSECONDS.timedWait(this, left);
       } catch (InterruptedException ignored) {
-        // It was meant for a request that has ended.
+        // The interrupt was meant for a request that has ended.
       } finally {
         idle--;
       }

@@ -8,8 +8,9 @@ import java.util.concurrent.FutureTask;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Slow work that several requests need. While it runs, callers share its result instead of queueing
- * up to repeat it. The work must have a time limit.
+ * Lets concurrent callers share one execution of slow work, such as a login. The result is not
+ * cached: a caller that arrives after the work has finished runs it again. The work must enforce
+ * its own timeout.
  */
 public final class SharedRun<T> {
 
@@ -20,6 +21,7 @@ public final class SharedRun<T> {
     this.work = work;
   }
 
+  /** Runs the work on this thread, or waits for the execution that is already in progress. */
   public T get() throws IOException {
     FutureTask<T> current;
     synchronized (this) {

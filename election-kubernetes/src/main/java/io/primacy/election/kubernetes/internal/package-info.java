@@ -3,8 +3,8 @@
  * {@code io.primacy.election.kubernetes.CLASS}, so that logging settings do not depend on the
  * layout.
  *
- * <p>This package holds the helpers that its subpackages share, and uses none of them. Start at
- * {@code leases}.
+ * <p>This package holds the helpers that its subpackages share, and depends on none of those
+ * subpackages. Start at {@code leases}.
  */
 @NullMarked
 package io.primacy.election.kubernetes.internal;
