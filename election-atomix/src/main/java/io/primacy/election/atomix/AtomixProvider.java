@@ -39,8 +39,8 @@ public final class AtomixProvider implements ElectionProvider {
   }
 
   /**
-   * With {@link Capability#SURVIVES_OPERATOR_DELETION}: this backend deletes no record, but a
-   * program that uses the library's own client can.
+   * Returns capabilities that include {@link Capability#SURVIVES_OPERATOR_DELETION}: this backend
+   * deletes no record, but a program that uses Atomix's own client can.
    */
   @Override
   public Set<Capability> capabilities() {
@@ -62,7 +62,7 @@ public final class AtomixProvider implements ElectionProvider {
   public ElectionBackend open(BackendContext context) {
     new Library("Kryo", "com.esotericsoftware:kryo", "4.0", AtomixProvider.class)
         .require(() -> new Kryo.DefaultInstantiatorStrategy());
-    // Otherwise this would show only as connections that fail.
+    // Without this check, a missing or incompatible Netty would show only as failed connections.
     new Library("Netty", "io.netty:netty-handler", "4.1", AtomixProvider.class)
         .require(() -> List.of(ReplayingDecoder.class, DefaultAddressResolverGroup.class));
     JavaAccess.require();
@@ -77,20 +77,23 @@ public final class AtomixProvider implements ElectionProvider {
    */
   static final class JavaAccess {
 
-    /** Depending on its version, Guava returns its own entry class or the JDK's. */
+    /**
+     * The classes whose fields the serializer reads. Depending on Guava's version, the entry class
+     * is Guava's own or the JDK's.
+     */
     private static final List<Class<?>> READ =
         List.of(AtomicBoolean.class, Maps.immutableEntry("key", "value").getClass());
 
     private JavaAccess() {}
 
     static void require() {
-      // Without it, a voter starts but never answers.
+      // Without this module, a voter starts but never answers.
       if (ModuleLayer.boot().findModule("jdk.unsupported").isEmpty()) {
         throw new BackendException(
             "Atomix needs the JDK module jdk.unsupported. Add 'requires jdk.unsupported;' to your"
                 + " module-info.java, or add the module to your runtime image.");
       }
-      // This does not initialise the class.
+      // A class literal does not initialize the class.
       Module library = Serializer.class.getModule();
       require(
           READ.stream().filter(read -> !read.getModule().isOpen(read.getPackageName(), library)));

@@ -14,7 +14,7 @@ final class AtomixThreads {
     return DaemonThreads.create(AtomixThreads.class.getName(), name, task);
   }
 
-  /** A factory for numbered daemon threads. Netty logs the failures of their tasks. */
+  /** Returns a factory for numbered daemon threads. Netty logs the failures of their tasks. */
   static ThreadFactory pool(String name) {
     return new DefaultThreadFactory(name, true);
   }

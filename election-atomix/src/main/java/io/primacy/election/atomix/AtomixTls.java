@@ -18,8 +18,8 @@ import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.TrustManagerFactory;
 
 /**
- * TLS for the connections. Both sides present a certificate, which proves cluster membership; host
- * names are not verified.
+ * Mutual TLS for the connections between Atomix voters and clients. Both sides present a
+ * certificate, which proves cluster membership; host names are not verified.
  */
 record AtomixTls(TlsFiles<Contexts> files) {
 
@@ -29,7 +29,7 @@ record AtomixTls(TlsFiles<Contexts> files) {
   record Contexts(OwnCertificate own, SslContext accepting, SslContext connecting) {}
 
   /**
-   * TLS as the settings require it; empty for plain connections.
+   * Loads the configured TLS files; empty for plain connections.
    *
    * @throws io.primacy.election.spi.BackendException if a file is missing or cannot be used
    */
@@ -39,8 +39,8 @@ record AtomixTls(TlsFiles<Contexts> files) {
   }
 
   /**
-   * The TLS problem that made an outgoing connection fail, as a clause about the peer. Empty if the
-   * cause is not TLS.
+   * Describes the TLS problem that made an outgoing connection fail, as a clause about the peer.
+   * Empty if the cause is not TLS.
    */
   Optional<String> whyRefused(Throwable failure) {
     return reason(failure).map(reason -> reason + ownExpiry());
@@ -55,7 +55,7 @@ record AtomixTls(TlsFiles<Contexts> files) {
     return expiry.isEmpty() ? Optional.empty() : Optional.of("it closes connections" + expiry);
   }
 
-  /** The TLS problem that made an incoming connection fail. */
+  /** Describes the TLS problem behind a failed connection; empty if none is recognized. */
   static Optional<String> reason(Throwable failure) {
     Optional<String> expired = TlsFiles.expired(failure);
     if (expired.isPresent()) {
@@ -103,12 +103,12 @@ record AtomixTls(TlsFiles<Contexts> files) {
             .build());
   }
 
-  /** For an incoming connection. */
+  /** Creates the handler for an incoming connection. */
   SslHandler accepting(ByteBufAllocator buffers) {
     return files.context().accepting().newHandler(buffers);
   }
 
-  /** For an outgoing connection. */
+  /** Creates the handler for an outgoing connection. */
   SslHandler connecting(ByteBufAllocator buffers) {
     return files.context().connecting().newHandler(buffers);
   }

@@ -5,8 +5,9 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Notices that this voter's certificate has expired. Its open connections keep working, but the
- * next election may need a new one. Thread-safe.
+ * Detects that this voter's TLS certificate has expired, so that the voter can report itself as not
+ * ready. Open connections keep working, but the next Raft election may need a new connection.
+ * Thread-safe.
  */
 final class CertificateWatch {
 
@@ -21,8 +22,9 @@ final class CertificateWatch {
   }
 
   /**
-   * Why the others would refuse a new connection. The answer waits for the disk only if the
-   * certificate of the previous read has expired, because the file may have been renewed since.
+   * Completes with a description of the expiry, or empty if the certificate has not expired. Always
+   * starts a reload, but waits for it only if the cached certificate has expired, because the file
+   * may have been renewed since.
    */
   CompletableFuture<Optional<String>> obstacle() {
     CompletableFuture<OwnCertificate> current = readAgain();
@@ -35,7 +37,7 @@ final class CertificateWatch {
     return own.expired().map(why -> why + ". Replace it, or correct the clock of its machine");
   }
 
-  /* The callers' threads serve the network, so they must not wait for a disk. */
+  /* Reloads on a separate thread, because the callers are network threads and must not block. */
   private synchronized CompletableFuture<OwnCertificate> readAgain() {
     if (reading.isDone()) {
       try {

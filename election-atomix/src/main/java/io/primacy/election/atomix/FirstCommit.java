@@ -5,17 +5,18 @@ import io.atomix.protocols.raft.impl.RaftContext;
 import io.atomix.protocols.raft.storage.log.entry.InitializeEntry;
 
 /**
- * Helps a leader that has just started to commit its first entry.
+ * Works around an Atomix bug that can keep a newly started Raft leader from committing its first
+ * entry.
  *
- * <p>The library commits only when a request with entries is answered. If that request times out,
- * heartbeats confirm the entry but commit nothing, and the library accepts no other entry before
- * its first commit. This appends another empty entry, which commits both in the usual way.
+ * <p>Atomix commits only on the response to an append request that carries entries. If that request
+ * times out, heartbeats confirm the entry but commit nothing, and Atomix accepts no other entry
+ * before its first commit. This class appends another empty entry, whose replication commits both.
  */
 final class FirstCommit {
 
   private FirstCommit() {}
 
-  /** Checks once per heartbeat, until the voter serves. */
+  /** Checks once per heartbeat, until the server's state changes from ACTIVE to READY. */
   static void watch(RaftContext raft) {
     raft.getThreadContext()
         .schedule(
@@ -33,7 +34,8 @@ final class FirstCommit {
   private static void advance(RaftContext raft) {
     long last = raft.getLogWriter().getLastIndex();
     if (raft.getCommitIndex() >= last) {
-      raft.getServiceManager().applyAll(last); // The library applies only its own entries.
+      // Atomix would not apply the entry that this class appended.
+      raft.getServiceManager().applyAll(last);
     } else if (isOnMajority(raft, last)) {
       raft.getLogWriter().append(new InitializeEntry(raft.getTerm(), System.currentTimeMillis()));
     }

@@ -11,8 +11,9 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * The commands that this version can apply. The library would silently skip any other, and this
- * voter's records would then diverge from those of newer voters that know the command.
+ * The Raft log commands that this version of Primacy can apply. Atomix would silently skip an
+ * unknown command, and this voter's records would then diverge from those of newer voters that know
+ * the command.
  *
  * <p>So a later version must give a new name to each command that this one would apply differently.
  * A known command that cannot be read has no effect in any version.
@@ -30,7 +31,7 @@ final class KnownCommands {
     return NAMES.contains(operation.id().id());
   }
 
-  /** What is wrong with an entry of the log; empty if this version can apply it. */
+  /** Describes why this version cannot apply a log entry; empty if it can. */
   static Optional<String> problem(RaftLogEntry entry) {
     return entry instanceof CommandEntry command && !contain(command.operation())
         ? Optional.of(

@@ -12,12 +12,12 @@ import io.atomix.utils.serializer.Serializer;
 import java.lang.invoke.VarHandle;
 
 /**
- * Serializes the objects in messages, in the library's format. It creates only types that the
- * library registers, and allocates no more memory than the size of the message justifies.
+ * A hardened serializer for Atomix's Kryo format. It creates only types that Atomix registers, and
+ * allocates no more memory than the size of the message justifies.
  *
- * <p>The library's own serializer also accepts the name of a class, which it loads and may
- * initialise before it refuses it. It also allocates an array of any length that a message
- * announces, so a seven-byte message can crash the process.
+ * <p>Atomix's own serializer also accepts the name of a class, which it loads and may initialise
+ * before it refuses it. It also allocates an array of any length that a message announces, so a
+ * seven-byte message can crash the process.
  */
 final class KnownTypes implements Serializer {
 
@@ -46,7 +46,7 @@ final class KnownTypes implements Serializer {
    * @throws KryoException if it contains a type that is not registered, or is damaged
    */
   @Override
-  @SuppressWarnings({"unchecked", "TypeParameterUnusedInFormals"}) // As the library does.
+  @SuppressWarnings({"unchecked", "TypeParameterUnusedInFormals"}) // Atomix's signature.
   public <T> T decode(byte[] bytes) {
     return types.run(
         kryo -> {
@@ -66,9 +66,7 @@ final class KnownTypes implements Serializer {
       super(null);
     }
 
-    /*
-     * Does not throw ClassNotFoundException, because the library would then try another loader.
-     */
+    /* Does not throw ClassNotFoundException, because Kryo would then try another loader. */
     @Override
     protected Class<?> loadClass(String name, boolean resolve) {
       throw new KryoException("A message contains the name of a class, not a registered type");
@@ -78,6 +76,7 @@ final class KnownTypes implements Serializer {
   /** A complete message. It cannot contain more elements than it has bytes. */
   private static final class WholeMessage extends Input {
 
+    /** Added to the bound, because type ids are read like lengths, even in tiny messages. */
     private static final int HIGHEST_TYPE = 1000;
 
     WholeMessage(byte[] bytes) {
@@ -113,7 +112,8 @@ final class KnownTypes implements Serializer {
     public String readString() {
       int start = position;
       int next = readByte();
-      if (next < 0) { // Not ASCII: its length comes first, six bits of it here.
+      // A non-ASCII string starts with its length, of which this byte holds six bits.
+      if (next < 0) {
         long length = next & 0x3F;
         boolean more = (next & 0x40) != 0;
         for (int shift = 6; more && shift <= 27; shift += 7) {

@@ -30,10 +30,10 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Detects that the leading voter's process has died. The library would wait until the leader has
- * been silent for the failure timeout. Here each follower sends the leader a request that is never
- * answered. When the connection ends and the leader's port refuses a new one, the follower starts
- * an election. The followers start one after the other, so that they do not split the votes.
+ * Detects that the Raft leader's process has died. Atomix would wait until the leader has been
+ * silent for the failure timeout. Here each follower sends the leader a long poll, a request that
+ * is never answered. When the connection ends and the leader's port refuses a new one, the follower
+ * starts an election. The followers start one after the other, so that they do not split the votes.
  *
  * <p>A false positive is harmless; see {@link EarlyElection}. An interrupted connection starts no
  * election, because the port still accepts connections. A voter starts at most one election in this
@@ -102,7 +102,10 @@ final class LeaderWatch {
     threads = factory;
   }
 
-  /** Whether the long poll to the leader is open, so that the leader's death would be detected. */
+  /**
+   * Returns whether the long poll to the leader is open, so that the leader's death would be
+   * detected.
+   */
   boolean isHeld() {
     return held;
   }
@@ -111,7 +114,7 @@ final class LeaderWatch {
     return stagger;
   }
 
-  /** How many elections were started because the leader's process had ended. */
+  /** Returns how many elections were started because the leader's process had ended. */
   int begun() {
     return begun.get();
   }
@@ -149,7 +152,7 @@ final class LeaderWatch {
           if (error == null) {
             stay(now);
           } else {
-            dial(now); // It may have died before it answered.
+            dial(now); // The leader may have died before it answered.
           }
         });
   }
@@ -204,7 +207,7 @@ final class LeaderWatch {
       return;
     }
     Member leader = network.membership().getMember(now.leader);
-    if (leader == null) { // It is not known yet.
+    if (leader == null) { // The leader's address is not known yet.
       loop.schedule(PAUSE, () -> greet(now));
       return;
     }
@@ -278,7 +281,7 @@ final class LeaderWatch {
    */
   static final class ElectionStagger {
 
-    private static final int STEPS = 4; // Per failure timeout.
+    private static final int STEPS = 4;
 
     private final MemberId self;
     private final List<MemberId> voters;
@@ -294,7 +297,7 @@ final class LeaderWatch {
       this.notBefore = now;
     }
 
-    /** How long this voter waits for the others after one of them has died. */
+    /** Returns how long this voter delays its election after the given voter has died. */
     Duration after(MemberId gone, Duration failureTimeout) {
       List<MemberId> order = voters.stream().filter(id -> !id.equals(gone)).toList();
       return failureTimeout.dividedBy(STEPS).multipliedBy(order.indexOf(self));
@@ -308,8 +311,8 @@ final class LeaderWatch {
     }
 
     /**
-     * Allows another election right after the first one, because the first leader may be stopped at
-     * once.
+     * Lifts the hold-back when the first leader becomes known, because that leader may be stopped
+     * right after its election.
      */
     synchronized void leaderKnown(long now) {
       if (!hasKnownLeader) {
@@ -318,7 +321,7 @@ final class LeaderWatch {
       }
     }
 
-    /** Starts an election if the last one was long enough ago; returns whether it did. */
+    /** Returns whether this voter may start an election now, and if so holds back the next one. */
     synchronized boolean take(long now, Duration failureTimeout) {
       if (now - notBefore < 0) {
         return false;
@@ -334,9 +337,9 @@ final class LeaderWatch {
    * current term to find out whether it would be elected. If not, it does not raise the term, so
    * the other voters are not affected.
    *
-   * <p>The library does the same when a member is removed, but there it does not stop the failure
-   * timer, which then starts an election against the next leader. The necessary fields are private;
-   * their names are those of Atomix 3.1.12, the last release.
+   * <p>Atomix does the same when a member is removed, but there it does not stop the failure timer,
+   * which then starts an election against the next leader. The necessary fields are private; their
+   * names are those of Atomix 3.1.12, the last release.
    */
   static final class EarlyElection {
 

@@ -25,9 +25,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks a voter's log before the library opens it. The library would drop all entries after the
- * first damaged one, including acknowledged ones, and continue. It would also skip commands of a
- * later version. Only a {@link TornEntry} is dropped here.
+ * Checks a voter's log before Atomix opens it. Atomix would drop all entries after the first
+ * damaged one, including acknowledged ones, and continue. It would also skip commands of a later
+ * version. Only a {@link TornEntry} is dropped here.
  */
 final class LogCheck {
 
@@ -40,7 +40,7 @@ final class LogCheck {
   private final List<Path> obsolete = new ArrayList<>();
 
   private @Nullable TornEntry torn;
-  private long term; // Of the last entry that was read.
+  private long term;
 
   private record Segment(Path file, long first) {}
 
@@ -50,10 +50,12 @@ final class LogCheck {
   }
 
   /**
-   * @param name the library's name for this log
-   * @return whether it has a snapshot but no entry, and so may have lost acknowledged entries
-   * @throws BackendException if it is damaged, or a later version has written a part of it; nothing
-   *     is changed in that case
+   * Verifies the log, and cleans up what an interrupted write has left behind.
+   *
+   * @param name Atomix's name for this log
+   * @return whether the log has a snapshot but no entry, and so may have lost acknowledged entries
+   * @throws BackendException if the log is damaged, or a later version has written a part of it;
+   *     nothing is changed in that case
    */
   static boolean requireWhole(Path log, String name) {
     if (Files.exists(log)) {
@@ -67,7 +69,7 @@ final class LogCheck {
     return false;
   }
 
-  /** Whether a log that was checked has no file for entries, which every start creates. */
+  /** Returns whether a checked log has no segment file, although every start creates one. */
   static boolean isMissing(Path log, String name) throws IOException {
     return Segments.files(log, name).isEmpty();
   }
@@ -89,8 +91,8 @@ final class LogCheck {
     }
     NewestSegment.forget(log);
     if (!segments.isEmpty() && segments.get(0).first() > 1) {
-      // An earlier release died while replacing its log. If the next leader's log began before
-      // this one, the library would store its entries under the wrong indexes.
+      // An earlier release died while replacing its log. If the next leader's log began before this
+      // one, Atomix would store its entries under the wrong indexes.
       try (FileChannel empty = FileChannel.open(segments.get(0).file(), StandardOpenOption.WRITE)) {
         Segments.setFirstIndex(empty, 1);
       }
@@ -104,7 +106,7 @@ final class LogCheck {
     return bytes.length >= Long.BYTES && ByteBuffer.wrap(bytes).getLong() != 0;
   }
 
-  /* Returns the number of entries. */
+  /* Verifies that the segments are intact and contiguous, and returns the number of entries. */
   private long requireWhole(List<Segment> segments) throws IOException {
     if (!Files.exists(log.resolve(name + ".meta"))) {
       throw damaged("there are entries, but no file " + name + ".meta with term and vote");
@@ -124,8 +126,8 @@ final class LogCheck {
     if (NewestSegment.of(log).isLostFrom(next - 1, term)) {
       throw damaged("the segment with entry " + next + " was on disk, but is now empty or missing");
     }
-    // The library looks for its last entry only in the last file. If it finds none, it votes for
-    // any candidate.
+    // Delete an empty last segment. Atomix looks for its last entry only in that file, and votes
+    // for any candidate if it finds none.
     if (segments.size() > 1 && last.first() == next) {
       obsolete.add(last.file());
     }
@@ -137,7 +139,7 @@ final class LogCheck {
     for (Path file : Segments.files(log, name)) {
       ByteBuffer bytes = ByteBuffer.wrap(DataDirectory.read(file));
       if (wasNeverSynced(bytes)) {
-        obsolete.add(file); // The library cannot open it.
+        obsolete.add(file); // Atomix cannot open such a file.
         continue;
       }
       if (bytes.remaining() < JournalSegmentDescriptor.BYTES) {
@@ -163,7 +165,8 @@ final class LogCheck {
   }
 
   /*
-   * Reads the file again, because all segments together may not fit in memory.
+   * Verifies and counts a segment's entries. Reads the file again, because all segments together
+   * may not fit in memory.
    */
   private long entries(Segment segment, boolean isLast) throws IOException {
     ByteBuffer bytes = ByteBuffer.wrap(DataDirectory.read(segment.file()));
@@ -199,7 +202,7 @@ final class LogCheck {
             });
   }
 
-  /* The index of the latest complete snapshot. The library deletes the incomplete ones. */
+  /* Returns the index of the latest complete snapshot, or 0. Atomix deletes incomplete ones. */
   private long snapshot() throws IOException {
     long latest = 0;
     for (Path file :

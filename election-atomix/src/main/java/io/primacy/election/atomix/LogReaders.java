@@ -9,13 +9,14 @@ import java.lang.invoke.VarHandle;
 import java.util.Collection;
 
 /**
- * Resets the readers of a voter's log. Each reader reads ahead into its buffer. When a new leader
- * replaces entries, the library resets only the readers that have passed them. A reader just before
- * them still has the old entries in its buffer. The voter then applied an entry that was never
- * committed, and if the new entry had another length, nothing after it.
+ * Resets the readers of a voter's Raft log, to work around an Atomix bug. Each reader reads ahead
+ * into a buffer. When a new leader replaces entries, Atomix resets only the readers that have
+ * passed those entries, so a reader just before them keeps the old entries in its buffer. The voter
+ * would then apply an entry that was never committed and, if the new entry has a different length,
+ * stop applying entries.
  *
- * <p>The readers are private; the names of the fields are those of Atomix 3.1.12, the last release.
- * Used on the voter's thread only, as the readers are.
+ * <p>The readers are private, so this class relies on the field names of Atomix 3.1.12, the last
+ * release. Like the readers, it is confined to the voter's thread.
  */
 final class LogReaders {
 
@@ -37,13 +38,13 @@ final class LogReaders {
     }
   }
 
-  /** The log's files. */
-  @SuppressWarnings("unchecked") // The library's logs contain only RaftLogEntry objects.
+  /** Returns the journal that holds the log's segment files. */
+  @SuppressWarnings("unchecked") // Raft logs contain only RaftLogEntry objects.
   static SegmentedJournal<RaftLogEntry> journal(RaftLog log) {
     return (SegmentedJournal<RaftLogEntry>) JOURNAL.get(log);
   }
 
-  /** Gives access to a private field of the library. */
+  /** Gives access to a private field of Atomix. */
   static VarHandle field(Class<?> of, String name, Class<?> type) {
     try {
       return MethodHandles.privateLookupIn(of, MethodHandles.lookup())

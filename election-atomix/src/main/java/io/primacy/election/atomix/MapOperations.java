@@ -5,14 +5,14 @@ import io.atomix.primitive.operation.PrimitiveOperation;
 import io.atomix.primitive.service.ServiceConfig;
 import io.atomix.utils.serializer.Serializer;
 
-/** Encodes the operations on the library's {@code AtomicMap} that this store uses. */
+/** Encodes the operations on Atomix's {@code AtomicMap} that this store uses. */
 final class MapOperations {
 
   private static final Serializer SERIALIZER = KnownTypes.MAP;
 
   private MapOperations() {}
 
-  /** The configuration with which the library creates the map. */
+  /** Returns the configuration with which Atomix creates the map. */
   static byte[] config() {
     return SERIALIZER.encode(new ServiceConfig());
   }

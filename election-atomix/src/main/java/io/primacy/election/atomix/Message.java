@@ -10,11 +10,11 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A request or its reply, in the format of the library's messaging, which earlier versions of this
- * backend use.
+ * A request or its reply, as {@link NettyTransport} sends it. The wire format is that of Atomix's
+ * messaging, for compatibility with earlier releases of this backend.
  *
  * @param subject a request's topic; null for a reply
- * @param status 0 if a reply has content, otherwise why it has none
+ * @param status {@link #OK}, or the reason why a reply has no content
  */
 @SuppressWarnings("ArrayRecordComponent") // Messages are not compared.
 record Message(long id, @Nullable String subject, int status, byte[] content) {
@@ -29,7 +29,8 @@ record Message(long id, @Nullable String subject, int status, byte[] content) {
 
   /* Enough for 64 records of the greatest size that the SPI permits, with their names. */
   private static final int LARGEST_CONTENT = 8 * 1024 * 1024;
-  private static final int LAST_SHIFT = 56; // All bits of the ninth byte belong to the number.
+  // A varint has 7 bits per byte, except that its ninth byte has no continuation bit.
+  private static final int LAST_SHIFT = 56;
 
   static Message request(long id, String subject, byte[] content) {
     return new Message(id, subject, OK, content);
@@ -107,7 +108,7 @@ record Message(long id, @Nullable String subject, int status, byte[] content) {
     }
   }
 
-  /** The first message of both sides. */
+  /** The handshake that each side sends first: the cluster name's hash and the format version. */
   record Greeting() {}
 
   /** Writes the greeting, then an address, which the format requires, then messages. */

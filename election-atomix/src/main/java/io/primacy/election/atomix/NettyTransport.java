@@ -51,13 +51,13 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * TCP connections between processes, compatible with those of the library, which earlier versions
- * of this backend use.
+ * The TCP transport between voters and clients. It is wire-compatible with Atomix's transport,
+ * which earlier versions of this backend use.
  *
- * <p>The library's own connections look up host names on the threads that serve all connections,
- * and on the voter's thread. A name server that does not answer, or a client with an address
- * without a name, could cost the leader its lease. They also wait for a greeting without a limit,
- * accept messages of any size, and need two seconds to close.
+ * <p>Atomix's own connections look up host names on the threads that serve all connections, and on
+ * the voter's thread. A name server that does not answer, or a client without a reverse DNS entry,
+ * could cost the leader its lease. They also wait for a greeting without a timeout, accept messages
+ * of any size, and need two seconds to close.
  */
 final class NettyTransport {
 
@@ -69,11 +69,11 @@ final class NettyTransport {
   private static final int MAX_UNREAD = 16 * 1024 * 1024; // Bytes that the other side has not read.
   private static final int CONNECTING_MILLIS = 1000;
   private static final Duration GREETING = Duration.ofSeconds(5); // Includes the TLS handshake.
-  // After that, the last known address is used.
+  // If a DNS lookup takes longer than this, the last known address is used.
   private static final Duration LOOKUP = Duration.ofSeconds(1);
   private static final int MAX_LOOKUPS = 16;
 
-  /** Has no receiver. Every release says so at once, which shows that the connection works. */
+  /** A subject with no receiver. Every release rejects it at once, which proves the link works. */
   private static final String PING = "primacy-ping";
 
   private final int cluster;
@@ -88,7 +88,8 @@ final class NettyTransport {
   private final Map<Route, CompletableFuture<Connection>> routes = new ConcurrentHashMap<>();
   private final Map<String, InetAddress> lastAddresses = new ConcurrentHashMap<>();
   private final Set<String> unresolved = ConcurrentHashMap.newKeySet();
-  private final Set<Address> closedPorts = ConcurrentHashMap.newKeySet(); // At the last attempt.
+  // The voters whose port refused the last connection attempt.
+  private final Set<Address> closedPorts = ConcurrentHashMap.newKeySet();
   private final Map<InetAddress, Integer> accepted = new ConcurrentHashMap<>();
   private final Map<Address, String> problems = new ConcurrentHashMap<>(); // TLS problems, by peer.
   private final RefusalLog refusals = new RefusalLog();
@@ -112,7 +113,7 @@ final class NettyTransport {
   private record Route(Address to, int number) {}
 
   /**
-   * @param cluster its name; connections of other clusters are refused
+   * @param cluster the cluster's name; connections of other clusters are refused
    * @param self messages to this address do not use the network
    * @param tls empty for plain connections
    * @param loop times out requests
@@ -158,12 +159,12 @@ final class NettyTransport {
     Optional.ofNullable(listening.getAndSet(bound.channel())).ifPresent(Channel::close);
   }
 
-  /** Checks all later connections between voters. */
+  /** Enables the identity check for all connections between voters that open from now on. */
   void identify(VoterIdentity voter) {
     identity = voter;
   }
 
-  /** Why an address does not lead to the voter that should be there. */
+  /** Describes the DNS failure or wrong identity that keeps a voter unreachable, if any. */
   Optional<String> mismatch(Address to) {
     return unresolved.contains(to.host())
         ? Optional.of("its name " + to.host() + " has no address")
@@ -209,7 +210,7 @@ final class NettyTransport {
     return answer;
   }
 
-  /** Sends a message without an answer. */
+  /** Sends a message that expects no response. */
   CompletableFuture<Void> tell(Address to, String subject, byte[] content) {
     if (to.equals(self)) {
       receive(subject, content);
@@ -220,18 +221,15 @@ final class NettyTransport {
   }
 
   /**
-   * The TLS problem that prevents connections to an address, as a clause about that peer. Empty if
-   * there is none, or if nothing was tried yet. Such a problem lasts until an operator replaces a
-   * certificate.
+   * Returns the TLS problem that prevents connections to an address, as a clause about that peer.
+   * Empty if there is none, or if nothing was tried yet. Such a problem lasts until an operator
+   * replaces a certificate.
    */
   Optional<String> problem(Address to) {
     return Optional.ofNullable(problems.get(to));
   }
 
-  /**
-   * Whether another voter's machine answers that no process listens there. Always false in a
-   * client.
-   */
+  /** Checks whether another voter's port refuses connections. Always false in a client. */
   CompletableFuture<Boolean> isPortClosed(Address voter) {
     return ask(voter, PING, new byte[0], LOOKUP.plusMillis(CONNECTING_MILLIS))
         .handle(
@@ -338,7 +336,7 @@ final class NettyTransport {
             });
   }
 
-  /* Only for voters, because each client has another address. */
+  /* Tracks only voters, because the ever-changing addresses of clients would accumulate. */
   private void notePort(Address to, @Nullable Throwable failure) {
     VoterIdentity own = identity;
     boolean isRefused =
@@ -503,8 +501,9 @@ final class NettyTransport {
     }
 
     /*
-     * A machine that loses power closes no connection, and TCP would keep trying for minutes. Only
-     * a new connection looks up the name again.
+     * Tests the connection after a timeout, and closes it if the peer stays silent. A machine that
+     * loses power closes no connection, and TCP would retry for minutes. Reconnecting also resolves
+     * the host name again.
      */
     private void ping() {
       if (!isPinging) {
@@ -531,6 +530,7 @@ final class NettyTransport {
       return answer;
     }
 
+    /** Completes the future, after verifying the peer's identity if both sides are voters. */
     private void introduce(CompletableFuture<Connection> usable) {
       VoterIdentity own = identity;
       Address voter = to;

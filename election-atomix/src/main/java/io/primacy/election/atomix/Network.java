@@ -37,7 +37,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Sends the library's messages between voters and clients over {@link NettyTransport}. */
+/** Sends Atomix's messages between voters and clients over {@link NettyTransport}. */
 final class Network implements AutoCloseable {
 
   private static final Logger LOG = System.getLogger(Network.class.getName());
@@ -132,9 +132,10 @@ final class Network implements AutoCloseable {
   }
 
   /**
-   * Makes this voter check whom its connections lead to. Call this before the first message.
+   * Makes this voter check the identity of the voters that it connects to. Call this before the
+   * first message.
    *
-   * @param cluster its {@link ClusterId}
+   * @param cluster supplies this voter's {@link ClusterId}
    */
   void identify(Supplier<String> cluster) {
     connections.identify(
@@ -145,8 +146,8 @@ final class Network implements AutoCloseable {
   }
 
   /**
-   * The other voters that are unreachable because of TLS, DNS or their identity, with the reasons;
-   * empty if there are none.
+   * Lists the other voters that are unreachable because of TLS, DNS or their identity, with the
+   * reasons; empty if there are none.
    */
   String problems() {
     return others()
@@ -155,13 +156,16 @@ final class Network implements AutoCloseable {
         .collect(Collectors.joining("; "));
   }
 
-  /** Whether TLS prevents connections to all other voters, which lasts until an operator acts. */
+  /**
+   * Returns whether TLS prevents connections to all other voters, which lasts until an operator
+   * acts.
+   */
   boolean isRefused() {
     return others().findAny().isPresent()
         && others().allMatch(voter -> connections.problem(voter.address()).isPresent());
   }
 
-  /** Why connections to a voter are refused, as a clause about that voter. */
+  /** Describes why connections to a voter are refused, as a clause about that voter. */
   Optional<String> problem(MemberId voter) {
     Address at = requireNonNull(membership.getMember(voter)).address();
     return connections.problem(at).or(() -> connections.mismatch(at));
@@ -203,7 +207,7 @@ final class Network implements AutoCloseable {
         cause);
   }
 
-  /** Implements the part of the library's messaging that its Raft server and client use. */
+  /** Implements the part of Atomix's messaging that its Raft server and client use. */
   final class Messenger implements ClusterCommunicationService {
 
     private final Duration timeout;
@@ -341,9 +345,9 @@ final class Network implements AutoCloseable {
   }
 
   /**
-   * The configured members. The library's own membership uses gossip, and ends sessions and starts
-   * elections because of it. This one knows the voters from the configuration, and reads the
-   * address of a client from the client's name.
+   * The configured members. Atomix's own membership service uses gossip, which can end sessions and
+   * start elections. This service knows the voters from the configuration, and reads the address of
+   * a client from the client's name.
    */
   static final class StaticMembership implements ClusterMembershipService {
 
@@ -429,7 +433,7 @@ final class Network implements AutoCloseable {
       return Address.from(peer.host(), peer.port());
     }
 
-    /** The names of voters, as the library needs them. */
+    /** Converts the voters' names to Atomix member ids. */
     static List<MemberId> ids(List<VoterAddress> voters) {
       return voters.stream().map(voter -> MemberId.from(voter.id())).toList();
     }

@@ -9,9 +9,10 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The first entry of the newest segment that was synced. Without it, a lost segment would look like
- * one that a power cut kept from reaching the disk. It is stored among the segments, so that it is
- * moved and restored with them.
+ * A marker file with the index and term of the first entry in the newest synced segment of a
+ * voter's log. {@link LogCheck} uses it to tell a lost segment from a segment that never reached
+ * the disk before a power cut. The file lies among the segments, so that it is moved and restored
+ * with them.
  */
 record NewestSegment(long index, long term) {
 
@@ -19,7 +20,7 @@ record NewestSegment(long index, long term) {
 
   private static final Pattern FORMAT = Pattern.compile("(\\d{1,18}) (\\d{1,18})\n");
 
-  /** Index 0, which no log can lose, if nothing is stored. */
+  /** Reads the marker. Without a file, returns index 0, which never counts as lost. */
   static NewestSegment of(Path log) throws IOException {
     Path file = log.resolve(FILE);
     if (!Files.exists(file)) {
@@ -32,14 +33,14 @@ record NewestSegment(long index, long term) {
     return new NewestSegment(Long.parseLong(text.group(1)), Long.parseLong(text.group(2)));
   }
 
-  /** Must be called before the entry is removed on purpose. */
+  /** Deletes the marker. Must be called before its entry is deliberately removed from the log. */
   static void forget(Path log) throws IOException {
     if (Files.deleteIfExists(log.resolve(FILE))) {
       Segments.syncNames(log);
     }
   }
 
-  /** The entry and the name of its segment must already be on disk. */
+  /** Writes the marker. Its log entry and the segment's directory entry must already be synced. */
   void store(Path log) throws IOException {
     if (index == 1) {
       forget(log); // The loss of the only segment is noticed anyway.
@@ -50,8 +51,9 @@ record NewestSegment(long index, long term) {
   }
 
   /**
-   * Whether a log with this last entry has lost the segment. Earlier releases do not update the
-   * file, so after a rollback a later leader may rightly have shortened the log.
+   * Returns whether a log with this last entry has lost the segment. Earlier releases do not update
+   * the file, so a shorter log is accepted if it ends in a later term: a leader may have truncated
+   * it during a downgrade.
    */
   boolean isLostFrom(long lastIndex, long lastTerm) {
     return lastIndex < index && lastTerm <= term;

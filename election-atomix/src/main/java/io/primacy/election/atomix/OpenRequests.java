@@ -13,16 +13,17 @@ import java.util.function.Supplier;
 /**
  * Answers the clients' open requests with an error when this voter stops leading. Thread-safe.
  *
- * <p>The library fails only those that already wait for its followers. It never answers one that is
- * still queued for one of its threads, or a read that waits for an entry of the next leader.
+ * <p>Atomix fails only the requests that already wait for its followers. It never answers a request
+ * that is still queued for one of its threads, or a read that waits for an entry of the next
+ * leader.
  *
- * <p>The next leader may still commit such a write. That is safe, because {@link VoterClient} takes
- * every error for an unknown outcome, and never resends a write.
+ * <p>The next leader may still commit such a write. That is safe, because {@link VoterClient}
+ * treats every error as an unknown outcome, and never resends a write.
  */
 final class OpenRequests {
 
   private final Set<Request<?>> open = ConcurrentHashMap.newKeySet();
-  private boolean leads; // Confined to the library's thread.
+  private boolean leads; // Confined to the Raft thread.
 
   private record Request<R extends RaftResponse>(
       CompletableFuture<R> answer, Supplier<RaftResponse.Builder<?, R>> response) {
@@ -37,12 +38,13 @@ final class OpenRequests {
     }
   }
 
-  /** Passes a request to the library, and returns its answer or the error, whichever is first. */
+  /** Passes a request to Atomix, and returns its answer or the error, whichever is first. */
   <R extends RaftResponse> CompletableFuture<R> track(
       Supplier<CompletableFuture<R>> handler, Supplier<RaftResponse.Builder<?, R>> response) {
     CompletableFuture<R> answer = new CompletableFuture<>();
     Request<R> request = new Request<>(answer, response);
-    open.add(request); // Before the library sees it, because the leader may step down at once.
+    // Register the request before Atomix sees it, because the leader may step down at once.
+    open.add(request);
     answer.whenComplete((value, error) -> open.remove(request));
     handler
         .get()
@@ -57,7 +59,7 @@ final class OpenRequests {
     return answer;
   }
 
-  /** Call this before the voter can lead. */
+  /** Starts listening for role changes. Must be called before the voter can become the leader. */
   void watch(RaftContext raft) {
     raft.addRoleChangeListener(
         role -> {
@@ -68,7 +70,10 @@ final class OpenRequests {
         });
   }
 
-  /* A committed write passes both of these queues, so it still gets its real answer. */
+  /*
+   * Queues the failure behind the Raft thread and the state machine's executor. A committed write
+   * passes through the same two queues first, so it still gets its real response.
+   */
   private static void failSoon(List<Request<?>> requests, RaftContext raft) {
     Runnable fail = () -> requests.forEach(Request::fail);
     raft.getThreadContext().execute(() -> raft.getServiceManager().executor().execute(fail));

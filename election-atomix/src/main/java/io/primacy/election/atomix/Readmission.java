@@ -41,7 +41,6 @@ final class Readmission {
 
   private static final Logger LOG = System.getLogger(Readmission.class.getName());
   static final String SUBJECT = "primacy-how-far";
-  // Polling interval during catch-up.
   private static final Duration CATCH_UP_POLL = Duration.ofMillis(25);
 
   private final Network network;
@@ -55,10 +54,11 @@ final class Readmission {
   private final Map<MemberId, LogPosition> answers = new ConcurrentHashMap<>();
   private final Map<MemberId, CompletableFuture<?>> lastQuestions = new HashMap<>();
   private final ReconnectPause pause = new ReconnectPause(Duration.ofMillis(100));
-  private int earlyQuestions; // How many more early queries are allowed during this pause.
+  private int earlyQuestions; // How many more times queryEarly may skip the current backoff.
 
   private volatile boolean asking;
   private volatile boolean closed;
+  // The log index that this voter must reach before it votes; 0 once it has caught up.
   private volatile long index;
   private long remembered; // Guarded by this. The highest stored term.
 
@@ -91,7 +91,8 @@ final class Readmission {
   void begin(RaftContext raft, Runnable takePart) {
     Runnable admit =
         () -> {
-          // Before any request, so that this voter cannot give a deposed leader a majority.
+          // Set the term before any request arrives, so that this voter cannot give a deposed
+          // leader a majority.
           raft.getThreadContext().execute(() -> raft.setTerm(rememberedTerm()));
           takePart.run();
           awaitEntries(raft);
@@ -106,6 +107,7 @@ final class Readmission {
               return reached(raft);
             },
             Readmission::bytes);
+    // An earlier release deletes the file after catching up. An empty file marks a new directory.
     String until = file.read().orElse("0 0");
     if (until.isEmpty()) {
       asking = true;
@@ -136,18 +138,19 @@ final class Readmission {
     return remembered;
   }
 
-  /** Whether it still waits for another voter's answer, and so takes no part yet. */
+  /** Returns whether this voter still waits for other voters' log positions, and so is inactive. */
   boolean isAsking() {
     return asking;
   }
 
-  /** Whether this voter has all entries that it may have acknowledged. */
+  /** Returns whether this voter has all entries that it may have acknowledged. */
   boolean mayVote(RaftContext raft) {
     if (asking) {
       return false;
     }
     if (index > 0 && raft.getLogWriter().getLastIndex() >= index) {
-      raft.getLogWriter().flush(); // The mark must not reach the disk before the entries.
+      // The entries must be on disk before the term file says that this voter has caught up.
+      raft.getLogWriter().flush();
       markCaughtUp();
     }
     return index == 0;
@@ -162,7 +165,7 @@ final class Readmission {
     }
   }
 
-  /** Why this voter does not vote yet, as a sentence; empty if it may vote. */
+  /** Describes why this voter does not vote yet, as a sentence; empty if it may vote. */
   String describeVoters() {
     if (asking) {
       return "this voter's directory is new, so it waits until each of the others reports its last"
@@ -190,7 +193,7 @@ final class Readmission {
     loop.schedule(length, () -> askRegularly(admit));
     int others = network.membership().others().size();
     earlyQuestions = others;
-    // With five voters, the store can work without this one and the one that does not answer.
+    // If the voters that answered are a majority (three of five), the store works without this one.
     if (answers.size() > (others + 1) / 2 && usable.complete(null)) {
       LOG.log(Level.WARNING, "This process uses the store, but does not vote: " + describeVoters());
     }
@@ -200,8 +203,8 @@ final class Readmission {
 
   /*
    * A query from another voter means that it has just started, so there is no need to wait out the
-   * backoff. An open question must end first, or two new voters would use up their early questions
-   * on each other.
+   * backoff. A pending query must end first, or two new voters would use up their early queries on
+   * each other.
    */
   private void askEarly(Runnable admit) {
     if (asking && earlyQuestions > 0) {
@@ -210,7 +213,9 @@ final class Readmission {
     }
   }
 
-  /* Completes normally and on the loop, with or without an answer. */
+  /*
+   * Requests a voter's log position. Completes normally and on the loop, with or without an answer.
+   */
   private CompletableFuture<?> ask(MemberId other, Runnable admit) {
     if (closed || answers.containsKey(other)) {
       return CompletableFuture.completedFuture(null);
@@ -240,7 +245,7 @@ final class Readmission {
     }
   }
 
-  /* Checks on the voter's thread, which writes the log. */
+  /* Polls until the log has caught up. Checks on the voter's thread, which writes the log. */
   private void awaitEntries(RaftContext raft) {
     if (index == 0) {
       usable.complete(null);
@@ -297,9 +302,9 @@ final class Readmission {
     }
 
     /**
-     * The term and the index, as text. An empty string means that the directory is new and they are
-     * not known yet. An empty Optional means that an earlier release was the last to use this
-     * directory.
+     * Returns the term and the index, as text. An empty string means that the directory is new and
+     * they are not known yet. An empty Optional means that an earlier release was the last to use
+     * this directory.
      *
      * @throws BackendException if the file is damaged
      */
@@ -327,7 +332,7 @@ final class Readmission {
       }
     }
 
-    /** The highest term that this voter has used; empty if only the library has stored it. */
+    /** Returns the highest term that this voter has used; empty if only Atomix has stored it. */
     Optional<Long> term() {
       // Only files with a checksum have this size.
       return read()

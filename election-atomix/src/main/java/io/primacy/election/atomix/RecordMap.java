@@ -28,8 +28,8 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The records, as entries of the library's {@code AtomicMap}. The version of an entry is the Raft
- * index of the command that wrote it.
+ * Reads, writes and watches the records, which are entries of Atomix's {@code AtomicMap}. The
+ * version of an entry is the Raft index of the command that wrote it.
  *
  * <p>Answers can arrive out of order, so one that is older than the last answer for the same record
  * is discarded. Answers are ordered by their log index, so this also works for deleted records.
@@ -48,10 +48,11 @@ final class RecordMap implements VoterClient.Listener {
   private final Watchers watchers = new Watchers();
 
   // All fields below are confined to the loop.
-  private final Map<String, Long> newest = new HashMap<>(); // The index of the last answer.
+  // The log index of the newest response, by path.
+  private final Map<String, Long> newest = new HashMap<>();
   private final Map<String, Long> polled = new HashMap<>(); // The versions found by polling.
   private final UnreadEvents unread;
-  private Iterator<String> next = List.<String>of().iterator(); // To be polled.
+  private Iterator<String> next = List.<String>of().iterator();
 
   /**
    * @param poll how often to look for changes of watched records, because a hint can be lost
@@ -87,10 +88,11 @@ final class RecordMap implements VoterClient.Listener {
   }
 
   /*
-   * While no event is missing, the last one for a record shows it as of the latest log entry that
-   * this client knows of. So it is at least as new as every earlier answer and hint, even those for
-   * other records. Only the voters can tell that a record has not changed, so an event never repeats
-   * a version that a read or write has returned.
+   * Returns the record from its latest event, if that is as good as a query. While no event is
+   * missing, the latest event shows the record as of the latest log entry that this client knows
+   * of. So it is at least as new as every earlier answer and hint, even those for other records.
+   * Only the voters can tell that a record has not changed, so an event never repeats a version
+   * that a read or write has returned.
    */
   private Optional<StoredRecord> takeFromEvent(String path) {
     Optional<StoredRecord> found =
@@ -102,7 +104,7 @@ final class RecordMap implements VoterClient.Listener {
     return found;
   }
 
-  /** The paths of all records. */
+  /** Lists the paths of all records. */
   CompletableFuture<Set<String>> paths() {
     return client.query(
         MapOperations.query("keySet"),
@@ -135,6 +137,7 @@ final class RecordMap implements VoterClient.Listener {
         });
   }
 
+  /** Records a response's log index, and returns false if a newer response was already seen. */
   private boolean isNewest(String path, long index) {
     return newest.merge(path, index, Math::max) <= index;
   }

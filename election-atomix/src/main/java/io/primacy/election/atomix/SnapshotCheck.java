@@ -9,8 +9,9 @@ import io.atomix.utils.serializer.Serializer;
 import io.primacy.election.spi.BackendException;
 
 /**
- * Checks that a voter can read a snapshot before the library uses it. The library would log an
- * error and continue without the records of the snapshot, so that fencing tokens would start again.
+ * Checks that a voter can read a snapshot before Atomix uses it. Given an unreadable snapshot,
+ * Atomix would log an error and continue without the records of the snapshot, so that fencing
+ * tokens would start again.
  *
  * <p>Reads the format of Atomix 3.1.12, the last release.
  */
@@ -19,6 +20,8 @@ final class SnapshotCheck {
   private SnapshotCheck() {}
 
   /**
+   * Checks the current snapshot, if there is one.
+   *
    * @throws BackendException if the snapshot cannot be read; nothing is changed in that case
    */
   static void requireReadable(RaftStorage storage) {
@@ -46,7 +49,7 @@ final class SnapshotCheck {
   }
 
   /**
-   * Reads a snapshot as the library does.
+   * Reads a snapshot as Atomix does.
    *
    * @throws RuntimeException of any kind if it cannot be read
    */
@@ -66,7 +69,7 @@ final class SnapshotCheck {
     }
   }
 
-  /* The map's id, type, name and configuration, then the first three again. */
+  /* Skips the map's id, type, name and configuration, then the first three again. */
   private static void readHead(SnapshotReader map) {
     map.readLong();
     map.readString();
@@ -77,7 +80,7 @@ final class SnapshotCheck {
     map.readString();
   }
 
-  /* The index and the time, then the sessions. */
+  /* Skips the index and the time, then the sessions. */
   private static void readSessions(SnapshotReader map) {
     map.skip(2 * Long.BYTES);
     for (int left = map.readInt(); left > 0; left--) {
@@ -98,8 +101,8 @@ final class SnapshotCheck {
   }
 
   /*
-   * Checks the length first, because the library would allocate an array of whatever length a
-   * damaged snapshot specifies.
+   * Checks the length first, because Atomix would allocate an array of whatever length a damaged
+   * snapshot specifies.
    */
   private static void readObject(SnapshotReader map, Serializer serializer) {
     int length = map.readInt();

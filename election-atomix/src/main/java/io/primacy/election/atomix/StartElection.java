@@ -11,12 +11,12 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Elects a leader as soon as the last voter has started. The library would first wait for one or
+ * Elects a Raft leader as soon as the last voter has started. Atomix would first wait for one or
  * two failure timeouts.
  *
- * <p>The library's voters grant a pre-vote even while they follow a leader, and a lost pre-vote
- * restarts the timer. Therefore this begins an election only if every voter answers that it has no
- * leader. In all other cases it changes nothing, and the timers decide.
+ * <p>Atomix's voters grant a pre-vote even while they follow a leader, and a lost pre-vote restarts
+ * the election timer. Therefore this class begins an election only if every voter answers that it
+ * has no leader. In all other cases it changes nothing, and the timers decide.
  */
 final class StartElection {
 
@@ -30,7 +30,7 @@ final class StartElection {
     this.stagger = stagger;
   }
 
-  /** This voter or another one has begun to take part. Any thread may call this. */
+  /** Checks whether to start an election, after any voter has joined. Any thread may call this. */
   void voterStarted() {
     raft.getThreadContext().execute(this::askVoters);
   }
@@ -48,15 +48,15 @@ final class StartElection {
         && raft.getLeader() == null
         && raft.getRaftRole() instanceof FollowerRole follower
         && stagger.take(System.nanoTime(), raft.getElectionTimeout())) {
-      // Voters in a later term would reject the pre-vote.
+      // Adopt the highest term, because voters in a later term would reject the pre-vote.
       reports.forEach(report -> raft.setTerm(end(report).term()));
       EarlyElection.begin(raft, follower);
     }
   }
 
   /**
-   * The voter with the longest log, and among equals the first by name. All voters choose the same
-   * one, so the votes are not split. Whether its log is recent enough is still up to Raft.
+   * Returns the voter with the longest log, and among equals the first by name. All voters choose
+   * the same one, so the votes are not split. Whether its log is recent enough is still up to Raft.
    */
   static Optional<String> candidate(List<Report> reports) {
     if (!reports.stream().allMatch(report -> mayStand(report) || isRefilling(report))) {
@@ -74,7 +74,9 @@ final class StartElection {
     return report.status().detail().equals(Report.NO_LEADER);
   }
 
-  /* It cannot be the leader, and needs one to get its entries. */
+  /*
+   * A voter that is refilling an empty log cannot stand, but needs a leader in order to catch up.
+   */
   private static boolean isRefilling(Report report) {
     return report.status().detail().equals(Report.REFILLING);
   }

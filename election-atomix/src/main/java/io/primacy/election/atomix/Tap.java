@@ -5,12 +5,12 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
-/** Lets a test observe, delay and lose a voter's requests and their answers. */
+/** A hook that lets tests observe, delay or drop a voter's requests and responses. */
 interface Tap {
 
   Tap NONE = new Tap() {};
 
-  /** Called for each request. {@code send} sends it, and fails once the limit is over. */
+  /** Intercepts an outgoing request. {@code send} sends it, and fails after the timeout. */
   default <R> CompletableFuture<R> asking(
       MemberId whom,
       String subject,
@@ -20,6 +20,6 @@ interface Tap {
     return send.get();
   }
 
-  /** Called before an answer is sent. */
+  /** Called before a response is sent. */
   default void answering(Object request, Object answer) {}
 }

@@ -14,11 +14,11 @@ import java.util.stream.IntStream;
 import java.util.zip.CRC32;
 
 /**
- * The last entry of a log, of which a part did not reach the disk before the power failed. It was
- * never synced, and so never acknowledged.
+ * The last entry of a voter's log, if it was only partly written when the power failed. It was
+ * never synced, and so never acknowledged, which makes it safe to drop.
  *
- * @param from where it begins in the file
- * @param to where its remains end
+ * @param from the file offset at which the entry begins
+ * @param to the offset at which its written bytes end
  */
 record TornEntry(Path file, long index, int from, int to) {
 
@@ -26,10 +26,10 @@ record TornEntry(Path file, long index, int from, int to) {
   private static final int SECTOR = 512;
 
   /**
-   * Whether an unreadable entry is torn rather than damaged. It was written over zeros, so one of
-   * its sectors must still be zero, and no later entry may follow.
+   * Returns whether an unreadable entry is torn rather than damaged. A torn entry was written over
+   * zeros, so one of its sectors must still be zero, and no later entry may follow.
    *
-   * @param term that of the entry before it
+   * @param term the term of the preceding entry
    */
   static boolean isAt(ByteBuffer segment, int at, long term) {
     int length = segment.getInt(at);
@@ -41,13 +41,14 @@ record TornEntry(Path file, long index, int from, int to) {
     OptionalInt next =
         IntStream.range(at + 1, used).filter(i -> Segments.hasEntryAt(segment, i)).findFirst();
     if (next.isPresent()) {
-      // Earlier releases erased only the first 160 kB of the entries that a new leader replaced.
+      // Earlier releases erased only the first 160 kB of the entries that a new leader replaced, so
+      // an entry of an older term after a zeroed header is only a leftover.
       return segment.getLong(at) == 0 && Segments.entryAt(segment, next.getAsInt()).term() < term;
     }
     int end = at + HEAD + length;
     int second = nextSector(at);
     if (used > end && isZeroToNextSector(segment, at)) {
-      return true; // Its length is lost.
+      return true; // The sector with the entry's length was never written.
     }
     return IntStream.iterate(second, i -> i < end, TornEntry::nextSector)
             .anyMatch(i -> isZeroToNextSector(segment, i))
@@ -62,7 +63,7 @@ record TornEntry(Path file, long index, int from, int to) {
     return Segments.used(segment.slice(at, Math.min(nextSector(at), segment.limit()) - at)) == 0;
   }
 
-  /** Whether the checksum of an entry fits some length, whatever length is stored. */
+  /** Returns whether the checksum matches at some length, so that only the length is damaged. */
   private static boolean isWholeButForLength(ByteBuffer segment, int at) {
     int checksum = segment.getInt(at + Integer.BYTES);
     int end = Math.min(segment.limit(), at + HEAD + AtomixSettings.LARGEST_ENTRY);
@@ -76,7 +77,7 @@ record TornEntry(Path file, long index, int from, int to) {
     return false;
   }
 
-  /** Erases it, because its remains would look like damage after a shorter entry. */
+  /** Erases the entry, whose remains would look like damage once a shorter entry overwrites it. */
   void erase() throws IOException {
     LOG.log(
         Level.WARNING,

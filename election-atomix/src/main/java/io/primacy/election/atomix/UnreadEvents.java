@@ -8,9 +8,10 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * The records that events have just delivered, each kept for the one read that its hint causes.
- * They expire, because a watcher may skip that read, and a client that is cut off gets no newer
- * event. Confined to the loop.
+ * A short-lived cache of the records that Atomix's change events carry. Each event causes a hint,
+ * and {@link RecordMap} serves the one read that follows the hint from this cache. Entries expire,
+ * because a watcher may skip that read, and a disconnected client would get no event to replace
+ * them. Confined to the event loop.
  */
 final class UnreadEvents {
 

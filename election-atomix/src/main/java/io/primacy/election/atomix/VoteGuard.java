@@ -4,7 +4,7 @@ import io.atomix.cluster.MemberId;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes sure that this voter votes for at most one candidate per term. The library forgets its vote
+ * Makes sure that this voter votes for at most one candidate per Raft term. Atomix forgets its vote
  * as soon as it learns of a leader, and can then vote again in the same term. Thread-safe.
  */
 final class VoteGuard {
@@ -27,8 +27,8 @@ final class VoteGuard {
   }
 
   /**
-   * Reserves the vote in a term for a candidate. Returns false if another one already has it, or
-   * may have it.
+   * Reserves the vote in a term for a candidate. Returns false if another candidate already has it,
+   * or may have it.
    */
   synchronized boolean take(long wanted, MemberId who) {
     if (wanted <= floor || wanted < term) {
@@ -41,7 +41,7 @@ final class VoteGuard {
     return who.equals(candidate);
   }
 
-  /** Notes who leads in a term. */
+  /** Assigns a term's vote to that term's leader, unless the vote is already reserved. */
   synchronized void leads(long of, MemberId who) {
     if (of > term || (of == term && candidate == null)) {
       term = of;

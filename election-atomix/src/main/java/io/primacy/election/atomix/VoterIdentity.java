@@ -12,9 +12,10 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks that a connection leads to the intended voter of the same cluster. The library's messages
- * name neither. But a pod can get an address that DNS caches still have for another one, whose
- * answers would then count twice; and Raft takes logs with the same terms for the same log.
+ * Checks that a connection leads to the intended voter of the same cluster, since Atomix's messages
+ * identify neither. A pod can get an address that DNS caches still map to another voter, and its
+ * responses would then count twice. Raft would also mistake another cluster's log for its own if
+ * the terms match.
  *
  * <p>Earlier releases do not introduce themselves, and are accepted. Thread-safe.
  */
@@ -66,10 +67,10 @@ final class VoterIdentity {
   }
 
   /**
-   * Decides about a new connection to a voter, and logs a new reason to refuse it.
+   * Checks a new connection to a voter, and logs the reason for a refusal if it has changed.
    *
    * @param peer null for an earlier release
-   * @return why it must not be used
+   * @return why the connection must not be used; empty if it is accepted
    */
   Optional<String> check(Address to, @Nullable Introduction peer) {
     Optional<String> problem = peer == null ? Optional.empty() : mismatch(to, peer);
@@ -81,7 +82,7 @@ final class VoterIdentity {
     return problem;
   }
 
-  /** Why the last connection to a voter was refused. */
+  /** Returns why the last connection to a voter was refused. */
   Optional<String> problem(Address to) {
     return Optional.ofNullable(problems.get(to));
   }

@@ -73,13 +73,13 @@ final class VoterSurvey {
     this.loop = loop;
   }
 
-  /** Never fails. The limits of its steps add up to less than the call timeout. */
+  /** Returns each voter's status. Never fails, and takes less than the call timeout in total. */
   CompletableFuture<List<VoterStatus>> run() {
     return reports()
         .thenCompose(reports -> all(reports.stream().map(each -> judge(each, reports)).toList()));
   }
 
-  /** What each voter says about itself. Never fails. */
+  /** Collects each voter's report about itself. Never fails. */
   CompletableFuture<List<Report>> reports() {
     return all(voters.stream().map(this::report).toList());
   }
@@ -96,7 +96,7 @@ final class VoterSurvey {
         .exceptionally(failure -> Report.unreachable(voter, network.problem(voter).orElse("")));
   }
 
-  /* An earlier release only tells where its log ends, so this compares that with the others. */
+  /* An earlier release reports only its log position, so derive its status from the other logs. */
   private CompletableFuture<VoterStatus> judge(Report report, List<Report> all) {
     if (report.status().state() != State.UNKNOWN) {
       return CompletableFuture.completedFuture(report.status());
@@ -122,7 +122,7 @@ final class VoterSurvey {
                 : new VoterStatus(name, State.NOT_READY, "its log is behind"));
   }
 
-  /* The newest entries may just be on their way. */
+  /* Queries again after a short delay, because the newest entries may still be in transit. */
   private CompletableFuture<LogPosition> reachedSoon(MemberId voter) {
     CompletableFuture<MemberId> later = new CompletableFuture<>();
     loop.schedule(callTimeout.dividedBy(16), () -> later.complete(voter));
