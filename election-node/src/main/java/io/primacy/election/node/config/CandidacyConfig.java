@@ -7,7 +7,7 @@ import io.primacy.election.service.CandidacySettings;
  * The candidacy of the node in one election.
  *
  * @param election the name of the election
- * @param candidacy priority, eligibility, attributes
+ * @param candidacy the node's priority, eligibility and attributes in that election
  */
 public record CandidacyConfig(String election, Candidacy candidacy) {
 

@@ -22,15 +22,15 @@ import java.util.stream.Collectors;
  */
 public final class CommandConfig {
 
-  /** Begins the names that {@link #asNodeOf} gives. */
+  /** The prefix of the node names that {@link #asNodeOf} generates. */
   public static final String EXEC_PREFIX = "exec-";
 
   static final String NODE = "election.node";
   static final String APPLICATION = "election.application";
 
   /**
-   * The node name of a command that has none. A command never opens a session, so it cannot clash
-   * with a real node.
+   * The placeholder for a configuration that names no node. A command never opens a session, so it
+   * cannot clash with a real node.
    */
   static final String NO_NODE = "primacy-command";
 
@@ -46,7 +46,10 @@ public final class CommandConfig {
   private final Optional<NodeConfig> file;
 
   /**
-   * @param keys as they were given, without {@link #NO_NODE}
+   * Creates a configuration from settings that have been validated.
+   *
+   * @param keys the settings as the user gave them, without the placeholder {@link #NO_NODE}
+   * @param file the parsed file; empty if the settings come from a URL
    */
   CommandConfig(
       Map<String, String> keys,
@@ -69,7 +72,7 @@ public final class CommandConfig {
   }
 
   /**
-   * Checks settings that do not come from a file.
+   * Creates a configuration from settings that do not come from a file.
    *
    * @throws ConfigurationException listing all problems
    */
@@ -90,15 +93,18 @@ public final class CommandConfig {
   }
 
   /**
-   * A node in this store that runs a program. It takes a free name, because host names would leave
-   * a session record behind for every container that ever ran.
+   * Returns the configuration of a {@code primacy exec} node in this store. The node takes a free
+   * numbered name, because naming it after its host would leave a session record behind for every
+   * container that ever ran.
    */
   public NodeConfig asNodeOf(String election) {
     Map<String, String> named = new TreeMap<>(keys);
     named.put(
         APPLICATION,
         EXEC_PREFIX + election.substring(0, Math.min(election.length(), LONGEST_PREFIX)));
-    named.put("election.shared", "true"); // The prefix does not identify an application.
+    // Nodes with different prefixes may share the namespace, because the prefix names an election
+    // rather than an application.
+    named.put("election.shared", "true");
     return NodeConfigReader.withDefaults(ElectionsConfig.parse(named, providers), election);
   }
 
@@ -106,7 +112,7 @@ public final class CommandConfig {
     return with(LEASE, lease.toMillis() + "ms");
   }
 
-  /** The same store, as the target of a move from another one. */
+  /** Returns a copy that describes a move from the store of {@code old} to this store. */
   public CommandConfig movingFrom(CommandConfig old) {
     Map<String, String> changed = new TreeMap<>(keys);
     old.keys.forEach(
@@ -120,29 +126,33 @@ public final class CommandConfig {
     return new CommandConfig(changed, providers, parse(changed, providers), file);
   }
 
-  /** The store, namespace and timing, for a client-only process. */
+  /** Returns the store, namespace and timing, for a client-only process. */
   public ElectionsConfig store() {
     return store;
   }
 
-  /** The node that the file describes, if it names one. */
+  /** Returns the node that the file describes, if it names one. */
   public Optional<String> node() {
     return keys.containsKey(NODE) ? Optional.of(store.node()) : Optional.empty();
   }
 
-  /** Whether this describes only a store, and neither a node nor an application. */
+  /**
+   * Returns whether this configuration describes only a store, and neither a node nor an
+   * application.
+   */
   public boolean isAnonymous() {
     return !keys.containsKey(NODE) && !keys.containsKey(APPLICATION);
   }
 
-  /** Whether the timing is just the default, which may differ from the nodes' timing. */
+  /** Returns whether the timing is just the default, which may differ from the nodes' timing. */
   public boolean guessesTimes() {
     return isAnonymous()
         && keys.keySet().stream().noneMatch(key -> key.startsWith("election.timing."));
   }
 
   /**
-   * The elections that the file lists, in order. If there are none, they are read from the store.
+   * Returns the elections that the file lists, in order. If there are none, the caller has to find
+   * the elections in the store.
    */
   public List<String> elections() {
     return file.stream()
@@ -152,8 +162,8 @@ public final class CommandConfig {
   }
 
   /**
-   * Whether the namespace is known. A file that names a node or elections implies the default
-   * namespace, as it does for a node.
+   * Returns whether the namespace is known. A file that names a node or elections implies the
+   * default namespace, as it does for a node.
    */
   public boolean hasNamespace() {
     return keys.containsKey(NAMESPACE)
@@ -162,7 +172,7 @@ public final class CommandConfig {
         || !elections().isEmpty();
   }
 
-  /** Whether the file is that of a voter without elections. */
+  /** Returns whether the file describes a voter without elections. */
   public boolean mayBeWitness() {
     return elections().isEmpty() && node().isPresent() && isVoter(store);
   }
@@ -182,12 +192,12 @@ public final class CommandConfig {
     return file.isPresent();
   }
 
-  /** Where the node records renewals and pauses for {@code doctor}. */
+  /** Returns the file in which the node records renewals and pauses for {@code doctor}. */
   public Optional<Path> statistics() {
     return file.flatMap(NodeConfig::statistics);
   }
 
-  /** Explains that the store cannot be used, and what to check. */
+  /** Returns a message that says why the store cannot be used, and what to check. */
   public String unusable(String why) {
     String provider = store.provider().name();
     if (store.moveFrom().isPresent()) {
@@ -208,7 +218,10 @@ public final class CommandConfig {
             : " Also check the URL, --user and PRIMACY_PASSWORD.");
   }
 
-  /* A command can time out before the database driver has said where it is connecting. */
+  /*
+   * Returns a sentence that lists the database servers, unless the reason already names them all. A
+   * command can time out before the driver has reported where it is connecting.
+   */
   private String serversMissingFrom(String why) {
     Matcher hosts =
         HOSTS.matcher(keys.getOrDefault("election." + store.provider().name() + ".url", ""));

@@ -20,7 +20,7 @@ import java.util.stream.Collectors;
  * the node runs.
  *
  * @param candidacies the new values of the candidacies that change
- * @param lifecycle the new limits
+ * @param lifecycle the new settings for starting and stopping components
  * @param phrases a description of each difference; empty if there is none
  */
 public record ConfigChange(

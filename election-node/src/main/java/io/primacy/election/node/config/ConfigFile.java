@@ -26,7 +26,10 @@ import java.util.regex.Pattern;
  */
 record ConfigFile(SourceFiles files) {
 
-  /* A syntax error quotes the text that it found, which may be part of a password. */
+  /*
+   * Matches the text that a syntax error quotes. It is removed, because it may be part of a
+   * password.
+   */
   private static final Pattern QUOTED = Pattern.compile("'[^']{3,}'|\"[^\"]{3,}\"");
   private static final Pattern ADVICE =
       Pattern.compile(" \\((?:if you|perhaps|Reserved).*", Pattern.DOTALL);
@@ -34,7 +37,7 @@ record ConfigFile(SourceFiles files) {
 
   private static final int MAX_DEPTH = ExpandedSize.MAX_DEPTH;
 
-  /** Whether the syntax is that of HOCON, whatever the values and variables are. */
+  /** Returns whether the file has valid HOCON syntax, without resolving substitutions. */
   boolean isWellFormed() {
     try {
       files.parse();
@@ -44,13 +47,14 @@ record ConfigFile(SourceFiles files) {
     }
   }
 
-  /** The whole file. */
+  /** Parses and resolves the whole file. */
   SettingTree parse() {
     return parse(Config::resolve);
   }
 
   /**
-   * The key {@code primacy}, without resolving what only the application's keys need.
+   * Parses an application's file and returns only the key {@code primacy}. Substitutions that only
+   * the application's own keys need may remain unresolved.
    *
    * @param all receives the whole file, in which only {@code primacy} is resolved
    */
@@ -68,24 +72,26 @@ record ConfigFile(SourceFiles files) {
   private static Config resolveOurs(Config parsed) {
     Config ours = ConfigFactory.parseString("primacy = ${?primacy}");
     try {
-      // To look up one key of a merged object, the library resolves all of them.
+      // The first attempt is lenient: to look up one key of a merged object, the library resolves
+      // all its keys, including those that Primacy does not need.
       Config lenient =
           ours.resolveWith(parsed, ConfigResolveOptions.defaults().setAllowUnresolved(true));
       if (lenient.isResolved()) {
         return lenient;
       }
     } catch (ConfigException e) {
-      // The strict attempt names the substitution.
+      // Falls through to the strict attempt, whose exception names the failing substitution.
     }
     return ours.resolveWith(parsed);
   }
 
+  /** Converts an object to nested maps and lists, as far as possible without resolving it. */
   private static Map<String, Object> known(ConfigObject object) {
     Map<String, Object> keys = new TreeMap<>();
     try {
       object.forEach((key, value) -> keys.put(key, known(value)));
     } catch (ConfigException.NotResolved e) {
-      // The keys of this object depend on a substitution.
+      // The object is skipped, because its keys depend on an unresolved substitution.
     }
     return keys;
   }
@@ -163,6 +169,7 @@ record ConfigFile(SourceFiles files) {
     return (matcher.find() ? matcher.group() : "a substitution") + " has no value.";
   }
 
+  /** Returns the library's message without its location, its advice and any quoted text. */
   private static String sentence(ConfigException e) {
     String message = String.valueOf(e.getMessage());
     int start = e.origin() == null ? -1 : message.indexOf(e.origin().description() + ": ");

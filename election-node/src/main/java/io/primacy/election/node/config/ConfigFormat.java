@@ -24,25 +24,36 @@ import java.util.function.Function;
 import java.util.regex.Pattern;
 
 /**
- * Reads a file as HOCON or as Java properties. A command also accepts an application's own file. A
- * node accepts fewer files, but never reads one in another way than its commands do.
+ * Detects whether a configuration file is HOCON or Java properties, and reads it.
+ *
+ * <p>An operator command also accepts an application's file, which has other keys besides
+ * Primacy's. A standalone node does not. If both accept a file, they must interpret it in the same
+ * way, or a command could act on the wrong elections.
  */
 final class ConfigFormat {
 
-  /** Not in a comment, and not after the = of a setting, whose value can begin with a brace. */
+  /**
+   * Matches the opening brace of a HOCON object under {@code primacy}. Braces in comments and in a
+   * setting's value do not count.
+   */
   private static final Pattern HOCON_OBJECT =
       Pattern.compile("(?m)^[^\\w#!\\n]*primacy((\\.\\w+)?[ =:\\[]*|[\\w.-]* *)\\{");
 
-  /** A substitution, a quoted value, a list or an include, outside a comment. */
+  /** Matches a substitution, a quoted value, a list or an include, outside a comment. */
   private static final Pattern HOCON_VALUE =
       Pattern.compile("(?m)^(\\s*+include\\s|[^#!\\n]*?(\\$\\{|[=:] *+[\"\\[{]))");
 
+  /** Matches a substitution or a quoted value, both of which properties take literally. */
   private static final Pattern LOOKS_INTERPRETED = Pattern.compile("\\$\\{|^\".*\"$");
 
+  /** The keys that only the Spring Boot starter has. */
   private static final Pattern OF_STARTER =
       Pattern.compile("(?i)primacy\\.(candidate|lock[-_]?registry|test\\.isolated)");
 
-  /** The keys that only a standalone node has, except those that applications often have too. */
+  /**
+   * A standalone node's keys with the prefix {@code primacy.} missing. Keys that applications often
+   * use themselves are left out.
+   */
   private static final Pattern OF_NODE =
       Pattern.compile(
           "statistics\\.file|watchdog\\.(stall-limit|start-limit|device)|exec\\.(stop-)?command\\[0]");
@@ -50,9 +61,12 @@ final class ConfigFormat {
   enum Format {
     HOCON,
     PROPERTIES,
-    /** Nothing shows which is meant. It is read as HOCON. */
+    /** The file is valid in both formats, and is read as HOCON. */
     BOTH,
-    /** Properties for a command, but with values that make it HOCON for a node. */
+    /**
+     * The file has HOCON values, but is not a valid HOCON configuration. A command reads it as an
+     * application's properties, while a node reports the HOCON errors.
+     */
     MIXED
   }
 
@@ -63,7 +77,10 @@ final class ConfigFormat {
     this.file = file;
   }
 
-  /* A node reads HOCON whatever the file is called, and its commands must agree with it. */
+  /*
+   * Only a file named *.properties can be properties. Its content still decides, because a node
+   * accepts HOCON under any file name, and commands must agree with the node.
+   */
   Format detect() {
     if (!SourceFiles.isNamedProperties(file) || !Files.isRegularFile(file)) {
       return Format.HOCON;
@@ -72,7 +89,8 @@ final class ConfigFormat {
     if (HOCON_OBJECT.matcher(text).find()) {
       return Format.HOCON;
     }
-    // Otherwise a node that lacks a variable would take ${NAME} literally, and lead elsewhere.
+    // A node must not fall back to properties just because a variable is unset. It would take
+    // ${NAME} literally, and could lead under the wrong names.
     boolean hasHoconValue =
         HOCON_VALUE.matcher(text).find() && new ConfigFile(SourceFiles.of(file)).isWellFormed();
     try {
@@ -91,7 +109,7 @@ final class ConfigFormat {
         NodeConfigReader::readForCommands);
   }
 
-  /** Reads the file of a node or a witness, which has no other keys than ours. */
+  /** Reads the file of a standalone node or a witness, which may contain only Primacy's keys. */
   <T> T readOwn(Function<NodeConfigReader, T> role) {
     Format format = detect();
     if (format != Format.PROPERTIES) {
@@ -147,7 +165,7 @@ final class ConfigFormat {
                     origins.get(key),
                     Excerpt.of(key) + " is not a setting." + NodeConfigReader.ONLY_OWN_KEYS);
               } else if (LOOKS_INTERPRETED.matcher(value.toString()).find()
-                  && !key.contains("command[") // A shell may interpret it.
+                  && !key.contains("command[") // A shell may interpret a command.
                   && FlatSettings.misreadDirectory(key, value.toString()).isEmpty()) {
                 problems.warn(
                     key,
@@ -186,8 +204,9 @@ final class ConfigFormat {
     Map<String, Object> all = new ByteOrderMark(properties).all();
     if (all.get("spring.application.name") instanceof String name) {
       TrailingComment.warning("spring.application.name", name).ifPresent(NodeConfig::warn);
-      properties.putAll(all); // Spring sees past a byte-order mark.
-      // The starter's default. In "default", a command would miss the nodes.
+      properties.putAll(all); // Spring ignores a byte-order mark, so all keys count.
+      // The starter uses the application's name as the default namespace. A command must do the
+      // same, or it would not find the nodes.
       properties.putIfAbsent(
           "primacy.election.namespace", name.strip().replaceAll("[^\\w.${}-]+", "-"));
     }
@@ -195,8 +214,9 @@ final class ConfigFormat {
         .keySet()
         .removeIf(key -> OF_STARTER.matcher(ByteOrderMark.strip(key.toString())).matches());
     Map<String, ConfigOrigin> origins = origins(text);
-    // A byte-order mark hides the first setting, which counts only if the file is invalid without
-    // it. Nodes and commands must agree on that, so both apply the commands' validation.
+    // A byte-order mark corrupts the first key. That setting is ignored, unless the file is invalid
+    // without it. Nodes and commands must agree on this, so both decide it with the commands'
+    // validation.
     ByteOrderMark marked = new ByteOrderMark(properties);
     return marked.read(
         values -> {
@@ -218,7 +238,10 @@ final class ConfigFormat {
     return reader(flat, Format.PROPERTIES);
   }
 
-  /* It is an error if the command could act on other elections than the author meant. */
+  /*
+   * Reports Primacy's keys that are in the wrong place. Such a key is an error if ignoring it could
+   * make a command act on the wrong elections, and otherwise a warning.
+   */
   private void reportMisplaced(
       Map<String, Object> values, Map<String, ConfigOrigin> origins, ConfigProblems problems) {
     values.keySet().stream()
@@ -233,6 +256,7 @@ final class ConfigFormat {
         values,
         providers::available,
         (key, meant, sentence) -> {
+          // Next to a main configuration, a key such as dev.primacy.* is probably a profile.
           boolean isProfile =
               key.contains(".primacy.") && values.containsKey("primacy.election.provider");
           if (!isProfile

@@ -37,7 +37,7 @@ final class ConfigProblems implements Section.Problems {
       Comparator.comparingInt((Located found) -> found.place().file())
           .thenComparingInt(found -> found.place().line());
 
-  // An overlong word, such as a name.
+  // Matches an overlong word, such as an invalid name, which is shortened in messages.
   private static final Pattern LONG = Pattern.compile("\\S{200,}");
   private static final Pattern INDEXES = Pattern.compile("\\[\\d+]");
 
@@ -90,7 +90,7 @@ final class ConfigProblems implements Section.Problems {
     return found.size();
   }
 
-  /** The warnings, in file order. */
+  /** Returns the warnings, in file order. */
   List<String> warnings() {
     return warnings.stream()
         .sorted(IN_ORDER)
@@ -99,7 +99,10 @@ final class ConfigProblems implements Section.Problems {
         .toList();
   }
 
-  /** Reports all problems in the order of the files. Missing keys have no line and come first. */
+  /**
+   * Throws an exception that lists all errors in file order, if there are any. Missing keys have no
+   * line and come first.
+   */
   void throwIfAny() {
     if (!found.isEmpty()) {
       throw ConfigurationException.of(

@@ -13,8 +13,8 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * The values of a file, except those that can change while the node runs. Never prints a value that
- * may be a secret.
+ * The values of a configuration file that cannot change while the node runs. A reload compares two
+ * snapshots to find the changes that need a restart. Never prints a value that may be a secret.
  */
 public final class ConfigSnapshot {
 
@@ -29,7 +29,7 @@ public final class ConfigSnapshot {
   private final Set<String> shown;
   private final Optional<String> nodeAsWritten;
 
-  /** For a node without a file. Its configuration cannot change while it runs. */
+  /** Returns the empty snapshot of a node that has no file, and therefore nothing to reload. */
   public static ConfigSnapshot nothing() {
     return new ConfigSnapshot(Path.of(""), Map.of(), Set.of(), Optional.empty());
   }
@@ -60,7 +60,8 @@ public final class ConfigSnapshot {
                 return;
               }
               String key = primacy.key() + "." + name;
-              // The same text can be another name after an edit has turned HOCON into properties.
+              // Stores the value as it was interpreted, because the same text can yield a different
+              // name after an edit has turned a HOCON file into properties.
               values.put(key, asRead.getOrDefault(name, value));
               if (PLAIN.contains(section) || isPlain(name, provider)) {
                 shown.add(key);
@@ -77,7 +78,10 @@ public final class ConfigSnapshot {
     return file;
   }
 
-  /** The node name as written in the file, if HOCON read it as a different number. */
+  /**
+   * Returns the node name as written in the file, if HOCON read it as a number and so changed it,
+   * as from 01 to 1.
+   */
   public Optional<String> nodeAsWritten() {
     return nodeAsWritten;
   }
@@ -104,8 +108,8 @@ public final class ConfigSnapshot {
   }
 
   /*
-   * Whether a value may be shown: general settings, and declared provider settings that are not
-   * secret.
+   * Returns whether a value may be shown, which is true of general settings, and declared provider
+   * settings that are not secret.
    */
   private static boolean isPlain(String key, ElectionProvider provider) {
     if (!key.startsWith("election.")) {

@@ -13,15 +13,16 @@ import java.util.TreeMap;
 import java.util.regex.Pattern;
 
 /**
- * Estimates the size of the values after all substitutions are expanded. A few lines that refer to
- * each other can expand beyond any heap, and the HOCON library would try.
+ * Estimates the size of a HOCON file's values after all substitutions are expanded, so that an
+ * oversized file can be rejected first. A few lines that refer to each other can grow
+ * exponentially, and the HOCON library would expand them until it runs out of memory.
  */
 final class ExpandedSize {
 
-  /** Far more than a configuration needs. */
+  /** The limit in characters, which is far more than a configuration needs. */
   static final long LARGEST = 4L << 20;
 
-  /* What a value costs in addition to its text. */
+  /* The size that each value counts for in addition to its text. */
   private static final int EACH = 50;
 
   /** The limit for the nesting of objects and lists. */
@@ -29,7 +30,13 @@ final class ExpandedSize {
 
   private static final Pattern REFERENCE = Pattern.compile("\\$\\{\\??([^}]*)}");
 
-  /** A part of a value: its own characters, and the keys that it refers to. */
+  /**
+   * One assignment to a key.
+   *
+   * @param length the size of its own text
+   * @param references for each substitution in the text, the keys that it may refer to
+   * @param replaces whether it replaces the key's earlier value instead of adding to it
+   */
   private record Part(long length, List<List<String>> references, boolean replaces) {}
 
   private final NavigableMap<String, List<Part>> parts = new TreeMap<>();
@@ -59,7 +66,7 @@ final class ExpandedSize {
     }
   }
 
-  /** Whether all values together are too large. */
+  /** Returns whether all values together are too large. */
   boolean isTooLarge() {
     long all = 0;
     for (String key : parts.keySet()) {
@@ -82,7 +89,10 @@ final class ExpandedSize {
     return false;
   }
 
-  /* In an included file, a key is first relative to the object that includes it. */
+  /*
+   * In an included file, a substitution can mean two keys: HOCON looks it up relative to the
+   * including object first, and then from the root.
+   */
   private static List<List<String>> references(String outer, String text) {
     return REFERENCE
         .matcher(text)
@@ -101,6 +111,7 @@ final class ExpandedSize {
     if (known != null) {
       return known;
     }
+    // The provisional entry ends the recursion if references form a cycle.
     long size = 0;
     sizes.put(key, size);
     for (Part part : parts.getOrDefault(key, List.of())) {
@@ -116,13 +127,16 @@ final class ExpandedSize {
     return size;
   }
 
+  /** Returns the size of what a substitution expands to: a key's subtree, or a variable. */
   private long sizeWithInner(String key) {
-    // Do not cache this, because it grows while the key itself is being measured.
+    // The key's own size is not cached with that of its descendants, because it grows while the key
+    // itself is being measured.
     long own = size(key);
     Long inner = sizesWithInner.get(key);
     if (inner == null) {
       inner = 0L;
       sizesWithInner.put(key, inner);
+      // '/' follows '.' in ASCII, so this range contains exactly the keys below this key.
       for (String each : parts.subMap(key + ".", key + "/").keySet()) {
         inner = atMost(inner + size(each));
       }

@@ -62,7 +62,7 @@ public record HttpConfig(String bind, int port, List<String> names) {
     this(bind, port, List.of());
   }
 
-  /** The address as in a URL. */
+  /** Returns {@code host:port}, with an IPv6 address in brackets as in a URL. */
   public String address() {
     return (bind.contains(":") ? "[" + bind + "]" : bind) + ":" + port;
   }

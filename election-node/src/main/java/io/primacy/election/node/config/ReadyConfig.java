@@ -17,7 +17,7 @@ import java.util.stream.Stream;
  * @param port a TCP port of this machine that accepts connections
  * @param http an address that answers with a status below 400
  * @param output a text in a line that the program prints
- * @param within the longest time until then
+ * @param within how long the program may take to become ready
  */
 public record ReadyConfig(
     Optional<Integer> port, Optional<URI> http, Optional<String> output, Duration within) {

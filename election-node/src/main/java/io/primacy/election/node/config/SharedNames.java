@@ -16,14 +16,18 @@ import java.util.TreeMap;
 /**
  * The names that determine who leads: those of the node, the namespace, the elections and the
  * store. If two nodes read the same file differently, both can lead. During an upgrade, one of them
- * may run the first release, so every later version must read these names as it did.
+ * may run the first release, so every later version must read these names as that release did. For
+ * example, HOCON reads the unquoted name 0100 as the number 100, so the name must remain 100.
  *
  * @param values the names by their keys
  * @param elections the elections in which the node is a candidate
  */
 record SharedNames(Map<String, String> values, List<String> elections) {
 
-  /** The names of the old store must mean the same here as they did outside of this section. */
+  /**
+   * The prefix of the old store's keys during a move. Its names must be read exactly as they were
+   * before the move, without the prefix.
+   */
   static final String MOVE_FROM = "move-from.";
 
   private static final Set<String> GENERAL = Set.of("node", "application", "namespace", "provider");
@@ -43,7 +47,9 @@ record SharedNames(Map<String, String> values, List<String> elections) {
     return new SharedNames(values, candidacies.stream().map(CandidacyConfig::election).toList());
   }
 
-  /** Which values in the section {@code election} are such names. */
+  /**
+   * Returns the rule that decides which values in the section {@code election} are shared names.
+   */
   static Section.NameRule inElection(
       Optional<ElectionProvider> provider, Optional<ElectionProvider> oldProvider) {
     return (key, written, number) ->
@@ -61,9 +67,10 @@ record SharedNames(Map<String, String> values, List<String> elections) {
   }
 
   /**
-   * Reports what would change a name or a setting of the store silently.
+   * Reports names and store settings that parsing would silently change, for example by stripping
+   * whitespace.
    *
-   * @param prefix of the keys in the section
+   * @param prefix the prefix of the keys within the section: empty, or {@link #MOVE_FROM}
    */
   static void checkTexts(Section election, String prefix, Optional<ElectionProvider> provider) {
     GENERAL.forEach(name -> election.checkText(prefix + name, Setting.text(name, "a name")));
@@ -78,7 +85,10 @@ record SharedNames(Map<String, String> values, List<String> elections) {
     return setting -> key.equals(store.name() + "." + setting.name());
   }
 
-  /* 0100 and 100 are the same size, but not the same directory name. */
+  /*
+   * Returns whether the text as written and HOCON's normalized number are different values for this
+   * setting. 0100 and 100 are the same size, but not the same directory name.
+   */
   private static boolean differ(Setting<?> setting, String written, String number) {
     Object read;
     try {
@@ -94,8 +104,8 @@ record SharedNames(Map<String, String> values, List<String> elections) {
   }
 
   /**
-   * The reason why a node must not start with these names, because an older node may have read
-   * different ones.
+   * Returns an error message if the first release reads different names from the same file, in
+   * which case this node must not start.
    *
    * @param released the names that the first release read
    * @param file the configuration file, without a directory

@@ -60,12 +60,14 @@ final class SourceFiles implements ConfigIncluder, ConfigIncluderFile {
   }
 
   /*
-   * Far more than any hand-written file. The library needs up to 200 bytes of heap per character.
+   * The limit for all files together, which is far more than any hand-written file. It depends on
+   * the heap, because the library needs up to 200 bytes of heap per character.
    */
   private static final long LARGEST =
       Math.min(4 << 20, Math.max(64 << 10, Runtime.getRuntime().maxMemory() / 256));
 
   private static final int MAX_INCLUDE_DEPTH = 20;
+  // Extracts the first file name and line from a ConfigOrigin's description, such as "a.conf: 3".
   private static final Pattern DESCRIPTION =
       Pattern.compile("(?:merge of )?(.*?)(?:: (\\d+)(?:-\\d+)?)?(?:,.*)?", Pattern.DOTALL);
   private static final List<String> ENDINGS = List.of(".conf", ".json", ".properties");
@@ -79,7 +81,7 @@ final class SourceFiles implements ConfigIncluder, ConfigIncluderFile {
   private final ExpandedSize size = new ExpandedSize();
   private @Nullable ConfigIncluder library;
   private boolean ignored;
-  private long total; // Bytes of all files.
+  private long total;
 
   /** An included file that does not exist. HOCON allows that, but it may be a typo. */
   private record Missing(Place place, String sentence) {}
@@ -99,7 +101,10 @@ final class SourceFiles implements ConfigIncluder, ConfigIncluderFile {
       this.includes = written.includes().iterator();
     }
 
-    /** The next line that includes a file, with its full key. */
+    /**
+     * Returns the next include statement, with its full key. The library does not say which
+     * statement it is processing, so this relies on their order.
+     */
     Include next() {
       Include next = includes.hasNext() ? includes.next() : new Include("", -1);
       String dot = outer.isEmpty() || next.outer().isEmpty() ? "" : ".";
@@ -129,17 +134,17 @@ final class SourceFiles implements ConfigIncluder, ConfigIncluderFile {
     return new SourceFiles(main, true);
   }
 
-  /** Whether the first release would have ignored one of the included files. */
+  /** Returns whether the first release would have ignored one of the included files. */
   boolean ignored() {
     return ignored;
   }
 
-  /** The main file as messages name it. */
+  /** Returns the name of the main file, for messages. */
   String name() {
     return names.get(0);
   }
 
-  /** Where a value comes from; the main file without a line if that is unknown. */
+  /** Returns where a value is written, or the main file without a line if that is unknown. */
   Place place(@Nullable ConfigOrigin origin) {
     if (origin != null) {
       Matcher description = DESCRIPTION.matcher(origin.description());
@@ -152,10 +157,10 @@ final class SourceFiles implements ConfigIncluder, ConfigIncluderFile {
   }
 
   /**
-   * Where a value of a key comes from. A value from an environment variable is located where a file
-   * uses the variable.
+   * Returns where a key's value is written. A value from an environment variable is located where a
+   * file uses the variable.
    *
-   * @param key without the indexes of lists
+   * @param key the full key, without list indexes
    */
   Place place(String key, @Nullable ConfigOrigin origin) {
     Place place = place(origin);
@@ -175,7 +180,10 @@ final class SourceFiles implements ConfigIncluder, ConfigIncluderFile {
     return found.size() == 1 ? found.get(0) : place;
   }
 
-  /** The file's first syntax error, unless it comes after this place. */
+  /**
+   * Returns the first syntax error that {@link TextScanner} found in a file, unless it comes after
+   * the given place.
+   */
   Optional<String> syntaxErrorBefore(Place place) {
     return Optional.ofNullable(texts.get(place.name()))
         .flatMap(WrittenText::syntaxError)
@@ -187,7 +195,10 @@ final class SourceFiles implements ConfigIncluder, ConfigIncluderFile {
                     + syntaxError.sentence());
   }
 
-  /** Reports values that are probably mistakes, below the top-level keys that are ours. */
+  /**
+   * Reports values that are probably mistakes, but only under the top-level keys that the predicate
+   * accepts.
+   */
   void reportWarnings(ConfigProblems problems, Predicate<String> isOurs) {
     missing.forEach(file -> problems.warnAt("", file.place(), file.sentence()));
     for (String name : names) {
@@ -203,12 +214,15 @@ final class SourceFiles implements ConfigIncluder, ConfigIncluderFile {
     }
   }
 
-  /** Whether the values of all files are too large if each substitution is replaced. */
+  /** Returns whether the values would be too large once all substitutions are expanded. */
   boolean isTooLarge() {
     return size.isTooLarge();
   }
 
-  /** The main file as the text of Java properties, which may also be in ISO 8859-1. */
+  /**
+   * Returns the text of the main file, decoded as UTF-8 or else as ISO 8859-1, which Java
+   * properties also allow.
+   */
   String propertiesText() {
     byte[] content = bytes(main, mainFile(), "");
     String text = new String(content, StandardCharsets.UTF_8);
@@ -266,7 +280,7 @@ final class SourceFiles implements ConfigIncluder, ConfigIncluderFile {
     return found.isEmpty() ? byLibrary(context, what, include) : all(context, include, found);
   }
 
-  /** {@code include file("...")}, relative to the working directory. */
+  /** Handles {@code include file("...")}, whose path is relative to the working directory. */
   @Override
   public ConfigObject includeFile(ConfigIncludeContext context, File what) {
     Include include = open.getFirst().next();
@@ -347,7 +361,10 @@ final class SourceFiles implements ConfigIncluder, ConfigIncluderFile {
         : full.toString();
   }
 
-  /* If the name has no extension, the library tries all of them. */
+  /*
+   * Returns the files that an include refers to. Like the library, this tries every known extension
+   * if the name has none.
+   */
   private static List<Path> existing(Path path) {
     String name = path.toString();
     return ENDINGS.stream().anyMatch(name::endsWith)
@@ -356,8 +373,8 @@ final class SourceFiles implements ConfigIncluder, ConfigIncluderFile {
   }
 
   /*
-   * Also true if directory permissions hide the file, which must not be mistaken for a missing
-   * file.
+   * Also returns true if directory permissions hide the file, which must not be mistaken for a
+   * missing file.
    */
   private static boolean mayExist(Path file) {
     return !Files.notExists(file);
@@ -380,13 +397,13 @@ final class SourceFiles implements ConfigIncluder, ConfigIncluderFile {
   }
 
   /*
-   * The first release ignored unreadable includes, so nodes may still be running without the names
-   * in them.
+   * Appended to errors about an included file. The first release ignored unreadable includes, so
+   * nodes may still be running without the names in them.
    */
   private static final String CAUTION =
       " If it contains the name of a node, namespace, election or store, stop all nodes first.";
 
-  /* Reads a file. An error message consists of 'what', the reason and 'caution'. */
+  /* Reads a file. An error message consists of 'subject', the reason and 'caution'. */
   private byte[] bytes(Path path, String what, String caution) {
     if (Files.isDirectory(path)) {
       throw refused(what + "is a directory. Name the file in it." + caution);
@@ -416,7 +433,7 @@ final class SourceFiles implements ConfigIncluder, ConfigIncluderFile {
     ByteBuffer bytes = ByteBuffer.wrap(content);
     try {
       String text = StandardCharsets.UTF_8.newDecoder().decode(bytes).toString();
-      // This is valid UTF-8, but really UTF-16 without a byte order mark.
+      // A NUL character suggests UTF-16 without a byte-order mark, which also decodes as UTF-8.
       if (text.indexOf('\0') >= 0) {
         throw refused(what + "is not text in UTF-8. Save it as UTF-8." + caution);
       }

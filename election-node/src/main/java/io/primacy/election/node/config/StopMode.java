@@ -5,10 +5,16 @@ import java.util.Locale;
 /** How the processes of a program are stopped: {@code primacy.exec.stop-mode}. */
 public enum StopMode {
 
-  /** Shuts a service down: the later stages of a pipeline finish with what they have read. */
+  /**
+   * Stops a shell pipeline from the front, so that later stages can finish processing their input.
+   * This suits a service.
+   */
   IN_ORDER,
 
-  /** Aborts a job: no stage of a pipeline gets to take the stop for the end of its input. */
+  /**
+   * Stops all stages of a shell pipeline at once, so that none mistakes the stop for the normal end
+   * of its input. This suits a job.
+   */
   TOGETHER;
 
   static final String FORM = "write in-order or together";

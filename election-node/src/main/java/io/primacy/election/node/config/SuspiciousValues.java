@@ -50,7 +50,11 @@ final class SuspiciousValues {
     return TYPOGRAPHIC.indexOf(letter) >= 0;
   }
 
-  /** The warnings for all values of a file. The function may replace advice about quotes. */
+  /**
+   * Returns the warnings for all values of a file.
+   *
+   * @param quoting may replace advice about quotes, which is wrong for a file meant as properties
+   */
   static List<Warning> in(WrittenText written, UnaryOperator<String> quoting) {
     List<Warning> warnings = new ArrayList<>();
     Map<String, Integer> lists = new HashMap<>();
@@ -101,7 +105,7 @@ final class SuspiciousValues {
 
   /*
    * Warns if a key is assigned twice, except by a substitution, which is meant to override a
-   * default. 'texts' holds the values so far by key, without those of other objects in the
+   * default. 'earlierValues' holds the values so far by key, without those of other objects in the
    * same list.
    */
   private static Optional<String> replaced(Value value, Map<String, Value> texts) {
@@ -118,7 +122,10 @@ final class SuspiciousValues {
                 "this value replaces the one in line " + other.line() + ". Remove one of them.");
   }
 
-  /* Whether a command is a list with a single element that looks like a program with arguments. */
+  /*
+   * Returns whether a command is a list with a single element that looks like a program with
+   * arguments.
+   */
   private static boolean isOnlyWord(@Nullable Value before, Value value, @Nullable Value next) {
     boolean isFirst = before != null && before.shape() == Shape.LIST;
     boolean isLast = next == null || !next.isElement() || !next.key().equals(value.key());
@@ -129,6 +136,7 @@ final class SuspiciousValues {
         && ARGUMENTS.matcher(value.text()).matches();
   }
 
+  /** Returns the first warning that applies to a value on its own. */
   private static Optional<String> about(Value value, UnaryOperator<String> quoting) {
     String text = value.text();
     if (value.isCut()) {
@@ -198,7 +206,7 @@ final class SuspiciousValues {
     return Optional.empty();
   }
 
-  /* The text between double quotes, without escaped backslashes. */
+  /* Returns the text between double quotes, without escaped backslashes. */
   private static String betweenQuotes(String text) {
     StringBuilder inner = new StringBuilder();
     boolean isQuoted = false;

@@ -15,8 +15,9 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Scans the text of a HOCON file, even if it has syntax errors. The library decides what is valid;
- * this class only records what was written where.
+ * Scans the text of a HOCON file, even if it has syntax errors, so that warnings and errors can
+ * name the line and the likely mistake. The HOCON library decides what is valid; this class only
+ * records what was written where.
  */
 final class TextScanner {
 
@@ -47,7 +48,7 @@ final class TextScanner {
   private static final Pattern DIGITS_FIRST = Pattern.compile("\\d+\\s*\\p{Alpha}*");
   private static final int LOOK_AHEAD = 200;
 
-  /** An object or list that is open. */
+  /** An object or list whose closing bracket has not been reached yet. */
   private record Frame(String key, boolean isList, int line, int indentation) {}
 
   private final String text;
@@ -57,7 +58,7 @@ final class TextScanner {
   private int at;
   private int line = 1;
   private int lineStart;
-  private int nextIndentation; // Of the line that nextLine has found.
+  private int nextIndentation; // Set by peekNextLine().
   private @Nullable SyntaxError syntaxError;
   // The first bracket that is never closed, judging by indentation.
   private @Nullable Frame unclosed;
@@ -93,11 +94,13 @@ final class TextScanner {
     }
   }
 
+  /** Consumes an include statement, or returns false if none begins here. */
   private boolean include() {
     Matcher include = INCLUDE.matcher(ahead());
     if (!text.startsWith("include", at) || !include.matches()) {
       return false;
     }
+    // Group 1 matches only for files, not for URLs and class path resources.
     if (include.group(1) != null) {
       includes.add(new Include(key(""), line));
     }
@@ -105,7 +108,7 @@ final class TextScanner {
     return true;
   }
 
-  /* A key with its value. */
+  /* Consumes a key and its value. */
   private void member() {
     int start = at;
     int startLine = line;
@@ -127,7 +130,10 @@ final class TextScanner {
     }
   }
 
-  /* "10,5s" looks like the value 10 and the key 5s. */
+  /*
+   * Returns the message for a key without a value. One cause is a comma in the previous value:
+   * "10,5s" looks like the value 10 and the key 5s.
+   */
   private String withoutValue(String name, int start, int startLine) {
     Value before = values.isEmpty() ? null : values.get(values.size() - 1);
     if (before != null && before.line() == startLine && isAfterComma(start)) {
@@ -206,7 +212,7 @@ final class TextScanner {
     return COMMENTED.matcher(text.substring(lineStart, at)).find();
   }
 
-  /* A text, number or substitution, up to the end of the value. */
+  /* Consumes a string, number or substitution, up to the end of the value. */
   private void text(String key, boolean isElement, boolean isAdded) {
     int start = at;
     int startLine = line;
@@ -353,7 +359,7 @@ final class TextScanner {
   }
 
   /*
-   * Skips whitespace and comments, and if 'lines' is set, also line breaks and commas.
+   * Skips whitespace and comments, and if 'acrossLines' is set, also line breaks and commas.
    * Returns false at the end of the text.
    */
   private boolean skip(boolean lines) {
@@ -385,7 +391,10 @@ final class TextScanner {
     return Character.isWhitespace(letter) || Character.isSpaceChar(letter) || letter == '\uFEFF';
   }
 
-  /* The text after this line and after lines that are empty or comments. */
+  /*
+   * Returns the upcoming text from the next line that is neither empty nor a comment, without
+   * consuming it.
+   */
   private String nextLine() {
     int before = at;
     int lineBefore = line;
@@ -423,6 +432,7 @@ final class TextScanner {
     return outer.isEmpty() || bare.isEmpty() ? outer + bare : outer + "." + bare;
   }
 
+  /** Records a syntax error, unless an earlier one has been recorded. */
   private void syntaxError(int where, String sentence) {
     if (syntaxError == null) {
       syntaxError = new SyntaxError(where, sentence);

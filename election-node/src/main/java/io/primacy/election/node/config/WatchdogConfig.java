@@ -57,7 +57,7 @@ public record WatchdogConfig(
     Optional<Duration> stall = settings.find(STALL_LIMIT);
     Duration first = settings.get(FIRST_PAUSE);
     int most = settings.get(MOST);
-    // After a lease without a renewal, another node leads anyway.
+    // The stall limit must be shorter than the lease, after which another node takes over anyway.
     stall.ifPresent(
         limit -> section.requireWithin(STALL_LIMIT, limit, SHORTEST_LIMIT, lease.minusMillis(1)));
     Duration start = settings.get(START_LIMIT);
@@ -78,7 +78,7 @@ public record WatchdogConfig(
   }
 
   /**
-   * The supervisor restarts a node after a pause, which doubles each time.
+   * The restart policy. The supervisor restarts a node after a pause, which doubles each time.
    *
    * @param firstPause the pause before the first restart, and after the node has run for {@code
    *     within}
@@ -88,7 +88,7 @@ public record WatchdogConfig(
    */
   public record Restarts(Duration firstPause, Duration longestPause, int most, Duration within) {}
 
-  /** The interval between two heartbeats. */
+  /** Returns the interval between heartbeats: a tenth of the stall limit, but at most a second. */
   public Duration beatEvery() {
     Duration tenth = stallLimit.dividedBy(10);
     Duration second = Duration.ofSeconds(1);

@@ -7,8 +7,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The text of a HOCON file as written, with the quotes, comments and mistakes that the library
- * drops or cannot locate.
+ * The text of a HOCON file as written, with the quotes, comments and mistakes that the HOCON
+ * library drops or cannot locate. {@link TextScanner} produces it.
  *
  * @param values all values, in the order of the file
  * @param includes the included files, except URLs and class path resources
@@ -25,7 +25,10 @@ record WrittenText(List<Value> values, List<Include> includes, Optional<SyntaxEr
     includes = List.copyOf(includes);
   }
 
-  /** The keys in a file of Java properties. Their values have other rules than those of HOCON. */
+  /**
+   * Returns the keys of a properties file with their lines. The values are left out, because
+   * HOCON's rules do not apply to them.
+   */
   static WrittenText ofProperties(String text) {
     List<Value> keys = new ArrayList<>();
     int line = 0;
@@ -57,11 +60,11 @@ record WrittenText(List<Value> values, List<Include> includes, Optional<SyntaxEr
   /**
    * A value, or a part of it that the file writes separately: <code>${defaults} { ... }</code>.
    *
-   * @param key the full key; that of the list for a value in a list
+   * @param key the full key; for an element of a list, the key of the list
    * @param line where the value begins
    * @param text the text with its quotes; empty for an object or list
    * @param isElement whether it is a value in a list
-   * @param isAdded whether it is added to an earlier value
+   * @param isAdded whether it extends an earlier value, as with {@code +=}
    * @param isCut whether a comment follows without a space, and so may have been meant as part of
    *     the value
    */

@@ -1,4 +1,4 @@
-/** A node's configuration: one HOCON file, validated as a whole. */
+/** A node's configuration: one file of HOCON or Java properties, validated as a whole. */
 @NullMarked
 package io.primacy.election.node.config;
 
