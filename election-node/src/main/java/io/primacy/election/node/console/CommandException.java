@@ -14,12 +14,17 @@ public final class CommandException extends RuntimeException {
     this.exitCode = exitCode;
   }
 
-  /** For a mistake in what the user asked for. */
+  /** Returns an exception for a usage error, with the exit code {@link ExitCode#USAGE}. */
   public static CommandException refused(String sentence) {
     return new CommandException(ExitCode.USAGE, sentence);
   }
 
-  /** Returns a valid name, which need not be in the configuration. */
+  /**
+   * Returns the name if it is well-formed, and otherwise throws a usage error. The name need not be
+   * in the configuration.
+   *
+   * @param kind what is being named, such as "election", for the message
+   */
   public static String requireValid(String what, String name) {
     try {
       return Names.requireValid(what, name);
@@ -28,7 +33,7 @@ public final class CommandException extends RuntimeException {
     }
   }
 
-  /** See {@link ExitCode}. */
+  /** Returns one of the codes in {@link ExitCode}. */
   public int exitCode() {
     return exitCode;
   }

@@ -11,7 +11,10 @@ import java.time.format.DateTimeFormatter;
 import java.time.temporal.ChronoUnit;
 import java.util.function.Supplier;
 
-/** Prints each event of a node on one line, as text or JSON. Never waits for the reader. */
+/**
+ * Prints each event of a node on one line, as text or JSON. Lines are queued, so callers do not
+ * block if nobody reads the output.
+ */
 public final class EventPrinter implements EventSink {
 
   private static final DateTimeFormatter TIME = DateTimeFormatter.ofPattern("HH:mm:ss.SSS");

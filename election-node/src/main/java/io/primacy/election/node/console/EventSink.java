@@ -3,8 +3,8 @@ package io.primacy.election.node.console;
 import java.util.function.Supplier;
 
 /**
- * Receives a node's events, on any thread. It must not block or throw, because its callers monitor
- * the node, the program and the lease.
+ * Receives a node's events, on any thread. An implementation must not block or throw, because its
+ * callers monitor the node, the program and the lease.
  */
 @FunctionalInterface
 public interface EventSink {

@@ -1,8 +1,8 @@
 package io.primacy.election.node.console;
 
 /**
- * The exit codes, see docs/reference/commands.md. Codes from 64 to 78 have the meaning of
- * sysexits.h, if any.
+ * The exit codes of all commands; see docs/reference/commands.md. Codes from 64 to 78 follow
+ * sysexits.h where it has a suitable code.
  */
 public final class ExitCode {
 

@@ -8,16 +8,20 @@ import java.util.logging.SimpleFormatter;
 import org.slf4j.LoggerFactory;
 
 /**
- * Sends java.util.logging, which the PostgreSQL driver uses, to the common log. Its own console
- * handler would ignore the log levels and print URLs with their passwords.
+ * Sends java.util.logging, which the PostgreSQL driver uses, to SLF4J. The JDK's console handler
+ * would ignore the log levels and print URLs with their passwords.
  */
 public final class JdkLogBridge {
 
-  /** Called by java.util.logging on its first use, so that other commands start faster. */
+  /**
+   * Installs the bridge. java.util.logging calls this constructor on its first use, so commands
+   * that never use it do not pay for its startup.
+   */
   public JdkLogBridge() {
     Logger.getLogger("").addHandler(new Forwarder());
   }
 
+  /** Registers this class with java.util.logging, unless the user has configured that. */
   static void select() {
     if (System.getProperty("java.util.logging.config.file") == null) {
       System.getProperties()

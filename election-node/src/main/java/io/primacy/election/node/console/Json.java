@@ -57,22 +57,22 @@ public final class Json {
 
   private Json() {}
 
-  /** An empty object. */
+  /** Returns a new, empty object. */
   public static ObjectNode object() {
     return JsonNodeFactory.instance.objectNode();
   }
 
-  /** An empty array. */
+  /** Returns a new, empty array. */
   public static ArrayNode array() {
     return JsonNodeFactory.instance.arrayNode();
   }
 
-  /** An enum constant as it appears in output: {@code not-eligible}. */
+  /** Returns an enum constant as it appears in output, such as {@code not-eligible}. */
   public static String word(Enum<?> value) {
     return value.name().toLowerCase(Locale.ROOT).replace('_', '-');
   }
 
-  /** What a command did to one election. */
+  /** Returns the result with which a command reports what it did to an election. */
   public static ObjectNode done(String election, String what) {
     return object().put("election", election).put("done", true).put("what", what);
   }
@@ -82,7 +82,7 @@ public final class Json {
     return Mapper.MAPPER.valueToTree(record);
   }
 
-  /** The object in a line; empty if the line is something else. */
+  /** Parses a line, or returns empty if it is not a JSON object. */
   public static Optional<JsonNode> parse(String line) {
     try {
       JsonNode node = Mapper.MAPPER.readTree(line);
@@ -92,7 +92,7 @@ public final class Json {
     }
   }
 
-  /** A copy in which every string value has passed through the function. */
+  /** Returns a copy in which every string value has passed through the function. */
   public static JsonNode mapStrings(JsonNode node, UnaryOperator<String> change) {
     if (node.isObject()) {
       ObjectNode copy = object();
@@ -110,7 +110,7 @@ public final class Json {
         : node;
   }
 
-  /** An object on one line, without the end of line. */
+  /** Serializes a value as one line, without a line terminator. */
   public static String line(JsonNode node) {
     try {
       return Mapper.MAPPER.writeValueAsString(node);

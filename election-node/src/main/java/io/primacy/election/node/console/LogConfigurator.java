@@ -29,18 +29,20 @@ import org.slf4j.Logger;
 /**
  * Sends the log to standard error, because standard output belongs to the command. System
  * properties set the levels, see docs/reference/settings.md.
+ *
+ * <p>Logback finds this class as a service. The configuration is in code, because parsing a file
+ * would delay every command.
  */
-/* Logback finds this class as a service. A configuration file would delay each command. */
 public final class LogConfigurator extends ContextAwareBase implements Configurator {
 
   private static final String OTHER_CONFIGURATION = "logback.configurationFile";
 
-  /* Messages may quote what others sent, so characters that control a terminal are replaced. */
+  /* Messages may quote untrusted input, so characters that control a terminal are replaced. */
   private static final String PATTERN =
       "%d{HH:mm:ss.SSS} %-5level %logger{24} "
           + "%replace(%msg%n%ex{short}){'[\\p{Cc}\\p{Cf}&&[^\\n\\t]]', '?'}%nopex";
 
-  private final List<String> unknown = new ArrayList<>(); // A warning for each unknown log level.
+  private final List<String> unknown = new ArrayList<>();
 
   @Override
   public ExecutionStatus configure(LoggerContext context) {
@@ -48,7 +50,7 @@ public final class LogConfigurator extends ContextAwareBase implements Configura
       return ExecutionStatus.INVOKE_NEXT_IF_ANY;
     }
     setLevel(context, "io.primacy", "primacy.log", "WARN");
-    // The node prints these as events.
+    // The health log is off, because the node prints the same changes as events.
     context.getLogger("io.primacy.election.service.HealthLog").setLevel(Level.OFF);
     // One line for each transition of an election's work: docs/develop/components.md.
     setLevel(context, "primacy.transitions", "primacy.log.transitions", "INFO");
@@ -98,7 +100,10 @@ public final class LogConfigurator extends ContextAwareBase implements Configura
     context.getLogger(logger).setLevel(level == null ? Level.toLevel(byDefault) : level);
   }
 
-  /** Logback without its search for a configuration file, which would slow down every command. */
+  /**
+   * An SLF4J provider that starts Logback without its search for a configuration file, which would
+   * slow down every command.
+   */
   public static final class Provider extends LogbackServiceProvider {
 
     /** Makes SLF4J use this class. Has an effect only before the first use of a logger. */
@@ -135,7 +140,8 @@ public final class LogConfigurator extends ContextAwareBase implements Configura
 
     LogStream(PrintStream target) {
       this.target = target;
-      // Not lazily: a node's first message may come when the process cannot create a thread.
+      // The queue's thread starts eagerly, because a node's first message may come at a time when
+      // the process cannot create threads.
       this.messages = new OutputQueue<>("log", this::print, LogStream::report);
     }
 

@@ -30,12 +30,12 @@ public record NodeEvent(String kind, String sentence, Map<String, Object> fields
     return value instanceof String text ? Secrets.redact(text) : value;
   }
 
-  /** An event without fields. */
+  /** Returns an event without fields. */
   public static NodeEvent of(String kind, String sentence) {
     return new NodeEvent(kind, sentence, Map.of());
   }
 
-  /** This event with one more field. A field whose value is null is omitted. */
+  /** Returns a copy of this event with one more field. A field whose value is null is omitted. */
   public NodeEvent with(String name, @Nullable Object value) {
     if (value == null) {
       return this;

@@ -6,7 +6,9 @@ import java.util.List;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
-/** Creates the events of a node or a witness. */
+/**
+ * Creates the events of a node or a witness. Each factory's comment states what its event reports.
+ */
 public final class NodeEvents {
 
   static final String STARTED = "started";
@@ -79,7 +81,10 @@ public final class NodeEvents {
         .with("reason", reason);
   }
 
-  /** Tells {@link #checkPending} from {@link #checkFailed}, which have the same kind and fields. */
+  /**
+   * Returns whether an event came from {@link #checkPending}. Only its text distinguishes it from
+   * {@link #checkFailed}, which has the same kind and fields.
+   */
   public static boolean isCheckPending(NodeEvent event) {
     return event.sentence().startsWith(CHECK_PENDING);
   }
@@ -107,7 +112,10 @@ public final class NodeEvents {
         .with("boost", boost);
   }
 
-  /** A node of {@code run}, which does no work, competes with an application. */
+  /**
+   * This node was started with {@code primacy run} and does no work, but competes with an
+   * application for the leadership.
+   */
   public static NodeEvent blocksApplication(String election, String application) {
     return NodeEvent.of(
             "blocks-application",
@@ -121,7 +129,7 @@ public final class NodeEvents {
         .with("application", application);
   }
 
-  /** A witness works with a majority of the voters. */
+  /** A witness has reached a majority of the voters. */
   public static NodeEvent votes() {
     return NodeEvent.of("votes", "votes: a majority of the voters works");
   }
@@ -168,7 +176,7 @@ public final class NodeEvents {
     return NodeEvent.of("closed", "closed");
   }
 
-  /** Nobody read the output for a long time, so these events are missing. */
+  /** Nobody read the output for a long time, so some events were dropped. */
   public static NodeEvent dropped(int count) {
     return NodeEvent.of(
             "events-dropped",
@@ -182,7 +190,7 @@ public final class NodeEvents {
     return NodeEvent.of("http", "serves HTTP at http://" + address).with("address", address);
   }
 
-  /** A finished run cannot close its session yet. */
+  /** {@code exec --once} has finished, but the process keeps running to close its session. */
   public static NodeEvent staying(long limitMillis) {
     return NodeEvent.of(
             "staying",
@@ -194,7 +202,7 @@ public final class NodeEvents {
         .with("limitMillis", limitMillis);
   }
 
-  /** A finished run has stayed in vain. */
+  /** {@code exec --once} has given up trying to close its session. */
   public static NodeEvent sessionLeftOpen() {
     return NodeEvent.of(
         "session-left-open",

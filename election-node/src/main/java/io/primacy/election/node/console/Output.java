@@ -9,7 +9,10 @@ import java.util.List;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Option;
 
-/** The option {@code --json} of all commands, and the output of errors with and without it. */
+/**
+ * The {@code --json} option that all commands share, with helpers that format errors as text or
+ * JSON.
+ */
 public final class Output {
 
   @Option(names = "--json", description = "Print JSON, one object on each line, instead of text.")
@@ -19,7 +22,10 @@ public final class Output {
     return json;
   }
 
-  /** Puts stored text on one line, and replaces characters that control a terminal. */
+  /**
+   * Puts untrusted text, such as text from the store, on one line, and replaces characters that
+   * control a terminal.
+   */
   public static String printable(String text) {
     return text.replaceAll("\\R|\t", " ").replaceAll("[\\p{Cc}\\p{Cf}\\p{Cs}]", "?");
   }
@@ -28,7 +34,7 @@ public final class Output {
    * Why a command failed.
    *
    * @param exitCode see {@link ExitCode}
-   * @param sentences one for each problem
+   * @param sentences one message for each problem
    */
   public record Failure(int exitCode, List<String> sentences) {
 
@@ -36,7 +42,10 @@ public final class Output {
       sentences = sentences.stream().map(Secrets::redact).toList();
     }
 
-    /** Redacts the arguments that a message quotes. Only they show where a password ends. */
+    /**
+     * Redacts the command-line arguments that a message quotes. This needs the arguments, because
+     * the message alone does not show where a password ends.
+     */
     public static String withoutSecrets(String message, List<String> arguments) {
       String text = message;
       for (String argument : arguments) {
@@ -70,14 +79,14 @@ public final class Output {
           List.of("This is a bug in Primacy, please report it: " + cause + " at " + place + "."));
     }
 
-    /** The lines for standard error. */
+    /** Returns the lines for standard error. */
     public String text() {
       return sentences.stream()
           .map(Output::printable)
           .collect(Collectors.joining(System.lineSeparator()));
     }
 
-    /** The line for standard output with {@code --json}. */
+    /** Returns the line for standard output with {@code --json}. */
     public String json() {
       ObjectNode object = Json.object();
       object.put("event", "error").put("exit", exitCode);

@@ -27,8 +27,8 @@ final class OutputQueue<T> {
   /**
    * Starts the thread.
    *
-   * @param output writes one part, and may block
-   * @param report returns the part that reports how many are missing
+   * @param output writes one item, and may block
+   * @param report creates the item that reports how many items were dropped
    */
   OutputQueue(String thread, Consumer<T> output, IntFunction<T> report) {
     this.output = output;
@@ -46,8 +46,8 @@ final class OutputQueue<T> {
   }
 
   /**
-   * Waits up to the limit until everything is written. After one timeout, it does not wait again
-   * until the reader resumes.
+   * Waits until everything is written, or the timeout expires. After one timeout, later calls
+   * return immediately until the reader resumes.
    */
   synchronized void flush(Duration limit) {
     long end = System.nanoTime() + limit.toNanos();

@@ -33,6 +33,8 @@ public final class RetryingOutput extends OutputStream {
   private boolean isReported;
 
   /**
+   * Wraps a stream.
+   *
    * @param failed called once, when output cannot be written for the first time
    */
   public RetryingOutput(OutputStream target, Consumer<IOException> failed) {
@@ -75,7 +77,10 @@ public final class RetryingOutput extends OutputStream {
     }
   }
 
-  /** Returns the failure if it is the first one, otherwise null. */
+  /**
+   * Buffers the bytes and tries to write everything that is buffered. Returns the exception if this
+   * is the stream's first failure, and otherwise null.
+   */
   private synchronized @Nullable IOException writeAll(byte[] next) {
     waiting.add(next);
     size += next.length;

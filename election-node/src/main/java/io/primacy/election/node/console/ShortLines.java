@@ -5,20 +5,20 @@ import java.io.IOException;
 import java.io.InputStream;
 import org.jspecify.annotations.Nullable;
 
-/** Reads ASCII lines from a source that may send a line of unbounded length. */
+/** Reads ASCII lines and truncates long ones, so that an endless line cannot exhaust the memory. */
 public final class ShortLines {
 
-  /** The rest of a longer line is dropped. */
+  /** The maximum length of a line. The rest of a longer line is dropped. */
   public static final int LONGEST = 128;
 
   private final InputStream from;
 
-  /** Can read more from the stream than the lines that it returns. */
+  /** Creates a buffered reader, which may read beyond the lines that it returns. */
   public ShortLines(InputStream from) {
     this.from = new BufferedInputStream(from);
   }
 
-  /** The next line without its end, or null if there is none. */
+  /** Returns the next line without its line feed, or null at the end of the stream. */
   public @Nullable String next() throws IOException {
     StringBuilder line = new StringBuilder();
     int next = from.read();

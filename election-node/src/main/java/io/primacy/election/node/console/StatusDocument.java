@@ -18,8 +18,9 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The document of {@code /status}, which a node answers from memory, and the parts of {@link
- * StatusFields} that commands print by themselves.
+ * Builds the JSON document that a node serves at {@code /status}, from what it has in memory. The
+ * static methods convert individual parts of {@link StatusFields} to JSON, for commands that print
+ * only those parts.
  */
 public final class StatusDocument {
 
@@ -28,8 +29,9 @@ public final class StatusDocument {
   private final Clock clock;
 
   /**
-   * Starts a document without elections. It reads the clock once, so that its fields cannot
-   * contradict each other. Therefore read the sessions first.
+   * Starts a document without elections. The clock is read once, here, so that the fields cannot
+   * contradict each other. Read the sessions before calling this, so that no renewal appears to be
+   * in the future.
    */
   public StatusDocument(ElectionsConfig config, Clock clock) {
     this.config = config;
@@ -40,7 +42,7 @@ public final class StatusDocument {
     document.putArray("elections");
   }
 
-  /** The document as JSON. */
+  /** Returns the document as JSON. */
   public ObjectNode json() {
     return document;
   }
@@ -48,7 +50,7 @@ public final class StatusDocument {
   /**
    * Adds an election as this node knows it.
    *
-   * @param watched the sessions that this node watches: not those of all candidates
+   * @param watched the sessions that this node watches, which need not cover all candidates
    */
   public StatusDocument add(ElectionStatus known, Map<String, NodeView> watched) {
     ObjectNode election =
@@ -106,7 +108,7 @@ public final class StatusDocument {
   }
 
   /**
-   * The last changes of leader, oldest first.
+   * Returns the last changes of leader, oldest first.
    *
    * @param certificates the verified name for each actor, if the store verifies certificates
    */
@@ -124,7 +126,7 @@ public final class StatusDocument {
     return array;
   }
 
-  /** The directives that operators removed last, oldest first. */
+  /** Returns the directives that operators removed most recently, oldest first. */
   public static ArrayNode cleared(ElectionView view, Map<Actor, String> certificates) {
     ArrayNode array = Json.array();
     view.cleared()

@@ -12,7 +12,7 @@ import picocli.CommandLine.Help.TextTable;
 
 /**
  * A table with at most {@value #WIDTH} characters in a line. The widest columns are wrapped. Cells
- * can contain stored text, so characters that control a terminal are replaced.
+ * can contain text from the store, so characters that control a terminal are replaced.
  */
 public final class Table {
 
@@ -26,7 +26,10 @@ public final class Table {
   private final boolean[] numeric;
   private boolean compact;
 
-  /** A column is aligned to the right if its heading ends with '#', which is not printed. */
+  /**
+   * Creates a table. A column is aligned to the right if its heading ends with '#', which is not
+   * printed.
+   */
   public Table(String... headings) {
     numeric = new boolean[headings.length];
     String[] row = new String[headings.length];
@@ -48,15 +51,15 @@ public final class Table {
   }
 
   /**
-   * Never splits a cell, so that names can be copied: empty columns are left out, and the last
-   * columns move to a line below their row if they do not fit.
+   * Selects a layout that avoids splitting cells, so that names can be copied: empty columns are
+   * left out, and the last columns move to a line below their row if they do not fit.
    */
   public Table compact() {
     compact = true;
     return this;
   }
 
-  /** The table as text. */
+  /** Returns the table as text. */
   public String render(Ansi ansi, int indent) {
     return compact ? renderCompact(ansi, indent) : renderWrapped(ansi, indent);
   }
@@ -135,7 +138,7 @@ public final class Table {
     return table.toString();
   }
 
-  /* The table of picocli wraps only its last column. */
+  /* Wraps the cells of a row into lines, because picocli's table wraps only its last column. */
   private static List<String[]> lines(String[] cells, int[] widths) {
     List<String[]> lines = new ArrayList<>();
     for (int i = 0; i < cells.length; i++) {
@@ -154,6 +157,7 @@ public final class Table {
     return lines;
   }
 
+  /** Returns where to break the text: at the last space that fits, or else at the width. */
   private static int end(String text, int width) {
     if (text.length() <= width) {
       return text.length();
@@ -191,6 +195,7 @@ public final class Table {
     return space < 0 ? text.length() : space;
   }
 
+  /** Returns the column widths, shrinking the widest column until the table fits. */
   private int[] widths(int available) {
     int[] widths = new int[numeric.length];
     for (String[] row : rows) {
