@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Map;
 import picocli.CommandLine.Help;
 
-/** The commands by purpose, as in docs/reference/commands.md. */
+/** Groups the commands by purpose for {@code --help}, as in docs/reference/commands.md. */
 final class CommandGroups {
 
   private record Group(String purpose, List<String> commands) {}
@@ -37,7 +37,10 @@ final class CommandGroups {
     return List.copyOf(names);
   }
 
-  /** The list for {@code --help}. It ends with {@code help}, and what the source tree adds. */
+  /**
+   * Renders the command list for {@code --help}. Commands without a group come last: {@code help}
+   * itself, and those that the development tools add.
+   */
   static String render(Help help) {
     Map<String, Help> left = new LinkedHashMap<>(help.subcommands());
     StringBuilder text = new StringBuilder();

@@ -55,7 +55,11 @@ final class OnceArguments {
     return quiet;
   }
 
-  /** The validated options; empty without {@code --once}. */
+  /**
+   * Returns the validated options, or empty without {@code --once}.
+   *
+   * @param startedAt when the command started, in milliseconds since the epoch
+   */
   Optional<OnceOptions> read(long startedAt) {
     require(
         once || !(noWait || quiet || timeout != null || minHold != 0 || conflictCode != null),

@@ -117,7 +117,10 @@ final class RunCommands {
     }
   }
 
-  /** A node that only leads. Other programs can ask it over HTTP whether it does. */
+  /**
+   * The work of {@code primacy run}, which is none. Other programs ask the node over HTTP whether
+   * it leads.
+   */
   private static final class NoWork implements NodeProcess.Work {
 
     @Override
@@ -129,7 +132,10 @@ final class RunCommands {
     }
   }
 
-  /** Runs a program while this node leads. */
+  /**
+   * Runs a program while this node leads. The command runs in two processes: the process that the
+   * user starts becomes the supervisor, and starts the node as a child JVM with the same arguments.
+   */
   @Command(
       name = "exec",
       description = {
@@ -240,7 +246,8 @@ final class RunCommands {
 
     private int lead(NodeConfig node, Optional<OnceOptions> once, EventSink events)
         throws InterruptedException {
-      // Cron mails a job's output, and with --json a script parses standard error.
+      // The release is not logged for a single run, because cron mails any output, nor with --json,
+      // because a script then parses standard error.
       Release.setLogsOnOpen(once.isEmpty() && !output.json());
       ProcessGroup group = ProcessGroup.of(requireNonNull(System.getProperty(GROUP)));
       CompletableFuture<Void> finished = new CompletableFuture<>();
@@ -254,8 +261,8 @@ final class RunCommands {
     }
 
     /**
-     * The program is killed a fixed time before the lease expires, and an adaptive lease may be
-     * shorter than that.
+     * Rejects an adaptive lease. The program is killed a fixed time before the lease expires, and
+     * an adaptive lease may be shorter than that.
      */
     private static void requireFixedLease(NodeConfig node) {
       if (node.elections().shortestLease().isPresent()) {

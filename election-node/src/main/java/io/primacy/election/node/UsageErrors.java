@@ -12,7 +12,10 @@ import picocli.CommandLine.UnmatchedArgumentException;
 /** Explains a command line that cannot be parsed. */
 final class UsageErrors {
 
-  /** The words of other tools, for which the closest spelling would be the wrong command. */
+  /**
+   * Maps other tools' command names to Primacy's. A suggestion based on spelling would name the
+   * wrong command for these.
+   */
   private static final Map<String, String> SYNONYMS =
       Map.of(
           "switchover",
@@ -48,7 +51,8 @@ final class UsageErrors {
   }
 
   private static String problem(ParameterException exception, List<String> arguments) {
-    // The parser's message would quote the option's value, which nothing marks as a password.
+    // A password option gets a fixed message, because picocli's message would quote the password in
+    // a form that redaction cannot recognize.
     if (arguments.stream()
         .takeWhile(word -> !word.equals("--"))
         .anyMatch(PASSWORD_OPTION.asMatchPredicate())) {

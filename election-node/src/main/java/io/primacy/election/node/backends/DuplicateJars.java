@@ -18,8 +18,9 @@ import java.util.zip.ZipEntry;
 import java.util.zip.ZipFile;
 
 /**
- * Finds two versions of a store or of a library in one folder, as copying a new folder over an old
- * one leaves them. The class loader then takes the first by name, which is usually the old one.
+ * Detects several versions of a store or a library in one backend folder, which is the result of
+ * copying a new folder over an old one. The class loader then uses the jar whose name sorts first,
+ * usually the old version.
  */
 final class DuplicateJars {
 
@@ -30,15 +31,18 @@ final class DuplicateJars {
   private DuplicateJars() {}
 
   /**
-   * @param jars those of one folder, in the order in which they are searched
-   * @param withProviders those of them that may register a provider
+   * Returns a warning for each set of jars that contain the same code.
+   *
+   * @param jars the jars of one folder, in the order in which they are searched
+   * @param withProviders the subset of {@code jars} that may register a provider
    */
   static List<String> warnings(List<Path> jars, List<Path> withProviders) {
     List<String> names = jars.stream().map(DuplicateJars::withoutVersion).toList();
     Map<String, Set<Path>> holders = new LinkedHashMap<>();
     for (Path jar : jars) {
       String name = withoutVersion(jar);
-      // The name alone proves nothing: many libraries have a jar called "annotations".
+      // Jars with the same name count as duplicates only if they share a class, because unrelated
+      // libraries use names such as "annotations".
       boolean hasNamesake = names.indexOf(name) != names.lastIndexOf(name);
       if (hasNamesake || withProviders.contains(jar)) {
         for (String type : types(jar, hasNamesake)) {
@@ -57,7 +61,7 @@ final class DuplicateJars {
     return VERSION.matcher(jar.getFileName().toString()).replaceFirst("");
   }
 
-  /* The providers that a jar registers, and on request all its classes. */
+  /* Returns the providers that a jar registers, and optionally all its classes. */
   private static List<String> types(Path jar, boolean all) {
     List<String> types = new ArrayList<>();
     try (ZipFile zip = new ZipFile(jar.toFile())) {
@@ -78,7 +82,7 @@ final class DuplicateJars {
             .forEach(types::add);
       }
       return types;
-    } catch (IOException unreadable) { // The class loader skips it too, so it hides nothing.
+    } catch (IOException unreadable) { // The class loader skips this jar too.
       return List.of();
     }
   }

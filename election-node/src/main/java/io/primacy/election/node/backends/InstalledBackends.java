@@ -34,8 +34,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A folder contains the jar of a backend and all jars that it needs. It has its own class
  * loader, which shares only the JDK, the API, the SPI, our shared helpers and SLF4J with the
- * program. So two backends can need different versions of the same library. A folder whose jars are
- * on the class path, too, uses the classes of the program: Java starts faster with them.
+ * program. So two backends can need different versions of the same library. If a folder's jars are
+ * also on the class path, the application class loader loads them instead, which makes startup
+ * faster.
  */
 public final class InstalledBackends {
 
@@ -50,7 +51,10 @@ public final class InstalledBackends {
    */
   private static final Map<BackendFolder, WeakReference<ClassLoader>> LOADERS = new HashMap<>();
 
-  /* A node asks for the providers at every reload, but should warn only once. */
+  /*
+   * The folders whose warnings have been logged. A node asks for the providers at every reload, but
+   * should warn only once.
+   */
   private static final Set<BackendFolder> CHECKED = ConcurrentHashMap.newKeySet();
 
   /**
@@ -72,7 +76,9 @@ public final class InstalledBackends {
 
   private InstalledBackends() {}
 
-  /** The providers of all backends. Logs the {@link #warnings} that are new. */
+  /**
+   * Returns the providers of all backends, and logs any {@link #warnings} that were not logged yet.
+   */
   public static Providers providers() {
     folders()
         .filter(CHECKED::add)
@@ -92,7 +98,10 @@ public final class InstalledBackends {
         : folders().flatMap(InstalledBackends::in).toList();
   }
 
-  /** Problems that do not keep a backend from loading: two versions of a jar in its folder. */
+  /**
+   * Returns the problems that do not keep a backend from loading: two versions of a jar in its
+   * folder.
+   */
   public static List<String> warnings() {
     return folders().flatMap(folder -> folder.warnings().stream()).toList();
   }
@@ -103,7 +112,10 @@ public final class InstalledBackends {
     return names.isEmpty() ? CLASS_PATH : String.join(" or ", names);
   }
 
-  /** The jars of a backend, for example to run the server that one of its libraries contains. */
+  /**
+   * Returns the jars of a backend, for example to run the server that one of its libraries
+   * contains.
+   */
   public static List<Path> jarsOf(String name) {
     return folders()
         .filter(folder -> in(folder).anyMatch(found -> found.name().equals(Optional.of(name))))
@@ -111,7 +123,7 @@ public final class InstalledBackends {
         .toList();
   }
 
-  /** The Java options with which another process finds and can use the same backends. */
+  /** Returns the Java options with which another process finds and can use the same backends. */
   public static List<String> asOption() {
     List<String> options = new ArrayList<>();
     // Atomix reads private fields of classes in these packages, see docs/stores/atomix.md.
@@ -129,7 +141,7 @@ public final class InstalledBackends {
     return directories().stream().flatMap(directory -> BackendFolder.in(directory).stream());
   }
 
-  /** The searched directories. */
+  /** Returns the directories to search, or an empty list if the backends are on the class path. */
   public static List<Path> directories() {
     String value = System.getProperty(DIRECTORIES, "");
     return Stream.of(value.split(File.pathSeparator))
@@ -172,7 +184,7 @@ public final class InstalledBackends {
    * A folder with the jar of a backend and the jars that it needs.
    *
    * @param place the folder
-   * @param jars in the order of their names
+   * @param jars its jars, sorted by name
    */
   private record BackendFolder(Path place, List<Path> jars) {
 
@@ -182,7 +194,7 @@ public final class InstalledBackends {
      */
     private static final String PRIMACY_JAR_PREFIX = "primacy-";
 
-    /** The folders in a directory, in the order of their names; none if there is no directory. */
+    /** Returns the folders in a directory, sorted by name, or none if there is no directory. */
     static List<BackendFolder> in(Path directory) {
       return list(directory).stream()
           .filter(Files::isDirectory)
@@ -190,7 +202,10 @@ public final class InstalledBackends {
           .toList();
     }
 
-    /** The class loader for these jars, which also sees the classes shared with this program. */
+    /**
+     * Returns the class loader for these jars, which also sees the classes shared with this
+     * program.
+     */
     ClassLoader loader() {
       synchronized (LOADERS) {
         WeakReference<ClassLoader> known = LOADERS.get(this);
