@@ -2,13 +2,14 @@ package io.primacy.fence.jdbc;
 
 /**
  * An election's advisory lock, as SQL expressions for a row {@code f} of {@code primacy_fence}. The
- * leader's transactions hold it in shared mode, and a new leader takes it exclusively.
+ * leader's transactions hold it in shared mode, and a new leader takes it exclusively when it
+ * {@linkplain JdbcFence enters the fence}, that is, stores its token.
  *
  * <p>PostgreSQL grants advisory locks in request order. With row locks alone, a steady stream of
  * transactions could starve a new leader. Some nodes also rely on this lock to find a frozen
  * leader's transactions.
  *
- * <p>Any database role can take any advisory lock, so safety never depends on this one. A holder
+ * <p>Any database role can take any advisory lock, so safety never depends on this lock. A holder
  * counts as a participant only if it has also locked the table, which requires write permission.
  * Nobody waits for any other holder, called a stranger here.
  */
@@ -23,7 +24,10 @@ final class AdvisoryLock {
    */
   static final String TRY_SHARE = "pg_try_advisory_xact_lock_shared" + KEY;
 
-  /** The processes {@code l.pid} that hold or request the lock, without a closing parenthesis. */
+  /**
+   * Selects the other processes that hold or request the lock. {@link #IS_PARTICIPANT} closes this
+   * subquery's parenthesis.
+   */
   private static final String PROCESSES =
       "(select l.pid from pg_locks l where l.locktype = 'advisory' and l.objsubid = 2"
           + " and l.classid = f.tableoid and l.objid = f.lock_id::oid"
@@ -75,13 +79,15 @@ final class AdvisoryLock {
   /* A second lock, which a new leader holds from terminating connections until it has entered. */
   private static final String FORCE_KEY = "(f.tableoid::int4, -f.lock_id)";
 
-  /** Shows that a new leader is terminating connections, unless a stranger has taken that lock. */
+  /**
+   * Signals that a new leader is terminating connections, unless a stranger has taken that lock.
+   */
   static final String ANNOUNCE_FORCE = "pg_try_advisory_xact_lock" + FORCE_KEY;
 
   /** Waits for the end of the transaction that has executed {@link #ANNOUNCE_FORCE}. */
   static final String AWAIT_FORCE = "pg_advisory_xact_lock_shared" + FORCE_KEY;
 
-  /** The processes that hold the lock and take part in the election. */
+  /** Selects the participants that hold the lock. */
   static final String HOLDERS = PROCESSES + " and l.granted and " + TAKES_PART;
 
   private AdvisoryLock() {}

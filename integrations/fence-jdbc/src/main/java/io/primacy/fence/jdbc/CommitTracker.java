@@ -5,8 +5,8 @@ import java.lang.System.Logger.Level;
 import java.util.concurrent.atomic.AtomicReference;
 
 /**
- * Tracks who commits the transactions guarded under one entry: {@link FenceEntry#commit}, or the
- * application directly. Thread-safe.
+ * Tracks who commits the transactions guarded under one {@link FenceEntry}: {@link
+ * FenceEntry#commit}, or the application directly. Thread-safe.
  *
  * <p>In MySQL, {@code guard} marks its connection as working, and {@code commit} removes the mark.
  * If a framework commits, the mark stays, and the next leader would terminate connections that are
@@ -30,14 +30,14 @@ final class CommitTracker {
   private final AtomicReference<Known> known = new AtomicReference<>(Known.NOTHING);
 
   /**
-   * This is permanent: if an application commits both ways, a needless disconnect is better than a
-   * late write.
+   * Records a commit through the fence. The verdict is permanent: if an application commits both
+   * ways, a needless disconnect is better than a late write.
    */
   void sawCommit() {
     known.set(Known.FENCE);
   }
 
-  /** A connection was guarded again without a {@code commit} in between. */
+  /** Records that a connection was guarded again without a {@code commit} in between. */
   void sawSecondGuard(String election) {
     if (known.compareAndSet(Known.NOTHING, Known.APPLICATION)) {
       LOG.log(

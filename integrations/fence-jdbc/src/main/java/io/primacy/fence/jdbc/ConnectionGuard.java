@@ -20,9 +20,13 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Follows the transactions of one connection, and decides when each is guarded: before its first
- * work, and again at its commit if the guard may be missing. It never begins or commits a
- * transaction itself, so a program's results do not change while it leads.
+ * Tracks the transactions of one {@link FencedConnection}, and decides when to {@linkplain
+ * FenceEntry#guard guard} each: before its first {@linkplain StatementKind#isWork work}, and again
+ * at its commit if the guard may be missing. A guard checks the leader's token, and keeps a later
+ * leader out until the transaction ends.
+ *
+ * <p>This class never begins or commits a transaction itself, so it does not change a program's
+ * results while the node leads.
  */
 final class ConnectionGuard {
 
@@ -50,7 +54,9 @@ final class ConnectionGuard {
   private boolean isBegunInSql;
   private boolean isReadOnly;
   private boolean hasFailed;
-  private boolean isExposed; // The application has the driver's own objects, and can work unseen.
+  // Whether the application has obtained the driver's objects, through which it can run statements
+  // that this class does not see.
+  private boolean isExposed;
 
   private boolean isDatabaseKnown;
   private @Nullable FenceTable table; // Null if the database cannot have a fence.
@@ -79,6 +85,7 @@ final class ConnectionGuard {
     transaction.sawWork();
   }
 
+  /** Runs a JDBC call that executes this SQL, after guarding the transaction if necessary. */
   @Nullable Object execute(List<String> texts, Call call, Outcome outcome) throws Throwable {
     Caller caller = caller();
     if (caller == null) {
@@ -106,14 +113,17 @@ final class ConnectionGuard {
     }
   }
 
-  /* A fenced caller may continue or commit this transaction. */
+  /* Records unfenced work too, because a fenced caller may continue or commit this transaction. */
   private void noteUnfencedWork() throws SQLException {
     if (!transaction.hasWork() && !connection.isClosed() && isInTransaction()) {
       transaction.sawWork();
     }
   }
 
-  /* In MySQL, finding out that this is another database would log an error in each transaction. */
+  /*
+   * Returns whether a read-only query can skip the guard. In MySQL, trying to guard on a database
+   * without the fence would log an error in every transaction.
+   */
   private boolean isOptionalRead(Caller caller, List<StatementKind> kinds) {
     return isReadOnly
         && table instanceof MysqlTable
@@ -143,7 +153,9 @@ final class ConnectionGuard {
     }
   }
 
-  /* Whether a guard would make these statements fail, or would itself fail before they ran. */
+  /*
+   * Returns whether a guard would make these statements fail, or would itself fail before they ran.
+   */
   private static boolean mustNotPrecede(List<StatementKind> kinds) {
     for (StatementKind kind : kinds) {
       if (kind.isWork() || kind == COMMIT) {
@@ -156,7 +168,7 @@ final class ConnectionGuard {
     return false;
   }
 
-  /** The warning that is due if these statements change rows. */
+  /** Returns the warning to report if these statements change rows, or null if there is none. */
   private @Nullable String gap(List<StatementKind> kinds, boolean isOpen) {
     if (!isOpen && !kinds.contains(BEGIN)) {
       return IN_AUTOCOMMIT;
@@ -174,8 +186,9 @@ final class ConnectionGuard {
   }
 
   /*
-   * Only a final COMMIT or ROLLBACK releases the guards. One in the middle of a text may belong to
-   * the body of a routine, or may not have been reached.
+   * Updates the transaction's state after an execution. Only a final COMMIT or ROLLBACK releases
+   * the guards. Such a statement in the middle of the SQL may belong to the body of a routine, or
+   * may not have been reached.
    */
   private void follow(Caller caller, List<StatementKind> kinds, boolean wasOpen) {
     boolean isAutoCommit = !wasOpen || isBegunInSql;
@@ -250,7 +263,7 @@ final class ConnectionGuard {
     return commitWork(call);
   }
 
-  /** In JDBC, this commits an open transaction. */
+  /** Handles {@code setAutoCommit(true)}, which commits an open transaction. */
   @Nullable Object enableAutoCommit(Call call) throws Throwable {
     if (isBegunInSql && connection.getAutoCommit()) {
       return call.run();
@@ -260,7 +273,9 @@ final class ConnectionGuard {
       return commitWork(call);
     } catch (SQLException | RuntimeException e) {
       if (!open.equals(transaction)) {
-        Jdbc.restore(connection, true); // It was rolled back, and not every pool resets the mode.
+        // The transaction was rolled back. Enable autocommit anyway, since not every pool resets
+        // it.
+        Jdbc.restore(connection, true);
       }
       throw e;
     }
@@ -326,7 +341,10 @@ final class ConnectionGuard {
     return result;
   }
 
-  /** Leaves an open transaction to the pool, unless it was refused: some pools commit it. */
+  /**
+   * Closes the connection, and leaves an open transaction to the pool. A refused transaction is
+   * rolled back first, because some pools would commit it.
+   */
   @Nullable Object close(Call call) throws Throwable {
     if (transaction.isRefused()) {
       discardWork();
@@ -360,7 +378,8 @@ final class ConnectionGuard {
       return;
     }
     try {
-      // A pool can be read-only, too. In MySQL, that costs a query and is no obstacle to a guard.
+      // The pool may have made the connection read-only, so ask the driver. Skip that in MySQL,
+      // where it costs a query and a read-only transaction can be guarded anyway.
       transaction.guard(table(), isReadOnly || (!canLoseGuard() && connection.isReadOnly()));
     } catch (SQLException e) {
       throw reported(e, false);

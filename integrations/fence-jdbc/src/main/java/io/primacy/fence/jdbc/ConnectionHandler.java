@@ -13,8 +13,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Routes the calls of a {@link FencedConnection} through its {@link ConnectionGuard}.
  *
- * <p>Data sources are often stacked, such as a lazy one on a router on pools, and each may be
- * wrapped. Only the innermost wrapper sees the whole transaction, so the others leave it the work.
+ * <p>Data sources are often stacked, such as a lazy proxy over a routing data source over several
+ * pools, and each may be wrapped. Only the innermost wrapper sees the whole transaction, so the
+ * outer wrappers leave the guarding to it.
  */
 final class ConnectionHandler implements InvocationHandler {
 
@@ -92,14 +93,18 @@ final class ConnectionHandler implements InvocationHandler {
   }
 
   /*
-   * Answers getConnection() of a statement or the metadata. Some pools return the driver's
-   * connection there, and code that was written for such a pool casts it.
+   * Implements getConnection() for a statement or the metadata. Some pools return the driver's
+   * connection there, and code that was written for such a pool casts it, so that connection is
+   * passed through.
    */
   private @Nullable Object owner(Object proxy, Class<?> type, Call getter) throws Throwable {
     return type.isInstance(proxy) && (!isShared || getter.run() == target) ? proxy : expose(getter);
   }
 
-  /* Not for Connection itself: callers cast that result to their driver's class. */
+  /*
+   * Returns what this wrapper itself unwraps to, or null. Connection.class is left to the target,
+   * because callers cast that result to their driver's class.
+   */
   private @Nullable Object own(Object proxy, Object type) {
     if (Inner.class.equals(type)) {
       return (Inner) () -> this;
@@ -143,7 +148,10 @@ final class ConnectionHandler implements InvocationHandler {
     return null;
   }
 
-  /* Must not happen earlier, because the question makes a lazy connection choose its database. */
+  /*
+   * Finds an inner wrapper, if any, and hands the guarding over to it. This is deferred until the
+   * connection is used, because unwrapping makes a lazy connection choose its database.
+   */
   private void connect() {
     if (isConnected) {
       return;
@@ -162,7 +170,8 @@ final class ConnectionHandler implements InvocationHandler {
     try {
       return target.isWrapperFor(Inner.class) ? target.unwrap(Inner.class).handler() : null;
     } catch (SQLException | RuntimeException | AbstractMethodError e) {
-      return null; // It does not support unwrapping. At worst, transactions are guarded twice.
+      // The target does not support unwrapping. At worst, transactions are guarded twice.
+      return null;
     }
   }
 }

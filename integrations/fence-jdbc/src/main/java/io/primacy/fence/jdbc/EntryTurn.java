@@ -7,19 +7,19 @@ import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 
 /**
- * Lets one thread at a time enter a {@link LockFence}.
+ * A mutex that lets one thread at a time run the database statements of {@link LockFence#enter}.
  *
- * <p>The threads that wait may hold every connection of the pool, while the one that enters needs
- * another. So the limit counts from the beginning of the present turn, not of each wait. Once it
- * has passed, all other threads fail at once and return their connections, until the turn has
- * ended. With a limit for each wait, new threads would keep the pool exhausted.
+ * <p>The waiting threads may hold every connection of the pool, while the entering thread needs one
+ * more. So the timeout counts from when the mutex was acquired, not from the start of each wait.
+ * Once it has passed, all other threads fail at once and return their connections, until the mutex
+ * is released. With a timeout per wait, new threads would keep the pool exhausted.
  */
 final class EntryTurn {
 
   private final Duration limit;
   private final ReentrantLock lock = new ReentrantLock();
   private final Condition ended = lock.newCondition();
-  private boolean isTaken; // Guarded by the lock, as the next one.
+  private boolean isTaken; // Guarded by the lock, as is takenAt.
   private long takenAt;
 
   EntryTurn(Duration limit) {

@@ -6,12 +6,15 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Where a leader has entered. Its guards name that schema, because the application may have
- * switched the connection to a tenant's. Not a record, because the URL can contain a password.
+ * The database, schema and user with which a leader has stored its token in {@code primacy_fence}.
+ * Later checks of the token name that schema explicitly, because the application may have switched
+ * the connection to a tenant's schema.
+ *
+ * <p>Not a record, because {@code toString} would reveal the URL, which can contain a password.
  */
 final class FenceLocation {
 
-  /** Whichever table the connection finds by itself. */
+  /** Leaves table names unqualified, so that the connection's current schema applies. */
   static final FenceLocation DEFAULT = new FenceLocation("", "", "", "");
 
   private final String url;
@@ -47,7 +50,10 @@ final class FenceLocation {
     return schema;
   }
 
-  /** The next leader will log in as this user, too, and can end only the sessions that it may. */
+  /**
+   * Returns the leader's database user. The next leader logs in as the same user, so that user's
+   * permissions determine which sessions it can terminate.
+   */
   String user() {
     return user;
   }
@@ -64,7 +70,7 @@ final class FenceLocation {
     return url.equals(urlOf(connection));
   }
 
-  /** Whether the URLs name the same servers and database, whatever their options are. */
+  /** Returns whether the URLs name the same servers and database, whatever their options are. */
   boolean hasAddressOf(Connection connection) throws SQLException {
     return withoutOptions(url).equals(withoutOptions(urlOf(connection)));
   }

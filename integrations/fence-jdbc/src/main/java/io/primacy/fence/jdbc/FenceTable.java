@@ -9,7 +9,10 @@ import java.util.Set;
 import java.util.UUID;
 
 /**
- * The table {@code primacy_fence}, which contains the last entry of each election.
+ * The database-specific operations on the table {@code primacy_fence}, which has one row per
+ * election. A new leader <em>enters</em> by writing its token to that row, and what it wrote is its
+ * <em>entry</em>. A transaction is <em>guarded</em> once it has locked the row and found its
+ * leader's entry there. The parameter {@code ownRow} is always the caller's entry.
  *
  * <p>The share lock on the election's row provides safety: a transaction that holds it and has read
  * its own token prevents later leaders from entering until its commit, at each isolation level.
@@ -57,7 +60,7 @@ interface FenceTable {
     }
   }
 
-  /** A transaction cannot see the row of an entry. */
+  /** Thrown if a transaction cannot see the row of an entry. */
   final class MissingRowException extends SQLException {
     private static final long serialVersionUID = 1;
 
@@ -82,11 +85,11 @@ interface FenceTable {
   /** Whether the open transaction of a connection can be guarded. */
   enum Access {
     FULL,
-    /** It cannot, but the database keeps it from writing. */
+    /** The transaction cannot be guarded, but the database keeps it from writing. */
     READ_ONLY,
     NONE;
 
-    /** For a table that may be another database's, which has never seen this entry. */
+    /** Returns {@code NONE} if the table has never seen this entry, as in another database. */
     static Access given(Optional<Row> last, Row mine) {
       return last.isPresent() && last.get().token() >= mine.token() ? FULL : NONE;
     }
@@ -95,7 +98,7 @@ interface FenceTable {
   /** Creates or updates the table, and returns the version of the schema. */
   int migrate(Connection connection) throws SQLException;
 
-  /** The last entry of an election, if there was one. */
+  /** Returns the last entry of an election, if there was one. */
   default Optional<Row> row(Connection connection, String election) throws SQLException {
     return row(connection, election, FenceLocation.DEFAULT);
   }
@@ -109,29 +112,33 @@ interface FenceTable {
     return row(connection, election, mine.location());
   }
 
-  /** What a {@link Transaction} on this connection would have as its run. */
+  /** Returns the server's current {@link Transaction#run}. */
   String serverRun(Connection connection) throws SQLException;
 
   boolean isReadOnly(Connection connection) throws SQLException;
 
-  /** Asks in a transaction of its own. Empty if this database has no timelines. */
+  /** Reads the timeline in a separate transaction. Empty if this database has no timelines. */
   default Optional<PostgresTimeline> timeline(Connection connection) throws SQLException {
     return Optional.empty();
   }
 
-  /** Whether a guard in the open transaction sees the rows that were committed this long ago. */
+  /**
+   * Returns whether a guard in the open transaction sees the rows that were committed this long
+   * ago.
+   */
   boolean seesCommitsOlderThan(Connection connection, Duration age) throws SQLException;
 
-  /** Where a connection finds the table. */
+  /** Returns the location of the table that this connection uses. */
   FenceLocation locate(Connection connection) throws SQLException;
 
   /**
-   * Examines a transaction without harming it. In a database whose transactions survive an error,
-   * this or the guard may instead fail as {@linkplain #isOutOfReach out of reach}.
+   * Determines whether the open transaction can be guarded, without aborting it. In a database
+   * whose transactions survive an error, this or the guard may instead fail as {@linkplain
+   * #isOutOfReach out of reach}.
    */
   Access access(Connection connection, String election, Row mine) throws SQLException;
 
-  /** Whether a statement has failed because its connection cannot find or use the table. */
+  /** Returns whether a statement has failed because its connection cannot find or use the table. */
   boolean isOutOfReach(SQLException e);
 
   /**
@@ -159,7 +166,7 @@ interface FenceTable {
   /** Like {@link #release}, for a transaction that may still be open. */
   default void abandon(Connection connection, Row mine) {}
 
-  /** Removes the guards' marks from a connection whose transaction has ended. */
+  /** Removes the {@link MysqlMark}s from a connection whose transaction has ended. */
   default void release(Connection connection, Row mine) {}
 
   /** Like {@link #guard}, for a transaction whose end the fence may never see. */
@@ -173,8 +180,8 @@ interface FenceTable {
   default void afterCommit(Connection connection, Row mine) {}
 
   /**
-   * Whether a guarded transaction can end unnoticed, so that the next statement begins another one.
-   * Then each transaction must be guarded again directly before its commit.
+   * Returns whether a guarded transaction can end unnoticed, so that the next statement begins
+   * another one. Then each transaction must be guarded again directly before its commit.
    */
   boolean canLoseGuard();
 
@@ -231,35 +238,38 @@ interface FenceTable {
    * After the row is written, waits for the work of former leaders that has {@linkplain
    * #canLoseGuard lost its guard}, and then terminates its connections.
    *
-   * @param patientUntil when to stop waiting, as {@link System#nanoTime}
-   * @param latest when to fail
+   * @param patientUntil when to stop waiting and terminate the connections, as {@link
+   *     System#nanoTime}
+   * @param latest when to fail if they are still open
    */
   default void endFormerWork(
       Connection connection, String election, Row entered, long patientUntil, long latest)
       throws SQLException, StaleTokenException {}
 
-  /** The longest duration of {@link #enterByForce}, and of a connection for it. */
+  /** Returns how long {@link #enterByForce} can take, including getting a connection. */
   Duration longestForce();
 
-  /** Whether a leader could not enter because another transaction holds a lock. */
+  /** Returns whether a leader could not enter because another transaction holds a lock. */
   boolean isBlocked(SQLException e);
 
   /**
-   * Advice for an error message: what else can hold the lock after {@link #enterByForce}, and how
-   * to find it.
+   * Returns advice for an error message: what else can hold the lock after {@link #enterByForce},
+   * and how to find it.
    */
   String otherHolders();
 
   /**
-   * Whether the outcome of a commit is unknown after this exception. If not, the transaction is
-   * aborted.
+   * Returns whether the outcome of a commit is unknown after this exception. If not, the
+   * transaction is aborted.
    */
   boolean isOutcomeUnknown(SQLException e);
 
-  /** Whether a transaction has certainly ended, given that this connection has rolled back. */
+  /**
+   * Returns whether a transaction has certainly ended, given that this connection has rolled back.
+   */
   boolean isOver(Connection connection, Transaction transaction, Row mine) throws SQLException;
 
-  /** What became of a transaction whose commit failed. Asks the database if it knows. */
+  /** Returns the outcome of a transaction whose commit failed, asking the database if possible. */
   Outcome outcomeOf(
       Connection connection,
       String election,

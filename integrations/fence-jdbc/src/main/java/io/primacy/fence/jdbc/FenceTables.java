@@ -10,7 +10,7 @@ final class FenceTables {
 
   private FenceTables() {}
 
-  /** The table for the connection's database. */
+  /** Returns the table for the connection's database. */
   static FenceTable of(Connection connection) throws SQLException {
     return of(connection, MysqlDurability.AUTO);
   }

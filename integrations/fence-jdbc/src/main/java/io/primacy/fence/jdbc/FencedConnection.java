@@ -13,10 +13,12 @@ public interface FencedConnection extends Connection {
   /** The leader's code that is using a connection. */
   interface Caller {
 
-    /** The entries under which it writes; several if it works for several elections. */
+    /**
+     * Returns the entries under which the caller writes; several if it serves several elections.
+     */
     List<FenceEntry> entries();
 
-    /** Whether a transaction that cannot be guarded fails. Otherwise it is only reported. */
+    /** Returns true if a transaction that cannot be guarded fails, false if it is only reported. */
     boolean requiresGuard();
 
     /**
@@ -43,8 +45,9 @@ public interface FencedConnection extends Connection {
   }
 
   /**
-   * Demands a guard for the open transaction, whichever code continues it. This sends nothing, so a
-   * lazy connection can still choose its database.
+   * Requires the open transaction to be {@linkplain FenceEntry#guard guarded}, whichever code
+   * continues it. This sends nothing to the database, so a lazy connection can still choose its
+   * database.
    *
    * @param readOnly whether the transaction was declared read-only. PostgreSQL cannot guard such a
    *     transaction, so it is kept from writing instead
@@ -60,6 +63,6 @@ public interface FencedConnection extends Connection {
   /** Declares that a transaction has ended, if it did not end through this connection. */
   void release();
 
-  /** The connection without the fence. */
+  /** Returns the underlying connection, without the fence. */
   Connection unfenced();
 }

@@ -17,7 +17,7 @@ import java.util.function.Supplier;
  *
  * <p>Transactions that the database refuses later, because another leader has entered, are counted:
  * see {@link LeaderElection#refusedWrites}. If a transaction finds that the database has lost the
- * entry, in a failover or a restore, the leadership ends, and the next one enters again.
+ * entry, in a failover or a restore, the leadership ends, and the next leadership enters again.
  *
  * <p>If the database cannot be reached, {@code granted} throws, so that another node can lead.
  */

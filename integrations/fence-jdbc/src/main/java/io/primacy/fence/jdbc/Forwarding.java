@@ -12,7 +12,7 @@ import java.util.LinkedHashSet;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Proxies for JDBC objects. Each is equal only to itself. */
+/** Creates dynamic proxies for JDBC objects. Each proxy is equal only to itself. */
 final class Forwarding {
 
   /** A call of the wrapped object. */
@@ -54,8 +54,8 @@ final class Forwarding {
   }
 
   /**
-   * A proxy with the target's interfaces, because applications cast to those of their driver. That
-   * of a connection is also a {@link FencedConnection}.
+   * Creates a proxy with the target's interfaces, because applications cast to the interfaces of
+   * their driver. The proxy of a connection also implements {@link FencedConnection}.
    */
   static Object proxyLike(Object target, InvocationHandler handler) {
     return proxy(INTERFACES.get(target.getClass()), handler);

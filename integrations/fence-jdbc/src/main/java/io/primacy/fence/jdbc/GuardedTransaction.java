@@ -12,8 +12,10 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The guards of one transaction on a {@link FencedConnection}. It keeps each entry that has worked
- * in it, so after a refusal, every later statement and the commit are refused, too.
+ * The fencing state of one transaction on a {@link FencedConnection}. The transaction must be
+ * {@linkplain FenceEntry#guard guarded} under every {@link FenceEntry} whose code has used it.
+ * These entries are kept until it ends, so after a refusal, every later statement and the commit
+ * are refused too.
  */
 final class GuardedTransaction {
 
@@ -25,7 +27,9 @@ final class GuardedTransaction {
 
   private final Connection connection;
   private final Map<FenceEntry, Caller> callers = new LinkedHashMap<>();
+  // The entries that need no further check: their guard is in place, or no guard is possible.
   private final Set<FenceEntry> checked = new HashSet<>();
+  // The entries whose guard was attempted, and must be released.
   private final Set<FenceEntry> guarded = new HashSet<>();
 
   private boolean isEnlisted;
@@ -61,7 +65,7 @@ final class GuardedTransaction {
     callers.values().forEach(caller -> inner.enlist(caller, isDeclaredReadOnly));
   }
 
-  /** Any of the callers that have worked in it. */
+  /** Returns any caller that has used this transaction, or null if there is none. */
   @Nullable Caller caller() {
     return callers.isEmpty() ? null : callers.values().iterator().next();
   }
@@ -94,7 +98,7 @@ final class GuardedTransaction {
     hasWork = true;
   }
 
-  /** SQL has set the transaction's characteristics, so only the server knows if it is read-only. */
+  /** Notes that SQL set the transaction's mode, so only the server knows if it is read-only. */
   void sawMode() {
     hasMode = true;
   }
@@ -109,7 +113,7 @@ final class GuardedTransaction {
     checked.removeAll(guarded);
   }
 
-  /** Guards it under each entry that has not done so yet. */
+  /** Guards the transaction under each entry that has not been checked yet. */
   void guard(@Nullable FenceTable table, boolean isReadOnly) throws SQLException {
     for (Map.Entry<FenceEntry, Caller> each : callers.entrySet()) {
       FenceEntry entry = each.getKey();
@@ -142,12 +146,14 @@ final class GuardedTransaction {
     SQLException cause = null;
     if (table != null) {
       try {
-        // Asking first costs a round trip, but a guard that fails can abort the transaction.
+        // Checking access costs a round trip, but avoids a failed guard, which can abort the
+        // transaction.
         boolean isRecheck = table.canLoseGuard() && guarded.contains(entry);
         boolean mustAsk = !isRecheck && (hasMode || !mustReachFence);
         Access access = mustAsk ? entry.access(table, connection) : Access.FULL;
         if (access == Access.FULL) {
-          guarded.add(entry); // First, because even a guard that fails must be released.
+          // Add the entry first, because even a guard that fails must be released.
+          guarded.add(entry);
           entry.guardUntilReleased(table, connection);
         }
         if (access != Access.NONE) {
@@ -178,12 +184,14 @@ final class GuardedTransaction {
         cause);
   }
 
-  /** Called when the transaction has ended. */
+  /** Releases the guards after the transaction has ended. */
   void release(FenceTable table) {
     guarded.forEach(entry -> entry.release(table, connection));
   }
 
-  /** Called when its connection returns to the pool, which may or may not end it. */
+  /**
+   * Gives up the guards when the connection returns to the pool, perhaps still in a transaction.
+   */
   void abandon(FenceTable table) {
     guarded.forEach(entry -> entry.abandon(table, connection));
   }

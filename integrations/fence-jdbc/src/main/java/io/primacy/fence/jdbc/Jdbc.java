@@ -40,7 +40,7 @@ final class Jdbc {
     try (connection) {
       connection.abort(Runnable::run); // This keeps a pool from reusing it.
     } catch (SQLException e) {
-      // It was closed before.
+      // The connection was already closed.
     }
   }
 
@@ -52,7 +52,7 @@ final class Jdbc {
         return;
       }
     } catch (SQLException e) {
-      // It was lost in the meantime.
+      // The connection was lost in the meantime.
     }
     discard(connection);
   }
@@ -78,11 +78,12 @@ final class Jdbc {
     }
   }
 
-  /* The states of PostgreSQL and of MySQL. */
+  /* The SQL states for an undefined table in PostgreSQL and MySQL, respectively. */
   static boolean reportsMissingTable(SQLException failure) {
     return "42P01".equals(failure.getSQLState()) || "42S02".equals(failure.getSQLState());
   }
 
+  /** Returns whether any cause has an SQL state of class 08, a connection exception. */
   static boolean reportsLostConnection(Throwable failure) {
     for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
       if (cause instanceof SQLException e && String.valueOf(e.getSQLState()).startsWith("08")) {

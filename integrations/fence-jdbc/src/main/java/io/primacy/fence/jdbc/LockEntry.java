@@ -17,9 +17,9 @@ import org.jspecify.annotations.Nullable;
  * Thread-safe.
  *
  * <p>Each transaction {@linkplain HeldLock#pin pins} the lock, so a release takes effect only after
- * the transaction has ended. If its connection breaks, nobody knows when that is. The lock is then
- * lost, and the next holder shuts out this node's present generation, which also ends the
- * transactions of the node's other locks.
+ * the transaction has ended. If its connection breaks, the node cannot tell when the transaction
+ * ends. The lock is then lost, and the next holder shuts out this node's current {@linkplain
+ * LockHolder generation}, which also ends the transactions of the node's other locks.
  */
 public final class LockEntry {
 
@@ -54,7 +54,8 @@ public final class LockEntry {
             },
             () -> abandonInDoubt(pin));
       } catch (StaleTokenException e) {
-        throw e.election().equals(rowOf(lock)) ? abandon(pin, e) : e; // Or of the work's own fence.
+        // The exception can also come from another fence that the work uses; pass that on.
+        throw e.election().equals(rowOf(lock)) ? abandon(pin, e) : e;
       } catch (FenceTable.MissingRowException e) {
         abandonIfEntryIsLost(pin);
         throw e;
@@ -162,8 +163,8 @@ public final class LockEntry {
     }
 
     /**
-     * Rolls back unless it was committed. If that fails, the lock is lost. After a rollback on a
-     * read-only MySQL or MariaDB server, this closes the connection.
+     * Rolls the transaction back unless it was committed. If that fails, the lock is lost. After a
+     * rollback on a read-only MySQL or MariaDB server, this closes the connection.
      */
     @Override
     public void close() {
@@ -178,7 +179,7 @@ public final class LockEntry {
       try {
         boolean isOver = entry.isOver(connection, requireNonNull(lastChecked));
         if (!connection.getAutoCommit()) {
-          connection.rollback(); // The question began a transaction.
+          connection.rollback(); // The query began a transaction.
         }
         return isOver;
       } catch (SQLException | RuntimeException e) {
@@ -219,7 +220,7 @@ public final class LockEntry {
         lock.holder().node());
   }
 
-  /** The lock is of no use any more, and the node needs a new generation. */
+  /** Gives up the lock, which makes the node start a new generation, and returns the exception. */
   private StaleTokenException abandon(HeldLock.Pin pin, StaleTokenException cause) {
     pin.abandon();
     return refused(lock, cause);

@@ -27,16 +27,17 @@ import javax.sql.DataSource;
  */
 public final class LockFence {
 
-  /** How much longer than the patience an entry may take before other threads stop waiting. */
+  /** How long entering may exceed the grace period before other threads stop waiting. */
   private static final Duration SLOW_ENTRY = Duration.ofSeconds(2);
 
+  /** This node's entry in the fence, and the generation of locks that it is valid for. */
   private record Own(long generation, FenceEntry entry) {}
 
   private final LockRows rows;
   private final EntryTurn turn;
   private final ShutOuts shutOuts;
 
-  /* By the name of the row, and changed only during a turn. */
+  /* Keyed by row name. Only the thread that holds the turn changes this map. */
   private final Map<String, Own> entries = new ConcurrentHashMap<>();
 
   private LockFence(LockRows rows) {
@@ -70,13 +71,14 @@ public final class LockFence {
   /**
    * Shuts out the former holders of a lock's keys. When this returns, none of them can commit.
    *
-   * <p>This usually needs no statement. It needs a connection of its own for the first lock of a
-   * session, after a node has lost a lock, and after a recovery of the store. It then waits for the
-   * open transactions of each such node as {@link JdbcFence#enter} does.
+   * <p>This usually needs no SQL statement. It needs a connection of its own for the first lock of
+   * a session, after a node has lost a lock, and after a recovery of the store. It then waits for
+   * the open transactions of each such node as {@link JdbcFence#enter} does.
    *
    * @throws StaleTokenException if the lock has ended, or its holder has been shut out
    * @throws java.sql.SQLTransientException if another thread has been entering for more than the
-   *     patience plus 2 s. Return your connection to the pool, if you hold one, and try again
+   *     {@linkplain #withPatience grace period} plus 2 s. Return your connection to the pool, if
+   *     you hold one, and try again
    */
   public LockEntry enter(HeldLock lock) throws SQLException, StaleTokenException {
     LockHolder holder = lock.holder();
@@ -98,7 +100,8 @@ public final class LockFence {
       shutOuts.complete(holder);
       return new LockEntry(lock, ownEntry(holder), shutOuts);
     } catch (StaleTokenException e) {
-      lock.pin().ifPresent(HeldLock.Pin::abandon); // So the node goes on with a new generation.
+      // Abandoning a pin makes the node continue with a new generation.
+      lock.pin().ifPresent(HeldLock.Pin::abandon);
       throw LockEntry.refused(lock, e);
     } finally {
       turn.end();

@@ -20,19 +20,22 @@ import java.util.Optional;
 import javax.sql.DataSource;
 
 /**
- * The rows of {@code primacy_fence} for locks: one for each node, and one for each namespace.
+ * Reads and writes the rows of {@code primacy_fence} for a {@link LockFence}: one for each node,
+ * and one for each namespace. A row's token encodes a {@linkplain LockHolder generation} g of the
+ * node's locks. To <em>shut out</em> a generation is to ensure that none of its transactions can
+ * commit.
  *
- * <p>The token 2g + 1 shuts out the generations up to g. No transaction runs under it. A node
- * enters with the token 2g, but only after it has shut out g - 1. So an even token proves that all
- * earlier work has ended. After an odd one, that may still be under way in MySQL, where the process
- * that wrote it must also end the connections that have lost their guard.
+ * <p>The odd token 2g + 1 shuts out the generations up to g, and no transaction runs under it. A
+ * node enters with the even token 2g, but only after it has shut out g - 1. So an even token proves
+ * that all earlier work has ended. An odd token does not prove that in MySQL, where its writer must
+ * still terminate the connections that have lost their guard.
  *
- * <p>The row of a namespace holds the floor of the last recovery in the same way. It stops the
- * nodes that had no row when the others were shut out.
+ * <p>The row of a namespace holds the {@linkplain LockHolder#floor floor} of the last recovery in
+ * the same way. It stops the nodes that had no row when the other nodes were shut out.
  */
 record LockRows(DataSource source, Duration patience, MysqlDurability durability) {
 
-  /* With the prefix and the slash, they fill the 120 characters of the column. */
+  /* With the prefix and the slash, the two names fill the 120 characters of the column. */
   private static final int NAMESPACE_LENGTH = 43;
   private static final int NODE_LENGTH = 70;
   private static final int HASH_BYTES = 10;
@@ -91,7 +94,8 @@ record LockRows(DataSource source, Duration patience, MysqlDurability durability
               same.at(query(connection -> FenceTables.of(connection).locate(connection))),
               Optional.empty());
     }
-    // After the write: a node that raises the floor either finds that row, or is found here.
+    // Read the floor only after writing this node's row. A node that raises the floor concurrently
+    // then either finds that row, or its floor is seen here.
     String all = ofAllNodes(holder.namespace());
     Optional<Row> floor = read(all).filter(row -> (row.token() - 1) / 2 >= holder.generation());
     if (floor.isPresent()) {
@@ -101,7 +105,7 @@ record LockRows(DataSource source, Duration patience, MysqlDurability durability
     return entry;
   }
 
-  /** Afterwards, no transaction of a node can commit under this generation or an earlier one. */
+  /** Ensures that no transaction of a node can commit under this generation or an earlier one. */
   void shutOut(String name, long generation, String by) throws SQLException {
     FencingToken token = tokenAgainst(generation);
     while (true) {
@@ -114,7 +118,7 @@ record LockRows(DataSource source, Duration patience, MysqlDurability durability
         }
         return;
       } catch (StaleTokenException overtaken) {
-        // Another process has raised the token meanwhile, so the next round has less to do.
+        // Another process has raised the token meanwhile, so read the row again.
       }
     }
   }
@@ -176,7 +180,7 @@ record LockRows(DataSource source, Duration patience, MysqlDurability durability
     T on(Connection connection) throws SQLException;
   }
 
-  /** In a transaction of its own, so that it sees every commit before this call. */
+  /** Runs a query in a new transaction, so that it sees every commit before this call. */
   private <T> T query(Query<T> query) throws SQLException {
     try (Connection connection = MysqlDemotion.borrow(source)) {
       if (connection.getAutoCommit()) {

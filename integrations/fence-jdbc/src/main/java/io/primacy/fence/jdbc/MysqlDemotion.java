@@ -8,12 +8,15 @@ import javax.sql.DataSource;
 
 /**
  * Removes the connections to a demoted primary from their pool. MySQL and MariaDB keep them open
- * when {@code read_only} is set, so a pool takes them for healthy, and never reaches the new
+ * when {@code read_only} is set, so a pool considers them healthy, and never reaches the new
  * primary.
  */
 final class MysqlDemotion {
 
-  /* This ends the search if an address leads to several read-only servers, whose ids are unrelated. */
+  /*
+   * Bounds the loop in borrow() if one address leads to several read-only servers, whose connection
+   * ids cannot be compared.
+   */
   private static final int MAX_DISCARDED = 100;
 
   private MysqlDemotion() {}
@@ -25,6 +28,7 @@ final class MysqlDemotion {
    */
   static Connection borrow(DataSource source) throws SQLException {
     Connection connection = source.getConnection();
+    // Connection ids rise, so an id above this one belongs to a newly opened connection.
     long lastOldId = Long.MAX_VALUE;
     for (int discarded = 0; discarded < MAX_DISCARDED; discarded++) {
       try {
@@ -56,8 +60,9 @@ final class MysqlDemotion {
   }
 
   /**
-   * Call this after a failed transaction. It asks the server, because the application may have
-   * hidden the error, and because error 1290 has other causes too. It never throws.
+   * Evicts the connection if its server is read-only. Call this after a failed transaction. It asks
+   * the server, because the application may have hidden the error, and because the read-only error
+   * (1290) has other causes too. It never throws.
    */
   static void discardIfDemoted(Connection connection) {
     try {
@@ -86,7 +91,7 @@ final class MysqlDemotion {
       connection.abort(Runnable::run);
       Jdbc.text(connection, "select 1");
     } catch (SQLException expected) {
-      // HikariCP would lend an aborted connection again unless it has seen such an error.
+      // The query is meant to fail: HikariCP reuses an aborted connection until it sees an error.
     }
   }
 }

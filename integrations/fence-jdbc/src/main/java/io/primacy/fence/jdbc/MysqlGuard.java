@@ -16,7 +16,8 @@ import java.util.Optional;
 import java.util.UUID;
 
 /**
- * The statements that check a transaction in MySQL and MariaDB, and mark its connection.
+ * Guards transactions in MySQL and MariaDB: locks the election's row in {@code primacy_fence},
+ * checks that it still holds this leader's token, and puts {@link MysqlMark}s on the connection.
  *
  * <p>A connection is marked as working only while it holds the lock on the row and finds its own
  * entry there. So when a new leader has written the row, all marks of former leaders exist already.
@@ -25,6 +26,7 @@ final class MysqlGuard {
 
   private static final int CHANGED_SINCE_SNAPSHOT = 1020;
 
+  // Results of the SQL from MysqlMark.takeSql.
   private static final int NOT_TAKEN = 0;
   private static final int HELD_ALREADY = 2;
 
@@ -47,7 +49,9 @@ final class MysqlGuard {
       "do %1$s, if(is_used_lock(%2$s) <=> connection_id(), 0, %1$s)".formatted(RELEASE, NAME);
 
   /**
-   * @param work what {@link MysqlMark#take} has returned for the mark of the work
+   * The result of a guard query.
+   *
+   * @param work the result of {@link MysqlMark#take} for the mark that shows work in progress
    */
   private record Marks(int work, boolean everGuarded, Transaction transaction) {}
 
@@ -75,7 +79,8 @@ final class MysqlGuard {
   }
 
   /**
-   * Whether this is still the guarded session. Another server can repeat its id, but not its mark.
+   * Returns whether the connection is still the guarded session. Checks the mark, because after a
+   * reconnect another server can assign the same connection id.
    */
   static boolean isSession(Connection connection, long id, Row mine) throws SQLException {
     String mark = EVER_GUARDED.prefix(mine.process()) + id;
@@ -205,7 +210,10 @@ final class MysqlGuard {
         ROW.prefix(mine.process()));
   }
 
-  /** Keeps the row mark, by which a new leader finds the connection if it still blocks the row. */
+  /**
+   * Removes the work mark but keeps the row mark, by which a new leader finds the connection if it
+   * still blocks the row.
+   */
   static void abandon(Connection connection, Row mine) {
     unmark(connection, "do " + RELEASE, UNTIL_RELEASE.prefix(mine.process()));
   }

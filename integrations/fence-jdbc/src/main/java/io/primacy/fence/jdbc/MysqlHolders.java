@@ -8,7 +8,10 @@ import java.util.List;
 import java.util.Set;
 import java.util.UUID;
 
-/** Finds the connections that have a {@link MysqlMark}, waits for them, and kills them. */
+/**
+ * Lets a new leader find former leaders' connections by their {@link MysqlMark}s, wait for them,
+ * and kill them.
+ */
 final class MysqlHolders {
 
   private static final int NO_SUCH_CONNECTION = 1094;
@@ -24,14 +27,14 @@ final class MysqlHolders {
   private final UUID process;
 
   /**
-   * @param process the value in the row of the election
+   * @param process the {@code process} column of the election's row, which the marks' names contain
    */
   MysqlHolders(MysqlSession session, UUID process) {
     this.session = session;
     this.process = process;
   }
 
-  /** The connections with guarded work, whether or not they still lock the row. */
+  /** Returns the connections with guarded work, whether or not they still lock the row. */
   List<Holder> working() throws SQLException {
     List<Holder> found = with(MysqlMark.UNTIL_RELEASE);
     found.addAll(with(MysqlMark.UNTIL_COMMIT));
@@ -39,7 +42,8 @@ final class MysqlHolders {
   }
 
   /**
-   * The connections that may hold the row lock. Some may be back in their pool, doing other work.
+   * Returns the connections that may hold the row lock. Some may be back in their pool, doing other
+   * work.
    */
   List<Holder> suspected() throws SQLException {
     return with(MysqlMark.ROW);
@@ -79,7 +83,7 @@ final class MysqlHolders {
       } catch (SQLException e) {
         if (e.getErrorCode() != NO_SUCH_CONNECTION) {
           throw e;
-        } // It has ended meanwhile.
+        } // Otherwise, the connection has already closed.
       }
       ended.add(id);
     }

@@ -3,18 +3,20 @@ package io.primacy.fence.jdbc;
 import java.util.UUID;
 
 /**
- * The named locks by which a new leader finds earlier leaders' connections. They are needed because
- * only administrators can see who has locked a row. A named lock survives commits and rollbacks.
+ * The MySQL named locks ({@code GET_LOCK}) by which a new leader finds earlier leaders'
+ * connections. They are needed because only administrators can see who has locked a row. A named
+ * lock survives commits and rollbacks.
  *
- * <p>Each name ends with its connection id. Any user can take any name, so it starts with part of
- * the {@code process} column, which only readers of the table know.
+ * <p>Each name ends with its connection id. Any user can take any name, so each name starts with
+ * part of the {@code process} column of {@code primacy_fence}, a 36-character UUID, which only
+ * readers of the table know.
  */
 enum MysqlMark {
 
   /**
-   * The connection may hold the lock on the row. Its name contains the process that is in the row,
-   * even if the guard is refused. Earlier versions take and find only this one, and never release
-   * it, so it does not prove that any work is under way.
+   * The connection may hold the lock on the row. The mark's name contains the process that is in
+   * the row, even if the guard is refused. Earlier versions take and find only this mark, and never
+   * release it, so it does not prove that any work is under way.
    */
   ROW(36, "."),
 
@@ -33,7 +35,8 @@ enum MysqlMark {
 
   /**
    * How many characters of the {@code process} column each leader inherits from its predecessor.
-   * They let it find the work of all earlier leaders, even if one of them died while entering.
+   * The shared prefix lets a leader find the work of all earlier leaders, even if one of them died
+   * while entering.
    */
   static final int INHERITED = 19;
 
@@ -46,33 +49,33 @@ enum MysqlMark {
   }
 
   /**
-   * The name of another lock, which a new leader holds from killing connections until it has
-   * written the row. It is the same for all leaders of an election.
+   * Returns the name of another lock, which a new leader holds from killing connections until it
+   * has written the row. It is the same for all leaders of an election.
    */
   static String ofForcedEntry(UUID process) {
     return process.toString().substring(0, INHERITED) + "f";
   }
 
-  /** The name of the lock without the id of the connection. */
+  /** Returns the name of the lock without the id of the connection. */
   String prefix(UUID process) {
     return process.toString().substring(0, length) + separator;
   }
 
   /**
-   * SQL for a query of {@code primacy_fence}: 2 if the connection holds the lock already, 1 if it
-   * has taken it, and 0 if it could not. Named locks are reentrant, so this avoids taking one
-   * twice.
+   * Returns an SQL expression on {@code primacy_fence} that takes the lock. It yields 2 if the
+   * connection holds the lock already, 1 if it has taken it, and 0 if it could not. Named locks are
+   * reentrant, so this avoids taking one twice.
    */
   String take(int seconds) {
     return "if(%s, 2, get_lock(%s, %s))".formatted(isHeld(), nameInRow(), seconds);
   }
 
-  /** SQL for a query of {@code primacy_fence}: 1 if the connection holds the lock, otherwise 0. */
+  /** Returns an SQL expression that is 1 if the connection holds the lock, and otherwise 0. */
   String isHeld() {
     return "is_used_lock(" + nameInRow() + ") <=> connection_id()";
   }
 
-  /** SQL for a query of {@code primacy_fence}, which releases the lock if it is held. */
+  /** Returns an SQL expression that releases the lock if it is held. */
   String drop() {
     return "release_lock(" + nameInRow() + ")";
   }

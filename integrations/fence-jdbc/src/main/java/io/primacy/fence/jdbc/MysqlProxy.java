@@ -13,7 +13,7 @@ import java.util.OptionalLong;
  */
 final class MysqlProxy {
 
-  /* JDBC has no method for the connection id from the handshake. */
+  /* Each driver's getter for the connection id from the handshake, which JDBC does not expose. */
   private static final Map<String, String> GETTERS =
       Map.of(
           "com.mysql.cj.jdbc.JdbcConnection", "getId",
@@ -43,7 +43,7 @@ final class MysqlProxy {
     }
   }
 
-  /* Empty for another driver, and for a pool that hides the driver. */
+  /* Returns empty for an unknown driver, and for a pool that hides the driver. */
   private static OptionalLong handshakeId(Connection connection) throws SQLException {
     ClassLoader[] loaders = {
       connection.unwrap(Connection.class).getClass().getClassLoader(),

@@ -15,8 +15,8 @@ import java.util.stream.Collectors;
 
 /**
  * An application connection that the fence has borrowed for autocommit statements, so that no lock
- * is left if this process freezes. The statements have a lock timeout, but no other. The connection
- * may belong to a pool, so {@link #close} restores its settings.
+ * is left if this process freezes. The statements have a lock timeout, but no statement timeout.
+ * The connection may belong to a pool, so {@link #close} restores its settings.
  */
 final class MysqlSession implements AutoCloseable {
 
@@ -60,7 +60,10 @@ final class MysqlSession implements AutoCloseable {
     changed.replaceAll((name, value) -> name.endsWith(WAIT) ? Long.toString(seconds(wait)) : "0");
     changed.put(AUTOCOMMIT, "1");
     MysqlSession session = new MysqlSession(connection, settings, autoCommit);
-    /* MariaDB Connector/J does not notice when a MySQL session starts without autocommit. */
+    /*
+     * Roll back in SQL, because MariaDB Connector/J does not notice when a MySQL session starts
+     * without autocommit.
+     */
     session.run("rollback");
     try {
       connection.setAutoCommit(true);
@@ -110,7 +113,7 @@ final class MysqlSession implements AutoCloseable {
     }
   }
 
-  /** The first column of all rows of a query. */
+  /** Returns the first column of all rows of a query. */
   List<Long> numbers(String sql, Object... arguments) throws SQLException {
     List<Long> numbers = new ArrayList<>();
     try (PreparedStatement statement = prepared(connection, sql, arguments)) {

@@ -12,7 +12,7 @@ import java.util.Map;
 import java.util.regex.Pattern;
 
 /**
- * The settings of a MySQL or MariaDB server and its driver on which the safety of the fence
+ * Checks the settings of a MySQL or MariaDB server and its driver on which the safety of the fence
  * depends.
  */
 final class MysqlSettings {
@@ -29,15 +29,15 @@ final class MysqlSettings {
           + " 'max_execution_time', 'autocommit')";
 
   /*
-   * The driver reports all its options in the URL. It reconnects only if the URL has a
-   * high-availability mode.
+   * Matches a URL with which MariaDB Connector/J replays transactions. The driver reports all its
+   * options in the URL. It reconnects only if the URL has a high-availability mode.
    */
   private static final Pattern REPLAYS =
       Pattern.compile("(?is)jdbc:mariadb:[a-z_-]+://.*[?&]transactionReplay(=true)?(&.*)?");
 
   private MysqlSettings() {}
 
-  /** The settings of a connection, by their names in lower case. */
+  /** Reads the settings of a connection, by their names in lower case. */
   static Map<String, String> of(Connection connection) throws SQLException {
     Map<String, String> settings = new HashMap<>();
     try (Statement statement = connection.createStatement();
@@ -70,7 +70,7 @@ final class MysqlSettings {
     }
   }
 
-  /** Why the fence is not safe on a server; empty if it is. */
+  /** Returns why the fence is unsafe on a server, or an empty string if it is safe. */
   static String danger(Map<String, String> settings, MysqlDurability durability) {
     String version = settings.getOrDefault("version", "");
     if (version.contains("TiDB") || version.contains("Vitess")) {

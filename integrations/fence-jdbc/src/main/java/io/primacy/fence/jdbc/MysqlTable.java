@@ -21,7 +21,7 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * The statements for MySQL and MariaDB.
+ * The {@link FenceTable} for MySQL and MariaDB.
  *
  * <p>A stored procedure or DDL can commit in the middle of the guarded work, which releases the
  * lock on the row. The work could then commit again without a check. Therefore, each guard also
@@ -39,7 +39,7 @@ final class MysqlTable implements FenceTable {
   private static final int LOCK_TIMEOUT = 1205;
   private static final int DEADLOCK = 1213;
 
-  /* Also: no access to the database, no such database, and not among the tables of LOCK TABLES. */
+  /* 1044: no access to the database. 1049: no such database. 1100: not listed in LOCK TABLES. */
   private static final Set<Integer> OUT_OF_REACH =
       Set.of(NO_SUCH_TABLE, PERMISSION_DENIED, 1044, 1049, 1100);
 
@@ -52,7 +52,10 @@ final class MysqlTable implements FenceTable {
   private static final String ROW =
       "select token, node, process from primacy_fence where election = ?";
 
-  /* With sql_mode = EMPTY_STRING_IS_NULL, MariaDB turns empty literals and parameters into NULL. */
+  /*
+   * An empty string. With sql_mode = EMPTY_STRING_IS_NULL, MariaDB turns empty literals and
+   * parameters into NULL.
+   */
   private static final String EMPTY = "left('-', 0)";
 
   private static final String CREATE_ROW =
@@ -94,7 +97,8 @@ final class MysqlTable implements FenceTable {
   }
 
   private static boolean isPresent(MysqlSession session) throws SQLException {
-    // First without a query that fails, because MariaDB Connector/J logs each error as a warning.
+    // Check the catalog first to avoid a failing query, because MariaDB Connector/J logs each error
+    // as a warning.
     String listed =
         "select 1 from information_schema.tables"
             + " where table_schema = database() and table_name = 'primacy_fence'";
@@ -153,7 +157,9 @@ final class MysqlTable implements FenceTable {
     return Jdbc.text(connection, "select @@server_id");
   }
 
-  /* Some versions of MariaDB show the setting as a word. Aurora's replicas set only the second one. */
+  /*
+   * Some versions of MariaDB return OFF instead of 0. Aurora's replicas set only innodb_read_only.
+   */
   @Override
   public boolean isReadOnly(Connection connection) throws SQLException {
     return !Jdbc.text(connection, "select concat(@@read_only, @@innodb_read_only)")
@@ -234,7 +240,7 @@ final class MysqlTable implements FenceTable {
     return true;
   }
 
-  /* MySQL has no such setting. Therefore, commit requires a guard at the beginning. */
+  /* MySQL has no timeout for idle transactions, so commit() requires an initial guard instead. */
   @Override
   public void requireIdleTimeout(Connection connection) {}
 
@@ -360,7 +366,7 @@ final class MysqlTable implements FenceTable {
     }
   }
 
-  /* 62 random bits, which distinguish the processes. */
+  /* Returns the part of the process id that is not inherited: 62 random bits per process. */
   private static String ownPart(Row row) {
     return row.process().toString().substring(MysqlMark.INHERITED);
   }
@@ -373,7 +379,7 @@ final class MysqlTable implements FenceTable {
       } catch (SQLException e) {
         if (e.getErrorCode() != DUPLICATE) {
           throw e;
-        } // Another node has created it.
+        } // A duplicate means that another node has created the row.
       }
     }
     String own = ownPart(mine);

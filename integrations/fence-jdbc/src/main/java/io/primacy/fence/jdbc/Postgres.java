@@ -10,7 +10,7 @@ import java.time.Duration;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Transactions and error codes of PostgreSQL. */
+/** Helpers for running the fence's own transactions in PostgreSQL, and classifying errors. */
 final class Postgres {
 
   interface Task<X extends Exception> {
@@ -93,7 +93,7 @@ final class Postgres {
     return statement;
   }
 
-  /** Whether a query returns a row that begins with true. */
+  /** Returns whether a query yields a row whose first column is true. */
   static boolean isTrue(Connection connection, String sql, Object... arguments)
       throws SQLException {
     try (PreparedStatement statement = prepared(connection, sql, arguments);
@@ -115,9 +115,9 @@ final class Postgres {
   }
 
   /**
-   * Whether the outcome of a commit is unknown after this exception: the connection was lost, the
-   * server failed, or the exception has no SQL state. After any other exception, the transaction is
-   * aborted.
+   * Returns whether the outcome of a commit is unknown after this exception: the connection was
+   * lost, the server failed, or the exception has no SQL state. After any other exception, the
+   * transaction is aborted.
    */
   static boolean isOutcomeUnknown(SQLException e) {
     String state = e.getSQLState();

@@ -10,7 +10,7 @@ import java.sql.SQLWarning;
 import java.time.Duration;
 
 /**
- * Finds out what became of a guarded transaction in PostgreSQL.
+ * Determines whether a fenced PostgreSQL transaction has committed, after its commit call failed.
  *
  * <p>The primary commits first, and then waits for its synchronous standby. If that wait is cut
  * short, the transaction counts as committed there, although a failover can still lose it.
@@ -43,8 +43,9 @@ final class PostgresOutcome {
       "select txid_status(?) <> 'in progress' and " + RUN + " = ?";
 
   /*
-   * Only a transaction that has written to the WAL waits for the standby. This row lock does, yet it
-   * changes no data, needs only the guard's permissions, and does not block a leader that enters.
+   * Only a transaction that has written to the WAL waits for the standby. This row lock writes to
+   * the WAL, yet it changes no data, needs only the guard's permissions, and does not block a
+   * leader that enters.
    */
   private static final String WRITE_TO_WAL =
       "select " + RUN + " = ? from primacy_fence where election = ? for key share";
@@ -88,8 +89,8 @@ final class PostgresOutcome {
   }
 
   /*
-   * A standby that confirms a later commit has the earlier one too. The server has no timeout for that
-   * wait, so the driver must end it.
+   * Commits another transaction: a standby that confirms it has the earlier commit too. The server
+   * has no timeout for that wait, so the driver's network timeout limits it.
    */
   private static boolean isReplicated(
       Connection connection, Transaction transaction, String election, FenceLocation location)

@@ -4,13 +4,15 @@ import java.sql.Connection;
 import java.sql.SQLException;
 
 /**
- * Recognizes a dump that is still loading. A dump creates its keys after all its data, so while
- * {@code primacy_fence} has no key, the application's tables may be empty.
+ * Detects that a PostgreSQL dump is still being restored, during which no leader may work. A
+ * restore creates primary keys only after it has loaded all data, so while {@code primacy_fence}
+ * has no key, the application's tables may be empty.
  */
 final class PostgresRestore {
 
   /**
-   * An SQL condition. Any unique index counts, because an administrator may have made the table.
+   * An SQL condition that is true if the table has its key. Any unique index counts, because an
+   * administrator may have made the table.
    */
   static final String HAS_KEY =
       "exists (select from pg_index i, pg_attribute a where i.indrelid = to_regclass('primacy_fence')"
@@ -19,8 +21,8 @@ final class PostgresRestore {
 
   /**
    * Extends a filter on {@code primacy_fence}, so that it finds no row while a dump is loading. The
-   * dump can contain the entry of a leader that is still running. The table's OID proves nothing,
-   * because a dump gives it the same one on each new server.
+   * dump can contain the entry of a leader that is still running. Comparing the table's OID would
+   * not detect a restore, because a dump gives the table the same OID on each new server.
    */
   static final String AND_LOADED = " and pg_indexes_size(tableoid) > 0";
 
@@ -28,7 +30,10 @@ final class PostgresRestore {
 
   private PostgresRestore() {}
 
-  /** Call this after reading the table, whose lock then keeps a restore from dropping the key. */
+  /**
+   * Fails if a restore is under way. Call this after reading the table, whose lock then keeps a
+   * restore from dropping the key.
+   */
   static void requireFinished(Connection connection) throws SQLException {
     if (!Postgres.isTrue(connection, "select " + HAS_KEY)) {
       throw new SQLException(

@@ -15,7 +15,10 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 
-/** Creates and updates the table {@code primacy_fence} and its slots in PostgreSQL. */
+/**
+ * Creates and updates the table {@code primacy_fence} and its {@linkplain PostgresSlots slots} in
+ * PostgreSQL.
+ */
 final class PostgresSchema {
 
   private static final Logger LOG = System.getLogger(PostgresSchema.class.getName());
@@ -34,7 +37,7 @@ final class PostgresSchema {
 
   private static final Duration WAIT = Duration.ofSeconds(5);
 
-  /* The slots are not a version of the schema: every version works with and without them. */
+  /* This script is not in SCRIPTS, because every schema version works with and without slots. */
   private static final String SLOTS = "primacy_fence_slots.sql";
 
   /*

@@ -6,17 +6,18 @@ import java.sql.Connection;
 import java.sql.SQLException;
 
 /**
- * The table {@code primacy_fence_slot}, whose rows transactions lock instead of the row of their
- * election. PostgreSQL stores the holders of a shared row lock as a MultiXact, and writes a new one
- * for each holder that joins. A slot has one holder, and needs none.
+ * The table {@code primacy_fence_slot}, whose rows are called slots. A fenced transaction locks one
+ * slot instead of sharing the lock on its election's row in {@code primacy_fence}. PostgreSQL
+ * stores the holders of a shared row lock as a MultiXact, and writes a new one for each holder that
+ * joins. A slot has one holder, so it needs no MultiXact.
  *
  * <p>A slot is as safe as the row. Only the transaction that writes the row creates slots, and a
  * trigger deletes them whenever the row changes, which waits for their holders. So if a transaction
  * can lock a slot of its snapshot, the row in that snapshot is the current one, and stays so until
  * the transaction ends. The trigger also works for library versions that predate slots.
  *
- * <p>A transaction that gets no slot locks the row. One that has a slot always shares the {@link
- * AdvisoryLock}, because that is how a new leader of any version finds its connection.
+ * <p>A transaction that gets no slot locks the row. A transaction with a slot always shares the
+ * {@link AdvisoryLock}, because that is how a new leader of any version finds its connection.
  */
 final class PostgresSlots {
 
@@ -25,15 +26,15 @@ final class PostgresSlots {
   /* Connections begin their search at different slots, so that they rarely meet a locked one. */
   private static final int STARTS = 32;
 
-  /* Each change of the leader rewrites all slots of its election. */
+  /* Caps the number of slots, because each change of leader rewrites all slots of its election. */
   private static final int MAX_TRANSACTIONS = 512;
 
   /**
    * SQL for a row {@code f} of {@code primacy_fence}: 1 if it has locked a slot, otherwise null. It
    * never waits. The statement must also contain a query of {@code primacy_fence} with {@code for
    * share}, even one that is not executed: only its lock on the table tells a new leader that this
-   * transaction is a participant (see {@link AdvisoryLock}). The order makes the planner use the
-   * index.
+   * transaction is a participant (see {@link AdvisoryLock}). The {@code order by} makes the planner
+   * use the index.
    */
   static final String TAKE =
       "case when "

@@ -17,7 +17,7 @@ import java.util.Set;
 import java.util.UUID;
 
 /**
- * The statements for PostgreSQL.
+ * The {@link FenceTable} for PostgreSQL.
  *
  * <p>The {@link AdvisoryLock} is taken before the lock on the row, and makes it fair. A transaction
  * takes both locks either at its beginning, or at its end in one round trip with its commit. If it
@@ -27,10 +27,14 @@ final class PostgresTable implements FenceTable {
 
   static final FenceTable INSTANCE = new PostgresTable();
 
-  /* An attempt can wait for three locks, and needs time for its connection. */
+  /*
+   * The lock timeout of a forced entry. An attempt can take four times as long, because it can wait
+   * for three locks and must get a connection.
+   */
   private static final Duration ROUND = Duration.ofMillis(250);
 
   private static final String UNDEFINED_TABLE = "42P01";
+  // 3F000: no such schema. 42501: insufficient privilege.
   private static final Set<String> OUT_OF_REACH = Set.of(UNDEFINED_TABLE, "3F000", "42501");
   private static final String CANCELLED = "57014";
 
@@ -41,14 +45,20 @@ final class PostgresTable implements FenceTable {
       "select relnamespace::regnamespace::text, session_user from pg_class"
           + " where oid = 'primacy_fence'::regclass";
 
-  /* A guard in a session that the next leader cannot end would keep that leader out. */
+  /*
+   * True if the leader's role may terminate this session. Otherwise, a guard in this session could
+   * keep the next leader out.
+   */
   private static final String CAN_BE_ENDED =
       "exists (select from pg_roles leader, pg_roles own where leader.rolname = ?::name"
           + " and own.rolname = session_user and (leader.rolsuper or not own.rolsuper"
           + " and (pg_has_role(leader.oid, own.oid, 'usage')"
           + " or pg_has_role(leader.oid, 'pg_signal_backend', 'usage'))))";
 
-  /* Reads only the catalog, so that it cannot fail. */
+  /*
+   * Selects whether the transaction is read-only, and whether it may be guarded. Reads only the
+   * catalog, so that it cannot fail.
+   */
   private static final String ACCESS =
       "select current_setting('transaction_read_only') = 'on', "
           + CAN_BE_ENDED
@@ -154,9 +164,10 @@ final class PostgresTable implements FenceTable {
       "select 1 from primacy_fence where election = ? and token < ? for key share";
 
   /*
-   * Without other holders, xmax is an id of this transaction, not a MultiXact. With autosave, the
-   * driver puts each request into a savepoint, which has an id of its own. pg_locks shows that id
-   * only until the savepoint is released, so both statements are one request.
+   * Terminates the sessions that hold the row lock or the advisory lock. Without other holders,
+   * xmax is an id of this transaction, not a MultiXact. With autosave, the driver puts each request
+   * into a savepoint, which has an id of its own. pg_locks shows that id only until the savepoint
+   * is released, so both statements are one request.
    */
   private static final String END_HOLDERS =
       JOIN_HOLDERS

@@ -6,7 +6,10 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.Optional;
 
-/** A PostgreSQL cluster, and the number that each promotion in it raises. */
+/**
+ * A PostgreSQL cluster's system identifier and timeline number. Each promotion of a standby raises
+ * the number, so a server with a lower number is a former primary.
+ */
 record PostgresTimeline(String cluster, long number) {
 
   private static final Logger LOG = System.getLogger(PostgresTimeline.class.getName());
@@ -15,8 +18,8 @@ record PostgresTimeline(String cluster, long number) {
       "select system_identifier || ' ' || left(pg_walfile_name(pg_current_wal_lsn()), 8) from pg_control_system()";
 
   /**
-   * Empty if the server does not tell, as some managed ones do not. That aborts an open
-   * transaction.
+   * Reads the server's timeline. Returns empty if the query fails, as it does on some managed
+   * services. Such a failure aborts an open transaction.
    */
   static Optional<PostgresTimeline> of(Connection connection) {
     try {

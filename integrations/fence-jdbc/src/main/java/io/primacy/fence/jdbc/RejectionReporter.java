@@ -11,18 +11,18 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
 
 /**
- * Reports rejected tokens and transactions to the election.
+ * Tells the election when the database rejects a leadership's token or transactions.
  *
- * @param election called only after a rejection, because a node follows every election that it has
- *     looked up, even that of a shard which it has since lost
+ * @param election looked up only after a rejection, because a node keeps watching every election
+ *     that it has looked up, even the election of a shard that it has since lost
  */
 record RejectionReporter(Leadership leadership, Supplier<LeaderElection> election)
     implements Rejections.Listener {
 
-  /* Users' log settings name this logger. */
+  /* Uses the public class's name, which users' log settings refer to. */
   private static final Logger LOG = System.getLogger("io.primacy.fence.jdbc.FencedContender");
 
-  /* A raise needs only a turn of the event loop, and no answer from the store. */
+  /* Ample, because raiseAbove needs only the event loop, and no response from the store. */
   private static final int MAX_RAISE_SECONDS = 5;
 
   FenceEntry entered(FenceEntry entry) {
@@ -36,7 +36,10 @@ record RejectionReporter(Leadership leadership, Supplier<LeaderElection> electio
     election.get().reportRefusedWrite();
   }
 
-  /* Entering again would not do: the work's state in memory can be ahead of the database. */
+  /*
+   * Ends the leadership. Storing the same token again would not be enough, because the
+   * application's state in memory can be ahead of the database.
+   */
   @Override
   public void entryLost() {
     if (leadership.isHeld()) {

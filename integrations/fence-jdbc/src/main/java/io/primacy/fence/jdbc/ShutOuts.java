@@ -10,18 +10,18 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Shuts out former holders of locks, and remembers that it has, so that most locks need no
- * statement.
+ * Shuts out the former holders of locks, by raising their nodes' tokens in {@link LockRows} so that
+ * they cannot commit. Caches the completed shut-outs, so that most locks need no SQL statement.
  *
  * <p>Those writes go to the rows of other nodes, so a failover can lose them while this node's own
- * entry survives. What is remembered therefore holds only for one server run, and a transaction
- * that finds itself in another run reads the rows again. On PostgreSQL, a restart ends a run. On
- * MySQL, a run is the {@code server_id}, so the rows are not read again after a restart or a
- * restore in place.
+ * entry survives. A cached shut-out is therefore valid only for one {@linkplain
+ * FenceTable.Transaction server run}, and a transaction that finds itself in another run reads the
+ * rows again. On PostgreSQL, a restart ends a run. On MySQL, a run is the {@code server_id}, so the
+ * rows are not read again after a restart or a restore in place.
  */
 final class ShutOuts {
 
-  /** Forgetting a row only costs a query. */
+  /** The cache is cleared above this size, which only costs extra queries. */
   private static final int MAX_REMEMBERED = 10_000;
 
   private record Done(long generation, String run) {}
@@ -43,7 +43,8 @@ final class ShutOuts {
     }
     for (Map.Entry<String, Long> need : neededBy(holder).entrySet()) {
       if (done(need).isEmpty()) {
-        String run = rows.serverRun(); // First, in case the server changes in between.
+        // Read the run before writing, so that a failover in between causes a recheck.
+        String run = rows.serverRun();
         if (isOfAllNodes(need, holder)) {
           rows.shutOutAllNodes(holder, need.getValue());
         } else {
@@ -58,7 +59,7 @@ final class ShutOuts {
     byRow.clear();
   }
 
-  /** Whether the server of a guarded transaction still shuts out the former holders. */
+  /** Returns whether the server of a guarded transaction still shuts out the former holders. */
   boolean areInForceOn(Connection connection, String run, FenceTable.Row own, LockHolder holder)
       throws SQLException {
     for (Map.Entry<String, Long> need : neededBy(holder).entrySet()) {
@@ -96,7 +97,7 @@ final class ShutOuts {
     return need.getKey().equals(LockRows.ofAllNodes(holder.namespace()));
   }
 
-  /** For each row, the generation up to which it must shut out its nodes. */
+  /** Returns, by row name, the generation up to which former holders must be shut out. */
   private static Map<String, Long> neededBy(LockHolder holder) {
     Map<String, Long> needs = new LinkedHashMap<>();
     needs.put(LockRows.ofAllNodes(holder.namespace()), holder.floor());

@@ -23,7 +23,7 @@ final class SqlWords {
     this.isMysql = isMysql;
   }
 
-  /** The next word of the current statement; empty at its end. */
+  /** Returns the next word of the current statement; empty at its end. */
   String next() {
     while (position < sql.length() && sql.charAt(position) != ';') {
       int start = position;
@@ -38,7 +38,7 @@ final class SqlWords {
     return "";
   }
 
-  /** The remaining words of the current statement. */
+  /** Returns the remaining words of the current statement. */
   List<String> rest() {
     List<String> words = new ArrayList<>();
     for (String word = next(); !word.isEmpty(); word = next()) {
@@ -53,7 +53,7 @@ final class SqlWords {
       return false;
     }
     while (!next().isEmpty()) {
-      // The semicolon may be inside quotes or a comment.
+      // Skip word by word, because the next semicolon may be inside quotes or a comment.
     }
     return ++position < sql.length();
   }
@@ -85,6 +85,7 @@ final class SqlWords {
   }
 
   private int afterQuote(char quote) {
+    // PostgreSQL has backslash escapes only in E'...' strings.
     boolean hasEscapes =
         isMysql
             ? quote != '`'

@@ -3,8 +3,9 @@ package io.primacy.fence.jdbc;
 import io.primacy.election.FencingToken;
 
 /**
- * The database rejected a fencing token because a leader with a higher one has entered. The
- * transaction has no effect; after a guard, the caller must roll it back.
+ * Thrown when the database rejects a fencing token because a leader with a higher token has
+ * {@linkplain JdbcFence entered the fence}. The transaction has no effect; after a guard, the
+ * caller must roll it back.
  *
  * <p>If {@link #highest} is below {@link #token}, the database has instead lost this leader's
  * entry, in a failover or a restore. A new leadership must enter the fence.
@@ -55,25 +56,25 @@ public final class StaleTokenException extends Exception {
   }
 
   /**
-   * Whether the database has lost a write of the fence. For an election, this is the same as {@code
-   * highest < token}, which other modules test. For a lock, the tokens can be equal, because the
-   * lost write may be in another node's row.
+   * Returns whether the database has lost a write of the fence. For an election, this is the same
+   * as {@code highest < token}, which other modules test. For a lock, the tokens can be equal,
+   * because the lost write may be in another node's row.
    */
   boolean isOfLoss() {
     return isOfLoss;
   }
 
-  /** The name of the election. */
+  /** Returns the name of the election. */
   public String election() {
     return election;
   }
 
-  /** The rejected token. */
+  /** Returns the rejected token. */
   public FencingToken token() {
     return new FencingToken(token);
   }
 
-  /** The highest token that has entered. */
+  /** Returns the highest token that has entered. */
   public FencingToken highest() {
     return new FencingToken(highest);
   }

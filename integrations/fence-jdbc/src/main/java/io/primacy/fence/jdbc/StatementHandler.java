@@ -40,7 +40,7 @@ final class StatementHandler implements InvocationHandler {
 
   /**
    * @param creation the arguments with which the statement was created
-   * @param guard null if an inner wrapper guards it
+   * @param guard null if an inner wrapper guards the statement
    */
   static Object wrap(
       Statement target, Object[] creation, Owner connection, @Nullable ConnectionGuard guard) {
@@ -86,7 +86,10 @@ final class StatementHandler implements InvocationHandler {
     return taken;
   }
 
-  /* Must not consume a result, so it cannot see the counts of a script's later statements. */
+  /*
+   * Estimates whether an execution changed rows. Reading the counts of a script's later statements
+   * would consume the application's results, so any later CHANGE is assumed to have changed rows.
+   */
   private boolean hasChangedRows(List<StatementKind> kinds, @Nullable Object result) {
     if (result instanceof int[] counts) {
       return Arrays.stream(counts).anyMatch(count -> count != 0);

@@ -4,15 +4,21 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 
-/** What a statement means for the guard of its transaction, judged by its keywords. */
+/**
+ * Classifies an SQL statement by its keywords, so that {@link ConnectionGuard} can decide when to
+ * guard a transaction, that is, when to run the query that checks the leader's token.
+ */
 enum StatementKind {
-  /** Can still write, through a function. */
+  /** {@code SELECT} and the like, which can still write through a function. */
   QUERY,
   /** {@code INSERT}, {@code UPDATE} and the like. */
   CHANGE,
   /** DDL, procedures, and whatever is not recognized. */
   OTHER,
-  /** Changes no data, and may have to run after the leadership has ended, to clean up. */
+  /**
+   * {@code SET}, {@code SHOW} or an unlock. It changes no data, and may have to run after the
+   * leadership has ended, to clean up.
+   */
   SETTING,
   /** {@code SET ROLE} and {@code LOCK}, which may have to precede the transaction's snapshot. */
   PREPARATION,
@@ -31,6 +37,7 @@ enum StatementKind {
   private static final Set<String> AFTER_BEGIN =
       Set.of("", "work", "transaction", "isolation", "read", "deferrable");
 
+  /** Returns whether the statement can read or write data, and so needs a guard. */
   boolean isWork() {
     return this == QUERY || this == CHANGE || this == OTHER;
   }
@@ -39,7 +46,7 @@ enum StatementKind {
     return this == COMMIT || this == ROLLBACK;
   }
 
-  /** The kinds of the statements in a text, in their order. */
+  /** Returns the kinds of the statements in a text, in their order. */
   static List<StatementKind> allIn(String sql, boolean isMysql) {
     List<StatementKind> kinds = new ArrayList<>(1);
     SqlWords words = new SqlWords(sql, isMysql);
@@ -64,6 +71,7 @@ enum StatementKind {
 
   private static void addEnd(StatementKind end, List<String> rest, List<StatementKind> kinds) {
     kinds.add(rest.contains("to") ? ROLLBACK_TO_SAVEPOINT : end);
+    // AND CHAIN starts a new transaction, but AND NO CHAIN does not.
     if (rest.indexOf("chain") == rest.indexOf("and") + 1) {
       kinds.add(BEGIN);
     }
@@ -88,6 +96,7 @@ enum StatementKind {
   private static boolean hasChange(List<String> words) {
     String before = "";
     for (String word : words) {
+      // FOR UPDATE and FOR NO KEY UPDATE only lock rows.
       if (CHANGES.contains(word) && !before.equals("for") && !before.equals("key")) {
         return true;
       }
@@ -110,7 +119,8 @@ enum StatementKind {
       case "role", "authorization" -> PREPARATION;
       case "statement" -> OTHER; // MariaDB's SET STATEMENT ... FOR runs any statement.
       case "autocommit" -> Set.of("1", "on", "true").contains(words.next()) ? COMMIT : SETTING;
-      default -> name.startsWith("@") ? QUERY : SETTING; // Its value can come from a function.
+      // A user variable's value can come from a function that writes.
+      default -> name.startsWith("@") ? QUERY : SETTING;
     };
   }
 }
