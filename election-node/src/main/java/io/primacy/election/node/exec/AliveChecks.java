@@ -11,12 +11,16 @@ import java.net.URI;
 import java.time.Duration;
 import java.util.Set;
 
-/** The two types of {@code primacy.exec.alive}. Neither may harm a healthy program. */
+/**
+ * Creates the liveness check that {@code primacy.exec.alive} configures: an HTTP request or a
+ * script. Both differ from the ordinary health checks of these types, so that checking cannot harm
+ * a healthy program.
+ */
 final class AliveChecks {
 
   private static final int MAX_BODY = 1 << 20;
 
-  /** The check itself could not start, which says nothing about the program. */
+  /** Thrown if the check itself could not start, which says nothing about the program. */
   static final class NotRunException extends Exception {
     private static final long serialVersionUID = 1L;
 
@@ -66,8 +70,9 @@ final class AliveChecks {
   }
 
   /*
-   * Not with the health check's HttpClient, which cannot close its connection. That would occupy a
-   * server with one thread for good, and keep others from stopping.
+   * Sends a GET request and returns the status. This avoids the ordinary health check's HttpClient,
+   * which cannot close its connection. An open connection would occupy a single-threaded server
+   * forever, and keep other servers from shutting down.
    */
   private static int get(URI url, Duration limit) throws IOException {
     HttpURLConnection request = (HttpURLConnection) url.toURL().openConnection();
@@ -79,8 +84,8 @@ final class AliveChecks {
       request.setRequestProperty("Connection", "close");
       request.setRequestProperty("Accept", "*/*");
       int status = request.getResponseCode();
-      // An unread answer would be a broken pipe for the program. It is left to disconnect() to
-      // close, or the JDK could keep the connection for reuse.
+      // The body is read so that the program does not get a broken pipe. The stream is left for
+      // disconnect() to close, because close() could keep the connection open for reuse.
       InputStream body =
           status < HttpURLConnection.HTTP_BAD_REQUEST
               ? request.getInputStream()

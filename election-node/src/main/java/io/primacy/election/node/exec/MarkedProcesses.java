@@ -20,14 +20,15 @@ import java.util.regex.Pattern;
  * Recognizes the processes of a program that has no control group, even after their parents have
  * exited. They inherit two marks: an environment variable, and a limit for resident memory.
  *
- * <p>The limit is the reliable one. Servers that set their process title, such as PostgreSQL,
+ * <p>The limit is the more reliable mark. Servers that set their process title, such as PostgreSQL,
  * overwrite their environment, and only the same user can read it. A process keeps its limits when
- * it does this, when it starts a session and when it changes its user, and everybody can read them.
- * Linux has ignored this particular limit since version 2.4.30, so its value can be any large
+ * it sets its title, when it starts a session and when it changes its user, and everybody can read
+ * them. Linux has ignored this particular limit since version 2.4.30, so its value can be any large
  * number.
  *
- * <p>Other users can therefore give their processes the same limit. So a marked process only counts
- * if it belongs to the user of this node, or to one that the program is known to use.
+ * <p>Since the limit is public, other users can give their processes the same limit. So a marked
+ * process only counts if it belongs to the user of this node, or to one that the program is known
+ * to use.
  *
  * <p>If this node runs as root, that is not sufficient: other users can start marked processes of
  * these users, for example with sudo, and this node could kill them. So a marked process then
@@ -45,11 +46,11 @@ final class MarkedProcesses {
   private static final Pattern REAL_USER = Pattern.compile("^Uid:\\s+([0-9]+)", Pattern.MULTILINE);
   private static final Pattern PARENT = Pattern.compile("^PPid:\\s+([0-9]+)", Pattern.MULTILINE);
   private static final long KIBIBYTE = 1024; // The unit of ulimit.
-  // Small enough to fit into a long when converted to bytes.
+  // The highest mark, in KiB. It still fits into a long when converted to bytes.
   private static final long HIGHEST = 1L << 52;
   private static final String ROOT = "0";
   private static final String INIT = "1";
-  private static final int AT_SECURE = 23; // As defined by Linux.
+  private static final int AT_SECURE = 23; // An entry type in Linux's auxiliary vector.
 
   /* Linux allows about 6 MiB for the environment and the arguments of a process. */
   private static final int MAX_BYTES = 8 << 20;
@@ -62,16 +63,15 @@ final class MarkedProcesses {
   private final Set<String> users = new HashSet<>();
 
   /**
-   * Recognises processes by a mark.
+   * Creates a matcher for the processes with the given mark.
    *
-   * @param proc the directory with information about all processes; it does not exist on other
-   *     systems than Linux, where no process is recognised
+   * @param proc the path of {@code /proc}. Only Linux has it, so no process is recognized elsewhere
    * @param mark the result of {@link #newMark}
    */
   MarkedProcesses(Path proc, String mark) {
     this.proc = proc;
     this.mark = mark;
-    // A supervisor that was started by an earlier version has a mark without a limit.
+    // A supervisor of an earlier release passes a non-numeric mark, which cannot serve as a limit.
     this.limit = mark.matches("[0-9]{1,16}") ? "" + Long.parseLong(mark) * KIBIBYTE : "";
     user("self").ifPresent(users::add);
     this.isRoot = users.contains(ROOT);
@@ -87,12 +87,12 @@ final class MarkedProcesses {
     return Long.toString(new SecureRandom().nextLong(highest / 2, Math.max(highest, 1)));
   }
 
-  /** The environment variable for the first process. */
+  /** Returns the environment variable that marks the program's first process. */
   Map<String, String> environment() {
     return Map.of(VARIABLE, mark);
   }
 
-  /** The shell command that marks the shell, and so the program that it execs. */
+  /** Returns the shell command that marks the shell, and so the program that it execs. */
   String shellCommand() {
     return limit.isEmpty() ? "" : "ulimit -m " + mark + "; ";
   }
@@ -114,7 +114,10 @@ final class MarkedProcesses {
     user(Long.toString(pid)).filter(user -> !user.equals(ROOT)).ifPresent(users::add);
   }
 
-  /** Whether a process belongs to the program, judging by its namespace, its marks and its user. */
+  /**
+   * Returns whether a process belongs to the program, judging by its namespace, its marks and its
+   * user.
+   */
   boolean contains(long pid) {
     String process = Long.toString(pid);
     return namespaces.contains(process)
@@ -137,8 +140,8 @@ final class MarkedProcesses {
   }
 
   /*
-   * Whether a process is root because of a setuid executable. Linux flags that in the auxiliary
-   * vector, and may hide the vector of such a process.
+   * Returns whether a process is root because of a setuid executable. Linux flags that in the
+   * auxiliary vector, and may hide the vector of such a process.
    */
   private boolean isPrivilegedProgram(String process) {
     if (!user(process).equals(Optional.of(ROOT))) {
@@ -146,7 +149,8 @@ final class MarkedProcesses {
     }
     byte[] vector = read(proc.resolve(process).resolve("auxv")).getBytes(ISO_8859_1);
     ByteBuffer pairs = ByteBuffer.wrap(vector).order(ByteOrder.nativeOrder());
-    // The vector consists of pairs of type and value, which are shorter in a 32-bit program.
+    // The vector consists of pairs of type and value, which are shorter in a 32-bit program. Types
+    // are small numbers, so the first eight bytes reveal the word size.
     boolean isLong = vector.length >= Long.BYTES && pairs.getLong(0) < 1 << 16;
     while (pairs.remaining() >= 2 * (isLong ? Long.BYTES : Integer.BYTES)) {
       long type = isLong ? pairs.getLong() : pairs.getInt();
@@ -181,7 +185,7 @@ final class MarkedProcesses {
     try (InputStream in = Files.newInputStream(file)) {
       return new String(in.readNBytes(MAX_BYTES), ISO_8859_1);
     } catch (IOException e) {
-      return ""; // It has ended, belongs to another user, or this system is not Linux.
+      return ""; // The process has ended or belongs to another user, or this is not Linux.
     }
   }
 }

@@ -20,8 +20,9 @@ public record OnceOptions(
     long startedAt) {
 
   /**
-   * Whether the job includes the processes that outlive its script. These options mark a job that
-   * replaces flock, which holds its lock until all children have ended.
+   * Returns whether the job includes the processes that outlive its script. A job with {@code
+   * --no-wait}, {@code --timeout} or {@code --min-hold} is assumed to use Primacy in place of
+   * {@code flock}, which holds its lock until all children have ended.
    */
   boolean waitsForChildren() {
     return limitsWait() || !minHold.isZero();

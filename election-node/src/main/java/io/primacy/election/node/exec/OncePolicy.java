@@ -99,7 +99,8 @@ final class OncePolicy implements RunPolicy {
 
   @Override
   public void exitedBeforeReady(Leadership leadership, int code) throws InterruptedException {
-    // Returning would publish a failed run as active, just before the node closes.
+    // Waits for the leadership to end. Returning earlier would complete the start, so the failed
+    // run would be published as active just before the node closes.
     if (code != 0 && options.minHold().isZero()) {
       CountDownLatch closing = new CountDownLatch(1);
       leadership.ending().thenRun(closing::countDown);
@@ -110,12 +111,14 @@ final class OncePolicy implements RunPolicy {
   @Override
   public Optional<Duration> exited(ProgramExit exit) {
     if (!hasRun) {
-      return backoff.after(exit); // Only the waiting shell has ended, so the run is still due.
+      // The launching shell ended before it could exec the program, so the run is still due.
+      return backoff.after(exit);
     }
     if (exit.code() == 0) {
       succeeded = true;
       refresh.run();
     }
+    // The node keeps the leadership until --min-hold has passed.
     long hold = options.minHold().minus(exit.uptime()).toNanos();
     CompletableFuture.delayedExecutor(hold, TimeUnit.NANOSECONDS, Runnable::run).execute(closeNode);
     return Optional.empty();

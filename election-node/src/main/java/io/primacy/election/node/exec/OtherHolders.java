@@ -8,27 +8,29 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Decides whether another process has claimed, renewed or released an election since this command
- * started. A dead holder does none of these. Mutual exclusion does not depend on the result.
+ * Decides whether {@code exec --once --no-wait} skips its run, which it does if another process has
+ * claimed, renewed or released an election since this command started. A dead leader does none of
+ * these. Mutual exclusion does not depend on the result.
  *
- * @param first what the command read first
+ * @param first the command's first reading of the election
  * @param startedAt when the command started, on the wall clock in milliseconds
  */
 record OtherHolders(Reading first, long startedAt) {
 
-  /** Changes that are made to an election, not by its holder. */
+  /** The causes of transitions that no leader made, and that therefore do not indicate a run. */
   private static final Set<String> INTERVENTIONS = Set.of("recovery", "repair");
 
   /**
    * One read of an election.
    *
    * @param leader the session of the recorded leader, if it is still open
-   * @param at on the wall clock in milliseconds
+   * @param at the time of the read, on the wall clock in milliseconds
    */
   record Reading(List<Transition> transitions, Optional<NodeView> leader, long at) {}
 
   /**
-   * The node of such a process. It can have this node's name, if both use the same file.
+   * Returns the node name of another process that has held the election since the start. That can
+   * be this node's own name, if both processes use the same configuration file.
    *
    * @param hasHeld whether this process has released an earlier leadership itself
    */
@@ -45,8 +47,9 @@ record OtherHolders(Reading first, long startedAt) {
   }
 
   /*
-   * A short job can come and go while this JVM starts, and only its timestamp shows that. One in
-   * the future comes from a wrong clock, and must not make every run skip.
+   * A transition counts if it is missing from the first reading. A short job can also come and go
+   * while this JVM starts, which only its timestamp shows. A timestamp in the future is ignored,
+   * because a wrong clock must not cause every run to be skipped.
    */
   private boolean isSinceStart(Transition change) {
     boolean isNew =
@@ -57,7 +60,7 @@ record OtherHolders(Reading first, long startedAt) {
   }
 
   private static Optional<String> otherParty(Transition change, String self, boolean hasHeld) {
-    // A claim names the previous holder too, but that one is dead.
+    // A claim also names the previous leader, but that leader was dead and released nothing.
     Optional<String> releaser = change.cause().equals("claim") ? Optional.empty() : change.from();
     return releaser
         .filter(node -> !(hasHeld && node.equals(self)))

@@ -2,7 +2,10 @@ package io.primacy.election.node.exec;
 
 import io.primacy.election.node.console.NodeEvent;
 
-/** Creates the events of the program that the leader runs. */
+/**
+ * Creates the events of the program that the leader runs. Each factory's comment states what its
+ * event reports.
+ */
 public final class ProgramEvents {
 
   private ProgramEvents() {}
@@ -36,7 +39,7 @@ public final class ProgramEvents {
         .with("exitCode", exitCode);
   }
 
-  /** The program was asked to stop. The node leads until it has. */
+  /** The program was asked to stop. The node leads until the program has exited. */
   public static NodeEvent stopping(String election, long token, long limitMillis) {
     return NodeEvent.of(
             "program-stopping",
@@ -50,7 +53,7 @@ public final class ProgramEvents {
         .with("limitMillis", limitMillis);
   }
 
-  /** A stop in order leaves the later stages of a pipeline running. */
+  /** The stop mode {@code in-order} leaves the later stages of a pipeline running. */
   static NodeEvent pipelineFinishing(String election, long token) {
     return NodeEvent.of(
             "program-pipeline-finishing",
@@ -62,7 +65,10 @@ public final class ProgramEvents {
         .with("token", token);
   }
 
-  /** A stop together cuts off what a program has left, which its exit code does not show. */
+  /**
+   * The stop mode {@code together} aborts the remaining processes of a program that exited with 0,
+   * so the exit code does not show that work was cut off.
+   */
   static NodeEvent pipelineAborted(String election, long token) {
     return NodeEvent.of(
             "program-pipeline-aborted",
@@ -88,7 +94,7 @@ public final class ProgramEvents {
         .with("inMillis", inMillis);
   }
 
-  /** Another process has the election, or had it a moment ago. */
+  /** The run is skipped, because another process holds the election or has just held it. */
   static NodeEvent skipped(String election, String holder) {
     return NodeEvent.of(
             "program-skipped",
@@ -101,7 +107,7 @@ public final class ProgramEvents {
         .with("holder", holder);
   }
 
-  /** The wait for the leadership has failed. */
+  /** The program did not run, because the wait for the leadership failed. */
   static NodeEvent notRun(String election, String reason) {
     return NodeEvent.of("program-not-run", "did not run the program of " + election + ". " + reason)
         .with("election", election)
@@ -123,7 +129,10 @@ public final class ProgramEvents {
         .with("reason", reason);
   }
 
-  /** Whatever only the stop command undoes can now be active on two machines. */
+  /**
+   * The program ended without its stop command. Anything that only this command removes, such as an
+   * address, may therefore be active on two machines.
+   */
   public static NodeEvent stopCommandSkipped() {
     return NodeEvent.of(
         "program-stop-command-skipped",

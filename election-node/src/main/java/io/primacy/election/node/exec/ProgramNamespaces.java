@@ -13,9 +13,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /**
- * The UTS namespaces of a program. Such a namespace only separates the host name, so the program
- * does not notice it. All of its processes inherit the namespace, also when they change their user,
- * their environment or their limits, and only root can enter it.
+ * Recognizes a program's processes by the Linux UTS namespace in which the program was started.
+ * Such a namespace only separates the host name, so the program does not notice it. All of its
+ * processes inherit the namespace, also when they change their user, their environment or their
+ * limits, and only root can enter it.
  *
  * <p>Not thread-safe.
  */
@@ -40,8 +41,8 @@ final class ProgramNamespaces {
   }
 
   /**
-   * The command prefix that starts a program in a new namespace. Empty where that is not permitted,
-   * as in most containers.
+   * Returns the command prefix that starts a program in a new namespace, or an empty list where
+   * that is not permitted, as in most containers.
    */
   static List<String> command() {
     List<String> attempt = Stream.concat(UNSHARE.stream(), Stream.of("true")).toList();
@@ -51,7 +52,7 @@ final class ProgramNamespaces {
       process.destroyForcibly();
       return ended && process.exitValue() == 0 ? UNSHARE : List.of();
     } catch (IOException e) {
-      return List.of(); // There is no such command.
+      return List.of(); // unshare is not installed.
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       return List.of();
@@ -68,6 +69,7 @@ final class ProgramNamespaces {
     long begun = System.nanoTime();
     boolean interrupted = false;
     try {
+      // The process changes its name when unshare has created the namespace and called exec.
       while (read(name).equals(UNSHARE.get(0))) {
         if (System.nanoTime() - begun > LONGEST_START.toNanos()) {
           throw new IOException("'unshare' did not start the program within " + LONGEST_START);
@@ -97,12 +99,14 @@ final class ProgramNamespaces {
     }
   }
 
-  /** Whether a process certainly belongs to the program. */
+  /** Returns whether a process certainly belongs to the program. */
   boolean contains(String process) {
     return !open.isEmpty() && open.containsKey(namespace(process));
   }
 
-  /** Whether a process is in the namespace of this node, although the program has its own. */
+  /**
+   * Returns whether a process is in the namespace of this node, although the program has its own.
+   */
   boolean isOutside(String process) {
     return !open.isEmpty() && namespace(process).equals(own);
   }
@@ -123,7 +127,7 @@ final class ProgramNamespaces {
     return proc.resolve(process).resolve("ns").resolve("uts");
   }
 
-  /* Empty if the process has ended, or this node may not see it. */
+  /* Returns "" if the process has ended, or this node may not see it. */
   private String namespace(String process) {
     try {
       return Files.readSymbolicLink(link(process)).toString();
@@ -132,7 +136,7 @@ final class ProgramNamespaces {
     }
   }
 
-  /* Empty if the process has ended, or this system is not Linux. */
+  /* Returns "" if the process has ended, or this system is not Linux. */
   private static String read(Path file) {
     try {
       return Files.readString(file).strip();

@@ -13,7 +13,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 
 /**
- * Passes on the output of a program and looks for a text in it.
+ * Forwards the output of a program, and searches it for the text that shows that the program is
+ * ready.
  *
  * <p>The program never learns that its output {@linkplain RetryingOutput cannot be written}.
  */
@@ -39,18 +40,18 @@ final class ProgramOutput {
     this.lost = lost;
   }
 
-  /** Reads a stream on a thread of its own until it ends. */
+  /** Starts a thread that forwards and searches a stream until the stream ends. */
   void follow(InputStream from, OutputStream to) {
     RetryingOutput output = new RetryingOutput(to, this::report);
     readers.add(NodeThreads.start("program-output", () -> copy(from, output)));
   }
 
-  /** Whether the program has printed the text. */
+  /** Returns whether the program has printed the text. */
   boolean hasText() {
     return found;
   }
 
-  /** Waits until the output of the dead program is printed. */
+  /** Waits briefly for the remaining output, after the program has exited. */
   void close() {
     try {
       for (Thread reader : readers) {
@@ -71,8 +72,8 @@ final class ProgramOutput {
     byte[] buffer = new byte[BUFFER];
     Line line = new Line();
     try (from) {
-      // The JDK closes the pipe when the main process exits, although its children may still print.
-      // It needs this lock for that.
+      // The JDK would close the pipe when the main process exits, although its children may still
+      // print. Holding the stream's lock prevents that.
       synchronized (from) {
         for (int length = from.read(buffer); length >= 0; length = from.read(buffer)) {
           to.write(buffer, 0, length);
@@ -96,7 +97,7 @@ final class ProgramOutput {
     private final byte[] end = new byte[text.length]; // A ring buffer.
     private long length;
 
-    /** Adds a byte. The cost does not grow with the length of the line. */
+    /** Appends a byte, and returns whether the line then ends with the search text. */
     boolean endsWithText(byte next) {
       if (next == '\n') {
         length = 0;

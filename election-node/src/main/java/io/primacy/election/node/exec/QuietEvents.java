@@ -5,7 +5,10 @@ import io.primacy.election.node.console.NodeEvent;
 import io.primacy.election.node.console.NodeEvents;
 import java.util.function.Supplier;
 
-/** Passes on only the events that explain a failed run, because cron mails all output. */
+/**
+ * The event filter of {@code exec --once --quiet}. It forwards only the events that explain a
+ * failed run, because cron mails all output.
+ */
 public record QuietEvents(EventSink target, OnceOptions options) implements EventSink {
 
   @Override

@@ -35,7 +35,7 @@ final class ReadyCheck {
         config.flatMap(ReadyConfig::output).map(text -> new ProgramOutput(text, outputLost));
   }
 
-  /** Whether the output of the program must pass through this process. */
+  /** Returns whether the output of the program must pass through this process. */
   boolean readsOutput() {
     return output.isPresent();
   }
@@ -44,7 +44,7 @@ final class ReadyCheck {
     return config.map(ReadyConfig::within).orElse(Duration.ZERO);
   }
 
-  /** Reads the output of the program, if necessary, and prints it. */
+  /** Starts forwarding and searching the program's output, if readiness depends on it. */
   void follow(Process program) {
     output.ifPresent(
         reader -> {
@@ -53,7 +53,9 @@ final class ReadyCheck {
         });
   }
 
-  /** Takes at most one second. */
+  /**
+   * Checks once whether the program is ready. Connecting and reading each time out after a second.
+   */
   boolean isReady() {
     return config.isEmpty()
         || output.filter(ProgramOutput::hasText).isPresent()
@@ -61,7 +63,7 @@ final class ReadyCheck {
         || config.get().http().filter(ReadyCheck::answers).isPresent();
   }
 
-  /** Waits until the output of the dead program is printed. */
+  /** Waits briefly for the remaining output, after the program has exited. */
   void close() {
     output.ifPresent(ProgramOutput::close);
   }

@@ -18,8 +18,9 @@ import java.util.concurrent.ExecutionException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Ends the wait of {@code exec --once} if the run is skipped, times out or is refused by the store.
- * Either the program is admitted or the run is given up, never both. Thread-safe.
+ * Ends the wait of {@code exec --once} for the leadership if the run is skipped, times out or is
+ * refused by the store. Either the program is admitted or the run is given up, never both.
+ * Thread-safe.
  */
 final class RunGate {
 
@@ -41,6 +42,8 @@ final class RunGate {
   private Optional<Integer> exitCode = Optional.empty();
 
   /**
+   * Creates a gate that is idle until {@link #start} is called.
+   *
    * @param exit must begin to close the node, without waiting
    */
   RunGate(
@@ -59,15 +62,16 @@ final class RunGate {
     NodeThreads.start("run-gate", () -> watch(first));
   }
 
-  /** The command's exit code, if the run was given up. */
+  /** Returns the command's exit code, if the run was given up. */
   synchronized Optional<Integer> exitCode() {
     return exitCode;
   }
 
-  /** Whether the program may start, now that this node leads. */
+  /** Returns whether the program may start, now that this node leads. */
   boolean admit() throws InterruptedException, ExecutionException {
     if (options.noWait()) {
-      read().get(); // The leadership may come straight from a holder that has done the job.
+      // Reads once more, because the previous leader may just have done the job and handed over.
+      read().get();
     }
     synchronized (this) {
       isAdmitted = exitCode.isEmpty();
@@ -85,7 +89,7 @@ final class RunGate {
     return !isAdmitted && exitCode.isEmpty();
   }
 
-  /* Never waits for a read, because the limits also apply while the store does not answer. */
+  /* Never waits for a read, because the timeouts also apply while the store does not answer. */
   private void watch(CompletableFuture<Void> first) {
     CompletableFuture<Void> reading = first;
     try {

@@ -10,53 +10,63 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 
-/** What differs between a job that runs once and a service that is restarted. Thread-safe. */
+/**
+ * The behaviour of {@code primacy exec} that differs between a job that runs once ({@link
+ * OncePolicy}) and a service that is restarted ({@link ServicePolicy}). Implementations are
+ * thread-safe.
+ */
 interface RunPolicy {
 
   StopMode defaultStopMode();
 
-  /** Whether the program includes the processes that outlive its main process. */
+  /** Returns whether the program includes the processes that outlive its main process. */
   boolean waitsForChildren();
 
-  /** Whether this exit code counts as a crash in {@link StopRules#killedAfterExit}. */
+  /** Returns whether this exit code counts as a crash in {@link StopRules#killedAfterExit}. */
   boolean isCrash(int code);
 
+  /** Called once the node has opened its elections. */
   default void opened(Elections elections) {}
 
+  /** Returns the candidacy with this policy's attributes and eligibility applied. */
   Candidacy adjust(Candidacy candidacy);
 
   /** Sets what to call when the result of {@link #adjust} changes. */
   void adjustedBy(Runnable refreshCandidacy);
 
-  /** Whether the program may start, now that this node leads. */
+  /** Returns whether the program may start, now that this node leads. */
   boolean admit() throws InterruptedException, ExecutionException;
 
-  /** The program's own code is about to run. */
+  /** Called just before the launching shell execs the program. */
   default void starting() {}
 
-  /** Whether the program has been started for the last time. */
+  /** Returns whether the program has been started for the last time. */
   boolean isLastRun();
 
-  /** Throws if that makes the start a failure. */
+  /** Called if the program exits before it is ready. Throws if that counts as a failed start. */
   void exitedBeforeReady(Leadership leadership, int code) throws IOException, InterruptedException;
 
-  /** Gives up the leadership. Returns the delay before this node starts the program again. */
+  /**
+   * Called when the program has exited without being asked to. Arranges for the leadership to end,
+   * and returns the delay before this node restarts the program, if one is known.
+   */
   Optional<Duration> exited(ProgramExit exit);
 
-  /** All processes of a leadership have ended. */
+  /** Called when a leadership is ending and all its processes have exited. */
   void stopped(Stop stop, EndReason reason);
 
-  /** The leadership is over, even if stopping the program has failed. */
+  /** Called last when a leadership ends, even if stopping the program has failed. */
   void released();
 
-  /** The exit code of the node. */
+  /** Returns the code with which the node's process exits. */
   int exitCode();
 
   /**
-   * What the end of a leadership found.
+   * The result of stopping a program.
    *
-   * @param hadStarted whether the shell was told to exec the program
-   * @param wasRunning whether the main process ran until then
+   * @param code the exit code of the main process
+   * @param hadStarted whether the launching shell was told to exec the program
+   * @param wasRunning whether the main process was still running when the stop began
    */
   record Stop(int code, boolean hadStarted, boolean wasRunning) {}
 }

@@ -96,7 +96,8 @@ final class ServicePolicy implements RunPolicy {
   }
 
   /**
-   * The program's, if it was stopped together with this node and did not simply die of the signal.
+   * Returns the program's exit code if the program was stopped because this node shut down. Returns
+   * 0 otherwise, and also if the program simply died of the stop signal.
    */
   @Override
   public int exitCode() {

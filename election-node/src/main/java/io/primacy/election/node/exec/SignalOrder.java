@@ -10,8 +10,9 @@ import java.util.Set;
 import java.util.function.BiPredicate;
 
 /**
- * The order of signals in which no process sees its input end, or its child die, before it has its
- * own signal. Otherwise it could commit half of its work in between.
+ * Sorts processes topologically, so that each gets its signal before it can see its input end or
+ * its child die. Otherwise a process could take either event for a normal end, and commit half of
+ * its work.
  */
 final class SignalOrder {
 
@@ -22,14 +23,17 @@ final class SignalOrder {
     this.processes = processes;
   }
 
-  /** The process ids, readers before writers and parents before children. A pure function. */
+  /**
+   * Returns the process ids, readers before writers and parents before children. A pure function.
+   */
   static List<Long> of(List<ProcessFacts> processes) {
     SignalOrder order = new SignalOrder(processes);
     order.require((reader, writer) -> reader.readsOneOf(writer.written()));
     order.require(ProcessFacts::readsFrom);
     order.require((parent, child) -> parent.pid() == child.parent());
     Set<Long> sorted = new LinkedHashSet<>();
-    // Where /proc shows no pipes, it helps that a shell starts a pipeline's last stage last.
+    // Higher ids come first by default. A shell starts a pipeline's last stage last, so this puts
+    // readers first even where /proc shows no pipes.
     processes.stream()
         .map(ProcessFacts::pid)
         .sorted(Comparator.reverseOrder())
@@ -37,7 +41,10 @@ final class SignalOrder {
     return List.copyOf(sorted);
   }
 
-  /* Earlier rules win a conflict: in "export > >(upload)", the reader is the writer's child. */
+  /*
+   * Adds an ordering rule, except for pairs that would form a cycle. So earlier rules win a
+   * conflict, as in "export > >(upload)", where the reader is the writer's child.
+   */
   private void require(BiPredicate<ProcessFacts, ProcessFacts> precedes) {
     for (ProcessFacts first : processes) {
       Set<Long> upToFirst = new HashSet<>();

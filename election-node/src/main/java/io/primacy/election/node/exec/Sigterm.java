@@ -8,7 +8,10 @@ import java.util.function.Consumer;
 /** Sends SIGTERM to the processes of one program, and warns once if it cannot. Thread-safe. */
 final class Sigterm {
 
-  /* A signal also fails if the process has just exited, which Java notices a little later. */
+  /*
+   * How long to wait before warning. A signal also fails if the process has just exited, which Java
+   * notices a little later.
+   */
   private static final Duration EXIT = Duration.ofMillis(200);
 
   private final Consumer<String> warnings;
@@ -18,7 +21,10 @@ final class Sigterm {
     this.warnings = warnings;
   }
 
-  /** For the main process. Unlike its handle, it knows that it runs even if /proc hides it. */
+  /**
+   * Signals the main process. Unlike a {@link ProcessHandle}, a {@link Process} can tell that it is
+   * still running even if {@code /proc} hides it.
+   */
   void sendToMain(Process main) {
     try {
       if (!main.toHandle().destroy() && !main.waitFor(EXIT.toNanos(), TimeUnit.NANOSECONDS)) {

@@ -11,15 +11,20 @@ import java.util.Optional;
 /** Decides when {@code exec --once} stops waiting for the leadership, and why. Pure functions. */
 record WaitRules(String election, OnceOptions options) {
 
+  /** The part of the default timeout that allows for connecting to the store. */
   private static final Duration CONNECTING = Duration.ofSeconds(10);
 
-  /** A database also refuses calls for a moment during a switchover. */
+  /**
+   * How long the store must refuse calls before the wait ends, because a database also refuses them
+   * for a moment during a switchover.
+   */
   private static final Duration LASTING_REFUSAL = Duration.ofSeconds(3);
 
   /**
    * What the wait has shown so far. All times are on the monotonic clock.
    *
-   * @param unrefusedAt when the store last did not refuse this node, other than for a recovery
+   * @param unrefusedAt the last time at which the store was not refusing this node. A refusal
+   *     because of a recovery does not count
    */
   record Progress(long begun, long now, long unrefusedAt, boolean sawRecovery) {
 
@@ -37,9 +42,9 @@ record WaitRules(String election, OnceOptions options) {
   record GiveUp(int exitCode, String reason) {}
 
   /**
-   * Empty if the wait continues.
+   * Returns why the command should give up, or empty if it should keep waiting.
    *
-   * @param lease the longest one of this node and the holders that it has seen
+   * @param lease the longest lease among this node and the leaders that it has seen
    */
   Optional<GiveUp> check(
       Progress wait,
@@ -50,8 +55,9 @@ record WaitRules(String election, OnceOptions options) {
     if (wait.now() - wait.unrefusedAt() >= LASTING_REFUSAL.toNanos()) {
       return session.refusal().map(why -> new GiveUp(ExitCode.UNAVAILABLE, why));
     }
-    // A dead holder can cost a lease for its name, and another one for the election. A recovery
-    // takes up to two leases before that.
+    // Without --timeout, the wait allows one lease, and two more once the store has responded: a
+    // dead leader can block this node's name for a lease, and the election for another. A recovery
+    // takes up to two more leases.
     int leases = wait.sawRecovery() ? 5 : latest.isPresent() ? 3 : 1;
     Duration limit = options.timeout().orElse(CONNECTING.plus(lease.multipliedBy(leases)));
     if (wait.now() - wait.begun() < limit.toNanos()) {
@@ -73,7 +79,8 @@ record WaitRules(String election, OnceOptions options) {
     if (!session.awaitsRecovery()) {
       return new GiveUp(ExitCode.UNAVAILABLE, "The store cannot be used: " + why);
     }
-    // Cron mails this for every run, and the recovery's next step may be outdated when it is read.
+    // The recovery's instructions are cut off, because cron mails this message for every run, and
+    // they may be outdated when it is read.
     int steps = why.indexOf(RecoveryTexts.NO_LEADER);
     return new GiveUp(
         ExitCode.UNAVAILABLE,
@@ -89,7 +96,8 @@ record WaitRules(String election, OnceOptions options) {
               .formatted(node));
     }
     Optional<String> holder = view.leader().map(Holder::node);
-    // With --no-wait, a living holder would have ended the wait, so this is no mere conflict.
+    // The conflict code does not apply with --no-wait: a live leader would have made the run skip,
+    // so a timeout means that something is wrong.
     int code =
         options
             .conflictCode()
