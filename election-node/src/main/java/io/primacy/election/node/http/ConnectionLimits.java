@@ -95,7 +95,7 @@ final class ConnectionLimits implements SelectorManager.AcceptListener, Connecti
   @Override
   public void onOpened(Connection connection) {
     EndPoint endPoint = connection.getEndPoint();
-    // Otherwise the connection is already closed.
+    // A connection without a remote address is already closed.
     if (endPoint.getRemoteSocketAddress() instanceof InetSocketAddress from) {
       Scheduler.Task deadline =
           scheduler.schedule(() -> expire(connection), LONGEST.toMillis(), TimeUnit.MILLISECONDS);
@@ -104,7 +104,10 @@ final class ConnectionLimits implements SelectorManager.AcceptListener, Connecti
     }
   }
 
-  /** If there are too many connections, returns the oldest one of the address that has the most. */
+  /**
+   * Adds a connection. If that makes too many, removes and returns the oldest connection of the
+   * address that has the most.
+   */
   private synchronized Optional<Client> add(Connection connection, Client client) {
     open.put(connection, client);
     Map<InetAddress, Long> counts =
@@ -143,7 +146,10 @@ final class ConnectionLimits implements SelectorManager.AcceptListener, Connecti
     log(client.address(), reason);
   }
 
-  /** Discards unsent data, which the kernel would keep for minutes if the client does not read. */
+  /**
+   * Closes a connection and discards unsent data, which the kernel would keep for minutes if the
+   * client does not read.
+   */
   private static void close(Client client) {
     if (client.endPoint().getTransport() instanceof SocketChannel channel) {
       try {

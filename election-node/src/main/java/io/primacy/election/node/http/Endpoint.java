@@ -5,7 +5,10 @@ import io.primacy.election.node.console.Json;
 import java.util.Map;
 import java.util.Optional;
 
-/** Responds to one path. Called on a thread of the server; must respond from memory. */
+/**
+ * Handles the HTTP requests for one path. It runs on a thread of the server, so it must respond
+ * from memory, without waiting for the store.
+ */
 @FunctionalInterface
 interface Endpoint {
 
@@ -15,14 +18,14 @@ interface Endpoint {
    * A request to an endpoint.
    *
    * @param election the requested election, if the request names one
-   * @param accept the header Accept; may be empty
+   * @param accept the {@code Accept} header; may be empty
    */
   record Request(Optional<String> election, String accept) {}
 
   /**
    * A status and a body. HEAD and OPTIONS return no body.
    *
-   * @param headers further headers
+   * @param headers headers in addition to those that the server always sets
    */
   record Response(int status, String contentType, String body, Map<String, String> headers) {
 

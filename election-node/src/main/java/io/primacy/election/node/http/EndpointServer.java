@@ -150,11 +150,11 @@ final class EndpointServer implements AutoCloseable {
         return reason.equals(taken.getMessage());
       }
     } catch (IOException e) {
-      return false; // The general advice quotes the reason.
+      return false; // The caller falls back to a general message that quotes the reason.
     }
   }
 
-  /** Finds the endpoint of a request, and writes its answer. */
+  /** Finds the endpoint of a request, and writes its response. */
   static final class EndpointHandler extends Handler.Abstract {
 
     private static final Set<String> WITH_BODY = Set.of("GET");
@@ -213,6 +213,7 @@ final class EndpointServer implements AutoCloseable {
     }
 
     private Endpoint.Response answer(Request request) {
+      // "/leader/ledger" splits into "", the endpoint and the optional election.
       List<String> path = Arrays.asList(Request.getPathInContext(request).split("/", -1));
       Endpoint endpoint = path.size() < 2 ? null : endpoints.get(path.get(1));
       if (endpoint == null || path.size() > 3) {

@@ -21,7 +21,8 @@ final class HostNames {
   private volatile Set<String> names;
 
   /**
-   * Looks the names of the machine up on a thread of its own, because this can take seconds.
+   * Allows {@code localhost} and the configured names. The machine's own names are added in the
+   * background, because looking them up can take seconds.
    *
    * @param configured further names, for example that of a proxy
    */
@@ -43,7 +44,7 @@ final class HostNames {
     }
   }
 
-  /** Whether a request with this host, without the port, is for this machine. */
+  /** Returns whether a request with this host, without the port, is for this machine. */
   boolean contains(String host) {
     return ADDRESS.matcher(host).matches() || names.contains(plain(host));
   }

@@ -112,11 +112,13 @@ public final class NodeEndpoints implements NodeExtension {
       return ofMany(
           request,
           elections -> {
+            // The sessions are read first, because the document fixes its time when it is created.
             var sessions = elections.stream().map(node::watchedSessions).toList();
             StatusDocument document =
                 new StatusDocument(node.elections().config(), node.clock())
                     .addThisNode(node.session(), node.checks());
-            document.json().put("node", node.elections().node()); // It may have taken a free name.
+            // Replaces the configured name, because the node may have taken a free name since.
+            document.json().put("node", node.elections().node());
             for (int i = 0; i < elections.size(); i++) {
               document.add(elections.get(i), sessions.get(i));
             }
@@ -141,6 +143,10 @@ public final class NodeEndpoints implements NodeExtension {
       return new Endpoint.Response(Endpoint.Response.OK, scrape.contentType(), scrape.text());
     }
 
+    /**
+     * Returns an endpoint that probes one election, which the request must name if there are
+     * several.
+     */
     private Endpoint ofOne(Function<ElectionStatus, Probe> probe) {
       return request -> {
         List<String> names = node.names();
@@ -170,7 +176,7 @@ public final class NodeEndpoints implements NodeExtension {
       return Endpoint.Response.yesOrNo(verdict.yes(), object);
     }
 
-    /* The requested election, or all elections. */
+    /* Responds for the requested election, or for all elections if the request names none. */
     private Endpoint.Response ofMany(
         Endpoint.Request request, Function<List<ElectionStatus>, Endpoint.Response> answer) {
       Optional<String> named = request.election();

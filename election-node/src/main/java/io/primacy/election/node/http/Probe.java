@@ -10,7 +10,12 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** The result of a probe: yes, or no with the reason. Computed from the state of the node only. */
+/**
+ * The result of an HTTP probe such as {@code /ready}, computed only from the node's in-memory
+ * state.
+ *
+ * @param failureReason why the probe fails; empty if it passes
+ */
 record Probe(Optional<String> no) {
 
   private static final Probe YES = new Probe(Optional.empty());
@@ -23,7 +28,7 @@ record Probe(Optional<String> no) {
     return no.isEmpty();
   }
 
-  /** Whether this node accepts work: it leads, and its components have started. */
+  /** Checks whether this node accepts work: it leads, and its components have started. */
   static Probe active(ElectionStatus status) {
     if (status.isActive()) {
       return YES;
@@ -34,7 +39,8 @@ record Probe(Optional<String> no) {
   }
 
   /**
-   * Whether this node could take over: it is a candidate with a valid session and does not lead.
+   * Checks whether this node could take over: it is a candidate with a valid session and does not
+   * lead.
    */
   static Probe standby(ElectionStatus status, SessionView session) {
     if (status.state().phase() != LifecycleState.Phase.STANDBY) {
@@ -43,7 +49,7 @@ record Probe(Optional<String> no) {
     return isValid(session) ? YES : no(why(session));
   }
 
-  /** Whether this node leads, starts to lead, or could take over, in all given elections. */
+  /** Checks whether this node leads, starts to lead, or could take over, in all given elections. */
   static Probe ready(List<ElectionStatus> statuses, SessionView session) {
     if (!isValid(session)) {
       return no(why(session));
@@ -55,7 +61,7 @@ record Probe(Optional<String> no) {
         .orElse(YES);
   }
 
-  /** Whether the process works: its elections have not failed, and their event loop runs. */
+  /** Checks whether the process works: its elections have not failed, and their event loop runs. */
   static Probe live(Optional<String> refusal, boolean beats) {
     if (refusal.isPresent()) {
       return no(refusal.get());
@@ -64,8 +70,8 @@ record Probe(Optional<String> no) {
   }
 
   /**
-   * Whether this process is fit to replace a working one. A drain and an unreachable store do not
-   * count, because they say nothing about this process.
+   * Checks whether this process is fit to replace a working process, as in a rolling update. A
+   * drain and an unreachable store do not count, because they say nothing about this process.
    */
   static Probe healthy(Optional<String> problem, List<HealthCheck.Status> checks) {
     Stream<String> failed = checks.stream().filter(check -> !check.healthy()).map(Probe::why);

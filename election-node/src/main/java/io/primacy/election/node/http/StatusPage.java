@@ -18,7 +18,7 @@ final class StatusPage {
 
   private StatusPage() {}
 
-  /** Reads the page. */
+  /** Loads the page from the class path, and returns it as a response with its security headers. */
   static Endpoint.Response load() {
     String page = read();
     String policy =
@@ -43,6 +43,7 @@ final class StatusPage {
     }
   }
 
+  /** Returns the hash by which the policy allows the page's inline style or script. */
   private static String hash(String page, String element) {
     int begin = page.indexOf("<" + element + ">") + element.length() + 2;
     String content = page.substring(begin, page.indexOf("</" + element + ">"));

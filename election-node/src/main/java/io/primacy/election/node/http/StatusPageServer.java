@@ -20,8 +20,8 @@ public final class StatusPageServer {
   /**
    * Opens the port.
    *
-   * @param named the elections of the configuration
-   * @param names finds the others
+   * @param named the elections that the configuration lists
+   * @param names lists the elections in the store
    * @throws ConfigurationException if this machine has no such address, or the port is taken
    */
   public static Registration open(

@@ -10,7 +10,7 @@ import java.util.function.Supplier;
 
 /**
  * The HTTP endpoints of a witness: {@code /live}, and {@code /ready}, which succeeds while the
- * witness works with a majority of the voters.
+ * witness is in contact with a majority of the voters.
  */
 public final class WitnessEndpoints {
 

@@ -56,8 +56,10 @@ public final class ManagedBeans implements NodeExtension {
     registered.clear();
   }
 
-  /* The names contain no character that JMX requires to be quoted. A second
-   * node with the same name in this JVM runs without MBeans. */
+  /*
+   * Registers an MBean. Valid names contain no character that JMX requires to be quoted. A failure
+   * is only logged, so a second node with the same name in this JVM runs without MBeans.
+   */
   private void register(NodeStatus node, String type, String more, Object bean) {
     var config = node.elections().config();
     try {
@@ -182,28 +184,30 @@ public final class ManagedBeans implements NodeExtension {
     /** Its name. */
     String getNode();
 
-    /** Its namespace. */
+    /** Returns the node's namespace. */
     String getNamespace();
 
-    /** The name of the store. */
+    /** Returns the name of the store. */
     String getProvider();
 
-    /** The state of its session. */
+    /** Returns the state of the node's session. */
     String getSessionState();
 
-    /** The number of the session. */
+    /** Returns the number of the session. */
     long getIncarnation();
 
-    /** How long the session lasts without another renewal. */
+    /** Returns how long the session lasts without another renewal. */
     long getSessionRemainingMillis();
 
-    /** The renewals since the session was opened. */
+    /** Returns the number of renewals since the session was opened. */
     long getRenewals();
 
-    /** The duration of the last renewal. */
+    /** Returns the duration of the last renewal. */
     long getLastRenewalMillis();
 
-    /** See {@link io.primacy.election.Renewals#leastHeadroom}. */
+    /**
+     * Returns the session's {@linkplain io.primacy.election.Renewals#leastHeadroom least headroom}.
+     */
     long getLeastHeadroomMillis();
   }
 
@@ -213,25 +217,27 @@ public final class ManagedBeans implements NodeExtension {
     /** Its name. */
     String getElection();
 
-    /** The phase of the work. */
+    /**
+     * Returns the lifecycle phase of this node's work, such as {@code STANDBY} or {@code ACTIVE}.
+     */
     String getState();
 
-    /** When the phase began. */
+    /** Returns when the phase began. */
     String getSince();
 
-    /** The reason for the phase. */
+    /** Returns the reason for the phase. */
     String getDetail();
 
-    /** Whether this node leads now. */
+    /** Returns whether this node leads now. */
     boolean isLeading();
 
-    /** Whether this node leads and its components have started. */
+    /** Returns whether this node leads and its components have started. */
     boolean isActive();
 
-    /** The leader in the record; empty if there is none. */
+    /** Returns the leader in the election's record, or an empty string if there is none. */
     String getRecordedLeader();
 
-    /** The highest fencing token in the record; 0 before the first. */
+    /** Returns the highest fencing token in the record, or 0 before the first leadership. */
     long getToken();
   }
 }

@@ -34,7 +34,8 @@ public final class NodeMetrics implements NodeExtension {
   /**
    * Reads all metrics.
    *
-   * @param accept the HTTP header Accept: selects OpenMetrics or the older text format
+   * @param accept the HTTP {@code Accept} header, which selects OpenMetrics or the older text
+   *     format
    */
   public Scrape scrape(String accept) {
     String type = accept.contains(OPEN_METRICS) ? OPEN_METRICS_TYPE : TEXT_TYPE;
