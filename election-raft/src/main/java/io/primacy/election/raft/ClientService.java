@@ -14,7 +14,7 @@ interface ClientService {
 
   /**
    * Reads a record once the {@linkplain #counter highest version} in this voter's replica has
-   * reached {@code floor}.
+   * reached {@code minVersion}.
    */
   CompletableFuture<ReplicatedRecords.Reading> read(String path, long floor);
 
