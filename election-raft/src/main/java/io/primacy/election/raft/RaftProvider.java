@@ -23,7 +23,7 @@ public final class RaftProvider implements ElectionProvider {
     return RaftSettings.ALL;
   }
 
-  /** Without {@link Capability#SURVIVES_OPERATOR_DELETION}: no tool can delete a record. */
+  /** Omits {@link Capability#SURVIVES_OPERATOR_DELETION}, because no tool can delete a record. */
   @Override
   public Set<Capability> capabilities() {
     return EnumSet.of(Capability.SURVIVES_FULL_RESTART, Capability.REMOTE_CLIENTS);

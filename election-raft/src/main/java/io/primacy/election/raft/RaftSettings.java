@@ -17,7 +17,7 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** The settings below {@code election.raft.}. */
+/** The settings of the Raft store, whose keys begin with {@code primacy.election.raft.}. */
 final class RaftSettings {
 
   static final Setting<List<VoterAddress>> MEMBERS =
@@ -88,7 +88,7 @@ final class RaftSettings {
   private RaftSettings() {}
 
   /**
-   * The voter that this process is; empty if it is a client.
+   * Returns this process's entry in the list of members, or empty if the process is a client.
    *
    * @throws BackendException if the settings contradict each other
    */
@@ -102,7 +102,10 @@ final class RaftSettings {
     return self;
   }
 
-  /** Whether the node is a voter. An operator command with its configuration is only a client. */
+  /**
+   * Returns whether the configured node is a voter. This can be true although this process is a
+   * client, because an operator command can run with a voter's configuration.
+   */
   static boolean isNodeVoter(BackendContext context) {
     Settings settings = context.settings();
     String id = settings.find(VoterSettings.ID).orElse(context.node());
@@ -122,8 +125,8 @@ final class RaftSettings {
   }
 
   /**
-   * The addresses of the voters in {@code members}, or those for clients if only {@code connect} is
-   * set.
+   * Returns the addresses of the voters in {@code members}, or their client addresses if only
+   * {@code connect} is set.
    */
   static Set<String> servers(Settings settings) {
     List<VoterAddress> members = settings.find(MEMBERS).orElse(List.of());

@@ -3,7 +3,8 @@ package io.primacy.election.raft;
 import io.primacy.election.spi.DaemonThreads;
 
 /**
- * Creates the threads of this store. JGroups creates its own, which {@link ParallelTcp} observes.
+ * Creates the threads of the Raft store, except those of JGroups, whose thread factory is in {@link
+ * ParallelTcp}.
  */
 final class RaftThreads {
 

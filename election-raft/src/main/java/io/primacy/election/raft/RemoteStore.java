@@ -34,10 +34,11 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The records, as a client sees them through any voter that it can reach.
+ * The {@link RecordStore} of a process that is not a voter. It forwards each call to whichever
+ * voter it is connected to.
  *
- * <p>Each answer and each hint contains the voter's highest version. Later reads are answered only
- * by voters that have reached this version, so that a client never sees older records after
+ * <p>Each response and each hint contains the voter's highest version. Later reads are answered
+ * only by voters that have reached this version, so that a client never sees older records after
  * switching to another voter. A write is sent once, to one voter.
  */
 final class RemoteStore implements RecordStore {
@@ -141,7 +142,8 @@ final class RemoteStore implements RecordStore {
               out.writeUTF(path);
               out.writeLong(expected);
               Frame.writeBytes(out, value);
-              out.writeBoolean(mayBeRenewal); // Last, because older voters do not read it.
+              // This field comes last, because older voters do not read it.
+              out.writeBoolean(mayBeRenewal);
             });
     Write write = new Write(path, frame);
     synchronized (lock) {
@@ -179,8 +181,9 @@ final class RemoteStore implements RecordStore {
   }
 
   /*
-   * Prefers a voter's report, which takes at most half the call timeout. Without a majority, or
-   * with a voter of an earlier release, there is none, and this client asks each voter itself.
+   * Waits 6/10 of the call timeout for a voter's report, which takes at most half of that timeout.
+   * There is no report without a majority, or from a voter of an earlier release. This client then
+   * probes each voter itself, for another 3/10.
    */
   @Override
   public CompletableFuture<List<VoterStatus>> voters() {
@@ -201,6 +204,8 @@ final class RemoteStore implements RecordStore {
 
   private CompletableFuture<VoterStatus> ask(VoterAddress voter) {
     ClientEndpoint at = ClientEndpoint.ofClients(voter);
+    // A client that is configured with other addresses may have no route to this one, so a failed
+    // probe does not show that the voter is down.
     boolean isForThisClient = RaftSettings.endpoints(context.settings()).contains(at);
     return probe
         .ask(voter.id(), at, floor.get(), tenthsOfACall(3))
@@ -233,7 +238,9 @@ final class RemoteStore implements RecordStore {
     loop.close();
   }
 
-  /** Resumes on a new connection to a voter that is serving. */
+  /**
+   * Sends the watches, pending reads and unsent writes over a new connection to a serving voter.
+   */
   void connected(Wire to) {
     synchronized (lock) {
       wire = to;
@@ -321,8 +328,8 @@ final class RemoteStore implements RecordStore {
   }
 
   /*
-   * The highest version at the time of sending is sufficient, because the read began before later
-   * changes.
+   * Sends a read with the highest version seen so far. That is recent enough, because any version
+   * that this client sees later is seen after the read began.
    */
   private void send(Wire to, long call, Read read) {
     to.send(Frame.read(call, read.path, floor.get()));
@@ -378,13 +385,18 @@ final class RemoteStore implements RecordStore {
     private volatile @Nullable Wire wire;
     private volatile long lastMessageAt;
     private volatile long openSince;
-    private volatile String clusterId = ""; // The first one that served this client.
+
+    /** The id of the first cluster that served this client; empty until then. */
+    private volatile String clusterId = "";
+
     private long leaseEnd; // When this node's lease ends at the latest. Confined to the thread.
     private volatile boolean greeted; // The voter refuses a client that sends PING before HELLO.
     private final Map<ClientEndpoint, String> notes =
         Collections.synchronizedMap(new LinkedHashMap<>());
 
     /**
+     * Creates a connector, which does not connect before {@link #start}.
+     *
      * @param interval how often to ask a voter for its state
      * @param lease how long a session can be valid while no voter is serving
      */
@@ -449,7 +461,8 @@ final class RemoteStore implements RecordStore {
           runConnection(endpoint);
         } catch (IOException e) {
           note(endpoint, tls.map(used -> used.whyRefused(e)).orElseGet(() -> RaftTls.reason(e)));
-        } catch (LinkageError e) { // No retry cures it, so it ends the node's elections.
+          // A retry cannot help. Rethrowing the error on the event loop ends the node's elections.
+        } catch (LinkageError e) {
           note(endpoint, e.toString());
           loop.execute(
               () -> {
@@ -540,7 +553,10 @@ final class RemoteStore implements RecordStore {
       }
     }
 
-    /* The versions that this client has seen would match unrelated writes in another cluster. */
+    /*
+     * Remembers the first cluster id, and returns false for any other. The versions that this
+     * client has seen would match unrelated writes in another cluster.
+     */
     private boolean staysInCluster(String offered) {
       if (clusterId.isEmpty()) {
         clusterId = offered;
@@ -548,10 +564,11 @@ final class RemoteStore implements RecordStore {
       return offered.isEmpty() || offered.equals(clusterId);
     }
 
-    /* On the loop. Asks the voter for its state, and closes the connection if it is silent. */
+    /* Pings the voter, or closes the connection if it has been silent. Runs on the event loop. */
     private void tick() {
       if (closed.getCount() > 0) {
-        loop.schedule(interval, this::tick); // First, so that an error below cannot stop the ticks.
+        // The next tick is scheduled first, so that an error below cannot stop the ticks.
+        loop.schedule(interval, this::tick);
       }
       Wire now = wire;
       if (now != null) {

@@ -53,6 +53,8 @@ final class ReplicatedRecords {
   private volatile LogOrigin origin = LogOrigin.EMPTY;
 
   /**
+   * Creates an empty state.
+   *
    * @param newest the newest {@linkplain Formats format} that this voter reads
    */
   ReplicatedRecords(int newest) {
@@ -66,12 +68,14 @@ final class ReplicatedRecords {
    */
   record Reading(Optional<StoredRecord> record, long counter) {}
 
-  /** The last applied entry of the log. */
+  /** Returns the index of the last applied log entry. */
   synchronized long index() {
     return index;
   }
 
-  /** The cluster that the applied entries belong to. Never waits, even during a snapshot. */
+  /**
+   * Returns the cluster that the applied entries belong to. Never waits, even during a snapshot.
+   */
   LogOrigin origin() {
     return origin;
   }
@@ -84,14 +88,14 @@ final class ReplicatedRecords {
             index);
   }
 
-  /** The newest format that this voter reads. */
+  /** Returns the newest format that this voter reads. */
   int newest() {
     return newest;
   }
 
   /**
-   * The newest format of all applied commands, and of the next snapshot: all voters read it, and an
-   * earlier format could lack a part of the state.
+   * Returns the newest format of any applied command. The next snapshot uses it too, because all
+   * voters can read it, and an earlier format could lack a part of the state.
    */
   synchronized int format() {
     return format;
@@ -102,17 +106,20 @@ final class ReplicatedRecords {
     format = Math.max(format, next);
   }
 
-  /** The highest version so far. */
+  /** Returns the highest version so far. */
   synchronized long counter() {
     return counter;
   }
 
-  /** The memory that the records use; the estimate is never too low. */
+  /**
+   * Returns the bytes that the records count against the storage limit, which is never less than
+   * their real size.
+   */
   synchronized long size() {
     return size;
   }
 
-  /** By how much a write would change {@link #size}. */
+  /** Returns by how many bytes a write would change {@link #size}. */
   synchronized long growth(String path, byte[] value) {
     StoredRecord found = records.get(path);
     return size(path, value) - (found == null ? 0 : size(path, found.value()));
@@ -163,7 +170,7 @@ final class ReplicatedRecords {
     index = at;
   }
 
-  /** The result of a write, if it is still stored. */
+  /** Returns the result of a write, if it is still stored. */
   synchronized Optional<WriteResult> answer(RequestId id, String path) {
     OptionalLong version = answers.find(id);
     return version.isEmpty()
@@ -240,6 +247,7 @@ final class ReplicatedRecords {
    */
   private static String readText(DataInput in) throws IOException {
     String text = in.readUTF();
+    // This is the length in modified UTF-8, the encoding of writeUTF.
     int length = text.chars().map(c -> c > 0x7ff ? 3 : c > 0x7f || c == 0 ? 2 : 1).sum();
     if (length > LONGEST_TEXT) {
       throw new IOException("A snapshot has a text of " + length + " bytes");
@@ -281,7 +289,7 @@ final class ReplicatedRecords {
 
   /**
    * The versions of recent writes, so that a repeated command gets the same answer and is not
-   * applied again. Limited, and the same on every voter.
+   * applied again. Bounded, and identical on every voter.
    */
   static final class RecentWrites {
 
@@ -292,7 +300,10 @@ final class ReplicatedRecords {
 
     private final LinkedHashMap<Long, LinkedHashMap<Long, Long>> clients = new LinkedHashMap<>();
 
-    /** The version of a write, 0 if it was refused; empty if it is not stored. */
+    /**
+     * Returns the version that a write produced, 0 if it was refused, or empty if it is not
+     * remembered.
+     */
     OptionalLong find(RequestId id) {
       Map<Long, Long> ofClient = clients.get(id.client());
       Long version = ofClient == null ? null : ofClient.get(id.sequence());
@@ -351,9 +362,9 @@ final class ReplicatedRecords {
 
     private static final int MAX_LINES = 1000;
     private static final int MAX_PER_RECORD = 100;
-    private static final int LONGEST = 4000; // In characters. Lines with operator input have fewer
 
-    // than 2000.
+    /** The longest line that is kept, in characters. Lines with operator input have under 2000. */
+    private static final int LONGEST = 4000;
 
     /** Marks the path of a virtual record, which is read to find out who wrote another record. */
     private static final String PLACE = "/authors.";
@@ -367,7 +378,7 @@ final class ReplicatedRecords {
 
     private record Written(String path, String author, String line) {}
 
-    /** The path of the virtual record that lists a record's authors. */
+    /** Returns the path of the virtual record that lists a record's authors. */
     static String place(String path) {
       return path.replaceFirst("/", PLACE);
     }
@@ -397,7 +408,7 @@ final class ReplicatedRecords {
       Iterator<Written> eldest = lines.iterator();
       if (same > MAX_PER_RECORD) {
         while (!eldest.next().path().equals(written.path())) {
-          // Belongs to another record.
+          // Skips the lines of other records.
         }
         eldest.remove();
       } else if (lines.size() > MAX_LINES) {
@@ -406,7 +417,9 @@ final class ReplicatedRecords {
       }
     }
 
-    /** The authors of a record, as {@link #decode} reads them. */
+    /**
+     * Returns the virtual record with a record's authors, in the form that {@link #decode} reads.
+     */
     Optional<StoredRecord> read(String place, long version) {
       String path = place.replaceFirst(Pattern.quote(PLACE), "/");
       StringBuilder text = new StringBuilder();
@@ -423,6 +436,7 @@ final class ReplicatedRecords {
           : Optional.of(new StoredRecord(version, value));
     }
 
+    /** Parses a virtual record of authors into a map from each line to its authors. */
     static Map<String, Set<String>> decode(Optional<StoredRecord> record) {
       Map<String, Set<String>> authors = new TreeMap<>();
       String[] texts =

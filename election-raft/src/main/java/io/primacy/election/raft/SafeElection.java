@@ -21,20 +21,25 @@ import org.jgroups.util.MessageBatch;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The library's election, with fixes. Sections are those of the paper that {@link SafeRaft} names.
- * A voter casts one vote at a time (§5.2), none while it is accepting entries (§5.4.1), and none
- * while two processes have the same voter id. The election continues until all voters know the
- * result. A voter that sends a message about an earlier term is told the current one (§5.1).
+ * The leader election of JGroups-raft ("the library"), with fixes. Section numbers refer to the
+ * Raft paper that {@link SafeRaft} cites. In the library, the coordinator of the JGroups view
+ * collects the votes in rounds, one per term, and announces the voter with the best log as leader.
  *
- * <p>The paper assumes that no voter loses its term, vote or log (Figure 2). Here, one that is not
- * {@linkplain Admission admitted} marks its votes by a negative term. Such votes count only if a
- * majority of all voters is not admitted, which means that the cluster starts for the first time.
- * It hears no leader until its {@link TermSurvey} is complete.
+ * <p>A voter casts one vote at a time (§5.2), none while it is accepting entries (§5.4.1), and none
+ * while two processes have the same voter id. The election continues until all voters know the
+ * result. A voter that sends a message about an earlier term is told the current term (§5.1).
+ *
+ * <p>The paper assumes that no voter loses its term, vote or log (Figure 2). Here, a voter that is
+ * not {@linkplain Admission admitted} marks its votes with a negative term. Such votes count only
+ * if a majority of all voters is not admitted, as when the cluster starts for the first time. Such
+ * a voter also ignores all leaders until its {@link TermSurvey} is complete.
  */
 final class SafeElection extends ELECTION2 {
 
   private static final Logger LOG = System.getLogger(SafeElection.class.getName());
-  private static final int LONGEST_ROUND = 16; // As a multiple of the first round's timeout.
+
+  /** The longest vote timeout, as a multiple of the first round's timeout. */
+  private static final int LONGEST_ROUND = 16;
 
   /** Bounds how often two rival coordinators can overtake each other without a pause. */
   static final int MAX_ABANDONED_ROUNDS = 10;
@@ -56,6 +61,8 @@ final class SafeElection extends ELECTION2 {
   private volatile long leaderAt = System.nanoTime(); // The last time when the voters had a leader.
 
   /**
+   * Creates the election protocol for one channel.
+   *
    * @param leaderlessTimeout how long the voters may be without a leader before the election is
    *     repeated
    */
@@ -75,10 +82,10 @@ final class SafeElection extends ELECTION2 {
   /**
    * Re-announces the election result, or restarts the election if there has been no leader for too
    * long. Must be called regularly.
-   */
-  /*
-   * The library sends the result once, and a voter with another view at that moment ignores it. If
-   * that is the elected voter itself, there is no leader until the view changes (§5.2).
+   *
+   * <p>The library sends the result only once, and a voter that has another view at that moment
+   * ignores it. If that is the elected voter itself, there would be no leader until the view
+   * changes (§5.2).
    */
   void tick() {
     askForTerms();
@@ -101,8 +108,9 @@ final class SafeElection extends ELECTION2 {
   }
 
   /**
-   * Whether the others may depend on this voter, as their leader or as the coordinator of
-   * elections. A voter that knows no leader may have been elected without hearing of it.
+   * Returns whether the other voters may depend on this voter, as their leader or as the
+   * coordinator of elections. A voter that knows no leader may have been elected without hearing of
+   * it.
    */
   boolean isNeeded() {
     return safe.isLeader() || safe.leader() == null || (view != null && isViewCoordinator());
@@ -121,9 +129,9 @@ final class SafeElection extends ELECTION2 {
   }
 
   /*
-   * The term can also change while a leader builds a message, because the library adds it last. A
-   * follower that accepted such a message would reject the leader that was really elected in that
-   * term (§5.2).
+   * Drops a leader's message unless this voter leads in the message's term. The term can change
+   * while a leader builds a message, and the library adds the term last. A follower that accepted
+   * such a message would reject the leader that was really elected in that term (§5.2).
    */
   @Override
   public @Nullable Object down(Message message) {
@@ -131,7 +139,7 @@ final class SafeElection extends ELECTION2 {
     if (!SafeRaft.isFromLeader(header)) {
       return super.down(message);
     }
-    // Null for a broadcast, which voters without the previous entries reject.
+    // The destination is null for a broadcast, which voters without the previous entries reject.
     Address to = message.getDest();
     boolean mayBeSent = safe.leadsIn(header.currTerm()) && (to == null || safe.maySendTo(to));
     return mayBeSent ? super.down(safe.originAsLeader().addTo(message)) : null;
@@ -152,7 +160,10 @@ final class SafeElection extends ELECTION2 {
     super.up(batch);
   }
 
-  /* Such a message can be dropped, because a leader resends what is not acknowledged. */
+  /*
+   * Returns whether the message is from a leader that this voter may not follow yet. Such a message
+   * can be dropped, because a leader resends what is not acknowledged.
+   */
   private boolean isFromUnconfirmedLeader(Message message) {
     RaftHeader header = message.getHeader(safe.getId());
     if (!SafeRaft.isFromLeader(header) || mayFollow()) {
@@ -162,12 +173,15 @@ final class SafeElection extends ELECTION2 {
     return !mayFollow();
   }
 
-  /** False while this voter cannot tell the current leader from a deposed one. */
+  /** Returns false while this voter cannot tell the current leader from a deposed one. */
   boolean mayFollow() {
     return admission.isAdmitted() || terms.isComplete(safe.members().size());
   }
 
-  /* All releases answer a message about an earlier term with their current term. */
+  /*
+   * Runs the TermSurvey by sending messages with term -1. All releases answer a message about an
+   * earlier term with their current term.
+   */
   private void askForTerms() {
     View now = view;
     if (now == null || mayFollow()) {
@@ -180,7 +194,10 @@ final class SafeElection extends ELECTION2 {
     }
   }
 
-  /* A broadcast does not count, because it may have been sent before this voter lost its log. */
+  /*
+   * Records a response to the TermSurvey. A broadcast does not count, because it may have been sent
+   * before this voter lost its log.
+   */
   private void noteAnswer(Message message, RaftHeader header) {
     if (header instanceof LeaderElected
         && header.currTerm() >= 0
@@ -228,9 +245,9 @@ final class SafeElection extends ELECTION2 {
   }
 
   /*
-   * After stop(), the library continues the election while a majority is present without a leader;
-   * if the channel is closed, it never ends. It also continues on a former coordinator, whose rounds
-   * can overtake those of its successor for ever. An interrupt ends it (§5.2: rival rounds elect nobody).
+   * Ends the voting thread, by interrupting it, in two cases in which the library would continue.
+   * After stop(), it would vote forever on a closed channel. On a former coordinator, its rounds
+   * and those of the new coordinator could overtake each other forever, electing nobody (§5.2).
    */
   @Override
   protected void runVotingProcess() {
@@ -241,8 +258,9 @@ final class SafeElection extends ELECTION2 {
   }
 
   /*
-   * Two processes with the same id would have two votes. The check in NO_DUPES does not run when
-   * views merge (§5.2: one vote for each server).
+   * Suspends elections while the view has two processes with the same id, which would give one
+   * voter two votes. The check in NO_DUPES does not run when views merge (§5.2: one vote for each
+   * server).
    */
   @Override
   protected void handleView(View next) {
@@ -267,7 +285,9 @@ final class SafeElection extends ELECTION2 {
       boolean abandonsRound;
       synchronized (safe.voteLock()) {
         if (safe.hasFailed()) {
-          return; // It has waited for a hung disk, and the log may belong to the next channel.
+          // Raft failed while this thread waited for the lock, for example behind a hung disk. The
+          // next channel may already be using the log.
+          return;
         }
         if (header instanceof VoteResponse vote) {
           count(message.getSrc(), vote);
@@ -283,11 +303,13 @@ final class SafeElection extends ELECTION2 {
         abandonsRound = isRefusalOfRound(message, header) && mayAbandonRound();
         if (abandonsRound) {
           abandonedRounds++;
-          lateTerm = header.currTerm(); // Its remaining votes are no sign of a slow disk.
+          // Late votes of an abandoned round must not lengthen the vote timeout.
+          lateTerm = header.currTerm();
         }
       }
       if (abandonsRound) {
-        synchronized (views) { // Not while determineLeader() compares the logs.
+        // The votes must not be reset while determineLeader() compares the logs.
+        synchronized (views) {
           getVotes().reset();
         }
       }
@@ -304,10 +326,11 @@ final class SafeElection extends ELECTION2 {
   }
 
   /*
-   * After a start, the coordinator may ask for a term that the others have used since it stopped.
-   * The library would wait for their votes until its timeout. An abandoned round elects nobody, and
-   * the next one begins at once. A voter that is not admitted cannot tell a refusal from an answer
-   * to its survey.
+   * Returns whether a refused round may be abandoned, so that the next one begins at once. A
+   * restarted coordinator may request votes for a term that the other voters have already used, and
+   * the library would wait for those votes until its timeout. Abandoning is safe, because the round
+   * elects nobody. It requires admission, because before that a refusal looks like a response to
+   * the TermSurvey.
    */
   private boolean mayAbandonRound() {
     return !hasKnownLeader && admission.isAdmitted() && abandonedRounds < MAX_ABANDONED_ROUNDS;
@@ -360,8 +383,9 @@ final class SafeElection extends ELECTION2 {
   }
 
   /*
-   * The library also counts votes of earlier rounds, but their voters may have voted again since.
-   * A leader needs a majority within one term (§5.2).
+   * Counts a vote only if it is for the current term. The library also counts votes of earlier
+   * rounds, but their voters may have voted again since. A leader needs a majority within one term
+   * (§5.2).
    */
   private void count(Address voter, VoteResponse vote) {
     long term = Math.abs(vote.currTerm());
@@ -383,7 +407,7 @@ final class SafeElection extends ELECTION2 {
     }
   }
 
-  /* Null if nobody is elected; the library then begins another round. */
+  /* Returns null if nobody is elected; the library then begins another round. */
   @Override
   protected @Nullable Address determineLeader() {
     int withoutLog;

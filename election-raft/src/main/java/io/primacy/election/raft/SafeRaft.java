@@ -30,14 +30,14 @@ import org.jgroups.raft.util.CommitTable;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The library's Raft, fixed where it can lose acknowledged writes. Sections and figures are those
- * of Ongaro and Ousterhout, "In Search of an Understandable Consensus Algorithm (Extended
- * Version)".
+ * The Raft protocol of JGroups-raft ("the library"), fixed where it can lose acknowledged writes.
+ * Sections and figures are those of Ongaro and Ousterhout, "In Search of an Understandable
+ * Consensus Algorithm (Extended Version)".
  *
  * <ul>
  *   <li>A leader commits only entries of its own term by counting copies; earlier entries are
  *       committed with them (§5.4.2, Figure 8).
- *   <li>Reads do not bypass the log: those of the library commit entries that no majority has (§8).
+ *   <li>Reads do not bypass the log: the library's reads commit entries that no majority has (§8).
  *   <li>A follower confirms an entry only after it has compared it with the leader's in this term
  *       (§5.3). The library confirms the end of its own log without a comparison, and drops
  *       acknowledged entries when it receives a snapshot (§7).
@@ -49,8 +49,10 @@ import org.jspecify.annotations.Nullable;
  *   <li>A voter whose disk has failed no longer takes part, and neither does one that could not
  *       apply an entry (§2: servers fail by stopping).
  *   <li>Each log gets a {@link ClusterId}, and a voter follows no leader of another cluster. The
- *       paper assumes a single one.
+ *       paper assumes a single cluster.
  * </ul>
+ *
+ * <p>The <em>runner</em> is the library's single thread that processes all messages and commands.
  */
 final class SafeRaft extends RAFT {
 
@@ -96,7 +98,9 @@ final class SafeRaft extends RAFT {
   }
 
   /**
-   * @param log open, and already applied to {@code machine}
+   * Creates the Raft protocol for one channel.
+   *
+   * @param log an open log whose committed entries were already replayed into {@code applier}
    * @param leaderMayHaveChanged called often, on the library's threads
    */
   SafeRaft(LogApplier machine, DurableLog log, Runnable leaderMayHaveChanged) {
@@ -113,7 +117,7 @@ final class SafeRaft extends RAFT {
     maxLogCacheSize(0);
   }
 
-  /** The lock that is held while the voter accepts an entry or votes. */
+  /** Returns the lock that is held while the voter accepts an entry or votes. */
   Object voteLock() {
     return voteLock;
   }
@@ -135,8 +139,8 @@ final class SafeRaft extends RAFT {
   }
 
   /**
-   * The number of the task that the library's runner is executing; 0 if there is none. After {@link
-   * #fail}, it begins no other.
+   * Returns the number of the task that the library's runner is executing; 0 if there is none.
+   * After {@link #fail}, the runner begins no further task.
    */
   long task() {
     return task;
@@ -154,7 +158,7 @@ final class SafeRaft extends RAFT {
     }
   }
 
-  /** The current term and its leader, if known, read atomically. */
+  /** Returns the current term and its leader, if known, read atomically. */
   LeaderElected termAndLeader() {
     synchronized (raft_state) {
       LeaderElected known = new LeaderElected(leader());
@@ -163,18 +167,18 @@ final class SafeRaft extends RAFT {
     }
   }
 
-  /** Whether this voter leads in a term, and that term is the current one. */
+  /** Returns whether this voter leads in a term, and that term is the current one. */
   boolean leadsIn(long term) {
     LeaderElected known = termAndLeader();
     return getAddress().equals(known.leader()) && known.currTerm() == term;
   }
 
-  /** Whether a leader may send entries or a snapshot to a voter. */
+  /** Returns whether a leader may send entries or a snapshot to a voter. */
   boolean maySendTo(Address voter) {
     return Formats.mayReceive(voter, machine.records().format());
   }
 
-  /** The origin of this log for a leader's messages, which includes an uncommitted id. */
+  /** Returns the origin of this log for a leader's messages, which includes an uncommitted id. */
   LogOrigin originAsLeader() {
     LogOrigin applied = machine.records().origin();
     Optional<ClusterId> found = applied.id().or(() -> proposed);
@@ -193,15 +197,15 @@ final class SafeRaft extends RAFT {
   }
 
   /*
-   * Whether a view is stale. Each view is delivered by the thread that received it, so if that
-   * thread is delayed, for example by a connection to a hung peer, its view arrives after the next
-   * one.
+   * Returns whether a view is stale. Each view is delivered by the thread that received it, so if
+   * that thread is delayed, for example by a connection to a hung peer, its view arrives after the
+   * next one.
    */
   static boolean isOld(View next, @Nullable View now) {
     return now != null && next.getViewId().compareToIDs(now.getViewId()) < 0;
   }
 
-  /* A leader sends nothing to voters that are not in its view. */
+  /* Ignores stale views, because a leader sends nothing to voters that are not in its view. */
   @Override
   public void handleView(View next) {
     synchronized (views) {
@@ -259,13 +263,16 @@ final class SafeRaft extends RAFT {
   }
 
   /*
-   * The library ignores errors from the state machine, such as an OutOfMemoryError. This voter's
-   * records would then diverge from the others' permanently (§5.4.3).
+   * Stops this voter if an entry was not applied completely. The library ignores errors from the
+   * state machine, such as an OutOfMemoryError. This voter's records would then diverge from the
+   * others' permanently (§5.4.3).
    */
   @Override
   protected void applyCommit(long index, boolean serializeResponse) throws Exception {
     if (machine.records().origin().id().isEmpty() && clusterIdAt(index).isPresent()) {
-      disk.commitAndSync(index); // A voter that has served a cluster must never forget which.
+      // The commit of the cluster id is synced, so that a voter never forgets which cluster it has
+      // served.
+      disk.commitAndSync(index);
     }
     machine.nextIs(index);
     super.applyCommit(index, serializeResponse);
@@ -276,7 +283,10 @@ final class SafeRaft extends RAFT {
     }
   }
 
-  /* Called while the library's state is locked. */
+  /*
+   * Installs a SafeFollower in place of the library's follower. Called while the library's state is
+   * locked.
+   */
   @Override
   protected RAFT changeRole(Role role) {
     if (role != Role.Follower) {
@@ -327,6 +337,7 @@ final class SafeRaft extends RAFT {
     }
   }
 
+  /** Prepends the write of a new {@link ClusterId} if the log has none yet. */
   private List<Request> withClusterId(List<Request> commands) {
     if (originAsLeader().id().isPresent()) {
       return commands;
@@ -364,7 +375,8 @@ final class SafeRaft extends RAFT {
   }
 
   /*
-   * The library resends entries only after a quiet period, so under load it never would (§5.3).
+   * Resends entries at a fixed interval. The library resends them only after a quiet period, so
+   * under load it never would (§5.3).
    */
   private void resendIfDue() {
     long now = System.nanoTime();
@@ -381,7 +393,7 @@ final class SafeRaft extends RAFT {
    */
   @Override
   protected void sendAppendEntriesMessage(Address follower, CommitTable.Entry state) {
-    if (stallsIn != commit_table) { // A new leadership.
+    if (stallsIn != commit_table) { // A new commit table means that a new leadership has begun.
       stalls.clear();
       transfers.clear();
       stallsIn = commit_table;
@@ -398,7 +410,7 @@ final class SafeRaft extends RAFT {
           isSnapshot ? LONGEST_PAUSE_NANOS : TimeUnit.MILLISECONDS.toNanos(resend_interval);
       stalls.put(follower, new Stall(state, now, pause));
       if (stall != null && !isSnapshot) {
-        return; // It is making progress, and the next entries are in flight.
+        return; // The follower is making progress, and the next entries are in flight.
       }
     } else if (now - stall.since < stall.pause) {
       return;
@@ -420,13 +432,13 @@ final class SafeRaft extends RAFT {
    */
   private boolean needsSnapshot(CommitTable.Entry state) {
     if (state.nextIndex() > last_appended && state.matchIndex() >= last_appended) {
-      return false; // It has all entries.
+      return false; // The follower has all entries.
     }
     LogEntry next = log_impl.get(Math.min(state.nextIndex(), last_appended));
     return next == null || next.length() == 0;
   }
 
-  /* Includes the follower's last committed entry, so that it can compare the two histories. */
+  /* Includes the follower's last committed entry, so that the follower can compare the two logs. */
   @Override
   protected void resend(Address follower, long from, long to) {
     CommitTable table = commit_table;
@@ -462,7 +474,7 @@ final class SafeRaft extends RAFT {
       state.sendSingleMessage(false);
       Stall stall = stalls.get(follower);
       if (stall != null && stall.next != state.nextIndex()) {
-        // It needs different entries from the ones that were sent.
+        // The follower needs different entries from the ones that were sent.
         stalls.remove(follower);
       }
       sendAppendEntriesMessage(follower, state);
@@ -506,12 +518,12 @@ final class SafeRaft extends RAFT {
     down_prot.down(new EmptyMessage(leader).putHeader(id, answer));
   }
 
-  /** The term of the current message. The caller holds the vote lock. */
+  /** Returns the term of the message being handled. The caller holds the vote lock. */
   long requestTerm() {
     return requestTerm;
   }
 
-  /** The term of an entry in the log, or 0 if there is none. */
+  /** Returns the term of an entry in the log, or 0 if there is none. */
   long termAt(long index) {
     LogEntry entry = index == 0 ? null : log_impl.get(index);
     return entry == null ? 0 : entry.term();
@@ -576,7 +588,10 @@ final class SafeRaft extends RAFT {
       }
     }
 
-    /* Committed entries are the same on all voters, so they need no comparison. */
+    /*
+     * In a new term, the comparison restarts at the commit index. Committed entries are the same on
+     * all voters, so they need no comparison.
+     */
     private void follow(Address leader) {
       safe.leader(leader);
       if (comparedInTerm != safe.requestTerm()) {

@@ -17,7 +17,7 @@ final class SnapshotFile {
 
   private SnapshotFile() {}
 
-  /** The content of the file for a snapshot. */
+  /** Returns the file content for a snapshot. */
   static byte[] encode(ByteBuffer content) {
     byte[] bytes = new byte[Integer.BYTES + content.remaining()];
     ByteBuffer out = ByteBuffer.wrap(bytes);
@@ -26,7 +26,7 @@ final class SnapshotFile {
     return bytes;
   }
 
-  /** The snapshot without its checksum, or null if there is none. */
+  /** Returns the snapshot without its checksum, or null if there is none. */
   static byte @Nullable [] read(Path directory) throws IOException {
     Path file = directory.resolve(NAME);
     if (!Files.exists(file)) {
@@ -39,7 +39,10 @@ final class SnapshotFile {
     return Arrays.copyOfRange(bytes, Integer.BYTES, bytes.length);
   }
 
-  /** The format of a snapshot. It follows the library's own part. */
+  /**
+   * Returns a snapshot's {@linkplain Formats format}, which is stored after the member list that
+   * JGroups-raft writes.
+   */
   static int format(ByteBuffer snapshot) throws IOException {
     ByteArrayDataInputStream in = new ByteArrayDataInputStream(snapshot.duplicate());
     new PersistentState().readFrom(in);

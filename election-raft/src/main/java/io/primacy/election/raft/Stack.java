@@ -42,7 +42,8 @@ import org.jgroups.stack.ProtocolStack;
 import org.jgroups.util.Responses;
 
 /**
- * The JGroups protocols between the voters. All timeouts are proportional to the failure timeout.
+ * Builds the JGroups protocol stack through which the voters communicate. All timeouts are
+ * proportional to the failure timeout.
  *
  * @param self this voter
  * @param failureTimeout how long a voter can be silent before the others exclude it
@@ -52,7 +53,10 @@ record Stack(
 
   private static final int RESEND_MILLIS = 100;
 
-  /** From the bottom to the top. */
+  /**
+   * Returns the protocols from bottom to top, as the operator's file or the default stack defines
+   * them.
+   */
   List<Protocol> protocols(RAFT raft, BaseElection election, OwnAddress address) {
     raft.raftId(self.id()).members(names());
     raft.resendInterval(RESEND_MILLIS).maxLogSize(settings.get(RaftSettings.SNAPSHOT_AFTER));
@@ -64,12 +68,12 @@ record Stack(
             : typed(raft, election, address));
   }
 
-  /** The names of all voters. */
+  /** Returns the names of all voters. */
   List<String> names() {
     return members.stream().map(VoterAddress::id).toList();
   }
 
-  /** See {@link OwnAddress#find}. */
+  /** Resolves this voter's address; see {@link OwnAddress#find}. */
   OwnAddress ownAddress(Optional<OwnAddress> previous) throws UnknownHostException {
     return OwnAddress.find(
         self, members, settings.find(VoterSettings.BIND), previous, OwnAddress.Network.SYSTEM);
@@ -118,13 +122,15 @@ record Stack(
     return tcp;
   }
 
+  /** Returns a fraction of the failure timeout, in milliseconds. */
   private long millis(double share) {
     return Math.max(1, Math.round(failureTimeout.toMillis() * share));
   }
 
   /**
    * A protocol stack from an operator's XML file. Its TCP, FRAG2, NO_DUPES, ELECTION2 and RAFT are
-   * replaced by ours. The file is rejected if it lacks a protocol that safety depends on.
+   * replaced by this package's subclasses. The file is rejected if it lacks a protocol that safety
+   * depends on.
    */
   static final class StackFile {
 
@@ -168,7 +174,7 @@ record Stack(
       return read;
     }
 
-    /** The protocols, from the bottom to the top. */
+    /** Creates the protocols, from the bottom to the top. */
     List<Protocol> protocols(RAFT raft, BaseElection election) {
       List<ProtocolConfiguration> others = new ArrayList<>(parts);
       others.removeIf(part -> is(part, NO_DUPES) || is(part, ELECTION) || is(part, RAFT_NAME));
@@ -240,7 +246,7 @@ record Stack(
       return problems;
     }
 
-    /* We set its attributes, so the file must not contain any. */
+    /* Primacy configures RAFT itself, so the file must not set any of its attributes. */
     private static void requireOurs(List<String> problems, Map<String, String> attributes) {
       attributes
           .keySet()
@@ -277,7 +283,7 @@ record Stack(
   }
 
   /**
-   * Discovers the other voters. The library resolves their host names only once, at startup, so it
+   * Discovers the other voters. JGroups resolves their host names only once, at startup, so it
    * would never find a voter whose name did not resolve then, for example because DNS or that
    * machine started later.
    */
@@ -294,14 +300,15 @@ record Stack(
       setId(ClassConfigurator.getProtocolId(TCPPING.class));
       this.others = others;
       max_dynamic_hosts = ADDRESSES_PER_VOTER * (others.size() + 1);
-      initial_hosts_set_programmatically = true; // Even if no name resolves yet.
+      // Marks the initial hosts as set even if no name resolves yet.
+      initial_hosts_set_programmatically = true;
       setInitialHosts2(resolve());
       setPortRange(0);
     }
 
     /*
-     * Called regularly. It may block on DNS, because the library calls it on a separate thread.
-     * The next call uses the addresses that were found.
+     * Resolves the host names again while a voter is missing, for use in the next call. JGroups
+     * calls this regularly on a separate thread, so it may block on DNS.
      */
     @Override
     public void findMembers(List<Address> wanted, boolean initial, Responses responses) {

@@ -6,8 +6,9 @@ import io.primacy.election.spi.ElectionBackend.StoredRecord;
 import java.util.Optional;
 
 /**
- * Lets a command find out how full the store is, by reading a virtual record that the voter
- * generates. A voter of an earlier release answers that there is no such record.
+ * Lets an operator command find out how full the store is, by reading a virtual record that the
+ * voter generates on request instead of storing it. A voter of an earlier release answers that
+ * there is no such record.
  */
 final class StorageUsage {
 
@@ -25,7 +26,9 @@ final class StorageUsage {
   }
 
   /**
-   * @param used the part of the storage limit that the records use
+   * Returns the virtual record, which holds a whole percentage as text.
+   *
+   * @param used the fraction of the storage limit that the records use
    */
   static StoredRecord record(double used) {
     return new StoredRecord(1, Integer.toString((int) (used * 100)).getBytes(US_ASCII));

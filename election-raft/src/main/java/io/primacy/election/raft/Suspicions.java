@@ -16,9 +16,11 @@ import org.jgroups.util.MessageBatch;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Withdraws a suspicion at the suspect's next message. The library does so only if missing
- * heartbeats have caused it, and not after a connection was reset. A voter would remember such a
- * suspicion until the view changes, and exclude a healthy voter when it becomes the coordinator.
+ * Stops suspecting a voter of having failed as soon as a message from it arrives.
+ *
+ * <p>JGroups withdraws a suspicion only if missing heartbeats caused it, not if a connection was
+ * reset. A voter would keep such a suspicion until the view changes, and would exclude the healthy
+ * suspect on becoming the coordinator.
  */
 final class Suspicions extends Protocol {
 
@@ -26,7 +28,7 @@ final class Suspicions extends Protocol {
 
   private Suspicions() {}
 
-  /** Returns a stack with this correction. Both are ordered from the bottom to the top. */
+  /** Returns a copy of the stack with this protocol added. Both lists run from bottom to top. */
   static List<Protocol> addTo(List<Protocol> stack) {
     Suspicions suspicions = new Suspicions();
     List<Protocol> corrected = new ArrayList<>();
@@ -43,7 +45,8 @@ final class Suspicions extends Protocol {
 
   @Override
   public @Nullable Object up(Event event) {
-    Object result = up_prot.up(event); // This comes first, so that no withdrawal overtakes it.
+    // The event is passed up first, so that an UNSUSPECT cannot overtake its SUSPECT.
+    Object result = up_prot.up(event);
     if (event.getType() == Event.SUSPECT) {
       suspects.addAll(
           event.getArg() instanceof Address one
@@ -67,7 +70,10 @@ final class Suspicions extends Protocol {
     }
   }
 
-  /** Two followers exchange only heartbeats, which are visible only below the failure detector. */
+  /**
+   * Reports the sender of each message. It sits below the failure detector, which consumes
+   * heartbeats, because two followers exchange nothing else.
+   */
   private final class SignsOfLife extends Protocol {
 
     @Override

@@ -4,13 +4,16 @@ import java.util.HashSet;
 import java.util.Set;
 
 /**
- * Decides when a voter that is not {@linkplain Admission admitted} may follow a leader. It has
- * forgotten the terms in which it took part, so it could give a deposed leader a majority again.
- * Therefore it first adopts the terms of so many others that each earlier majority includes one of
- * them. Thread-safe.
+ * Decides when a voter that is not {@linkplain Admission admitted} may follow a Raft leader.
+ * Thread-safe.
  *
- * <p>A bare majority that founds a cluster has too few voters for that. A founder knows its leader
- * by having voted in that leader's term, before anything was committed.
+ * <p>Such a voter may have lost its log, and with it the terms in which it took part, so it could
+ * give a deposed leader a majority again. It therefore first asks the other voters for their terms,
+ * until so many have responded that every earlier majority includes one of them.
+ *
+ * <p>If a bare majority starts a new cluster, there are too few voters to ask. So a
+ * <em>founder</em>, which has voted in the term of a leader that has not committed anything yet,
+ * may follow at once.
  */
 final class TermSurvey {
 
@@ -18,7 +21,10 @@ final class TermSurvey {
   private long votedIn; // Guarded by this.
   private boolean isFounder; // Guarded by this.
 
-  /** Notes that this voter's term is now at least that of another one. */
+  /**
+   * Records that another voter has reported its term, and that this voter's term is at least as
+   * high.
+   */
   synchronized void answeredBy(String voter) {
     answered.add(voter);
   }
@@ -36,7 +42,7 @@ final class TermSurvey {
     isFounder |= term == votedIn && committed == 0;
   }
 
-  /** Whether this voter may follow a leader, in a cluster of this size. */
+  /** Returns whether this voter may follow a leader, in a cluster of this size. */
   synchronized boolean isComplete(int voters) {
     int outsideMajority = (voters - 1) / 2;
     return isFounder || answered.size() > outsideMajority;

@@ -18,21 +18,22 @@ import org.jgroups.stack.IpAddress;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Speeds up failure detection by also probing a suspected voter's ports. The library asks the voter
+ * Speeds up failure detection by also probing a suspected voter's ports. JGroups asks the voter
  * whether it is alive and waits for the answer, even if the connection has just ended. When a
  * process dies, the kernel closes its ports and refuses connections to them; in that case there is
- * no need to wait. Any other result proves nothing, and the library continues to wait.
+ * no need to wait. Any other result proves nothing, so the wait continues.
  *
- * <p>Both ports must refuse the connection, so that a firewall that closes one of them does not
- * exclude a working voter. The exclusion of a working voter only costs an election and a merge: the
- * view decides which voter can lead next, not which entries are committed.
+ * <p>Both the voter port and the client port must refuse the connection, so that a firewall that
+ * closes one of them does not exclude a working voter. The exclusion of a working voter only costs
+ * an election and a merge: the view decides which voter can lead next, not which entries are
+ * committed.
  *
- * <p>Each suspected voter gets the whole timeout, by the monotonic clock. The library waits for all
- * of them together, and by the wall clock, so it would wait longer if the clock were set back.
+ * <p>Each suspected voter gets the whole timeout, by the monotonic clock. JGroups waits for all of
+ * them together, and by the wall clock, so it would wait longer if the clock were set back.
  */
 final class VerifyByPort extends VERIFY_SUSPECT2 {
 
-  private final Set<Address> dialled = ConcurrentHashMap.newKeySet(); // Being checked now.
+  private final Set<Address> dialled = ConcurrentHashMap.newKeySet();
   private final CountDownLatch stopped = new CountDownLatch(1);
 
   VerifyByPort() {
@@ -50,7 +51,7 @@ final class VerifyByPort extends VERIFY_SUSPECT2 {
     return result;
   }
 
-  /** Does nothing, because {@link #dial} waits for each voter. */
+  /** Does nothing, because {@link #dial} starts a separate thread for each suspect. */
   @Override
   protected void startTask() {}
 
@@ -89,7 +90,7 @@ final class VerifyByPort extends VERIFY_SUSPECT2 {
     } finally {
       dialled.remove(suspect);
     }
-    if (removeSuspect(suspect)) { // It has not answered.
+    if (removeSuspect(suspect)) { // The suspect has not responded in the meantime.
       up_prot.up(new Event(Event.SUSPECT, List.of(suspect)));
     }
   }

@@ -13,15 +13,19 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The states of all voters as a virtual record, so that a client needs to reach only one of them. A
- * voter of an earlier release answers that there is no such record.
+ * Encodes the states of all voters as a virtual record, which a voter generates on request instead
+ * of storing it. A client then needs to reach only one voter. A voter of an earlier release answers
+ * that there is no such record.
  */
 final class VoterReport {
 
-  /** For commands, which act on the answer. */
+  /** The path of an uncached report, for operator commands, which act on the result. */
   static final String FRESH = "primacy/voters.report/fresh";
 
-  /** For nodes, hundreds of which may ask regularly. At most a failure timeout old. */
+  /**
+   * The path of a report that is cached for up to one failure timeout. Nodes read it, because
+   * hundreds of them may poll regularly.
+   */
   static final String RECENT = "primacy/voters.report/recent";
 
   private VoterReport() {}
@@ -42,7 +46,7 @@ final class VoterReport {
     return new StoredRecord(1, bytes.toByteArray());
   }
 
-  /** Empty if this release cannot read it. */
+  /** Decodes a report, or returns empty if this release cannot read it. */
   static Optional<List<VoterStatus>> decode(StoredRecord record) {
     DataInputStream in = new DataInputStream(new ByteArrayInputStream(record.value()));
     List<VoterStatus> voters = new ArrayList<>();

@@ -8,14 +8,14 @@ import java.io.IOException;
  * What a voter tells its clients about itself. Earlier releases send and read only the first
  * fields.
  *
- * @param open whether it answers reads
- * @param detail why it does not
- * @param clusterId empty if it is not known
+ * @param open whether the voter serves reads
+ * @param detail why the voter does not serve reads; empty if it does
+ * @param clusterId the {@link ClusterId} of its log; empty if it is not known
  * @param node the name of the node that it runs in; empty if it is not known
  * @param voter its name in {@code members}; empty if it is not known
  * @param process a random id that tells two processes of one voter apart; empty if it is not known
  * @param awaitsAdmission whether it has yet to catch up for its {@link Admission}. An earlier
- *     release does not tell, so this is assumed until it is open
+ *     release does not send this field, so it is taken to be true until the voter is open
  */
 record VoterState(
     boolean open,

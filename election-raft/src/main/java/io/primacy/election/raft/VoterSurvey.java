@@ -19,7 +19,9 @@ final class VoterSurvey {
   private long lastBegan; // Guarded by this.
 
   /**
-   * @param ask must not block, and must complete within a time limit
+   * Creates a survey of the given voters.
+   *
+   * @param probe finds out one voter's state; must not block, and must complete within a timeout
    */
   VoterSurvey(
       List<VoterAddress> members, Function<VoterAddress, CompletableFuture<VoterStatus>> ask) {
@@ -28,7 +30,10 @@ final class VoterSurvey {
   }
 
   /**
-   * @param maxAge how long ago a finished survey may have begun
+   * Returns the states of all voters. Starts a new survey unless the last one is still running or
+   * is recent enough.
+   *
+   * @param maxAge how long ago a finished survey may have begun for its result to be reused
    */
   synchronized CompletableFuture<List<VoterStatus>> result(Duration maxAge) {
     long now = System.nanoTime();
@@ -43,8 +48,9 @@ final class VoterSurvey {
   }
 
   /**
-   * Corrects a voter's answer by the view of one that serves. An isolated voter answers reads for a
-   * moment, and a firewall may close only the port for clients.
+   * Corrects a probed status with the JGroups view of a serving voter. A probe alone can mislead:
+   * an isolated voter still serves reads for a moment, and a firewall may block only the client
+   * port of a healthy voter.
    */
   static VoterStatus withView(VoterStatus answer, boolean isInView) {
     if (answer.state() == State.UP_TO_DATE && !isInView) {
@@ -54,7 +60,10 @@ final class VoterSurvey {
     return isInView ? withDoubt(answer) : answer;
   }
 
-  /** For a voter that may be working although its port for clients cannot be reached from here. */
+  /**
+   * Turns {@code UNREACHABLE} into {@code UNKNOWN}, for a voter that may be working although this
+   * process cannot reach its client port.
+   */
   static VoterStatus withDoubt(VoterStatus answer) {
     return answer.state() == State.UNREACHABLE
         ? new VoterStatus(

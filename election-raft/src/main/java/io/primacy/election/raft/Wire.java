@@ -35,7 +35,7 @@ final class Wire {
   /** A connection's memory budget. */
   interface Memory {
 
-    /** Without a limit, for clients. */
+    /** A budget without a limit, for the client's side of a connection. */
     Memory UNLIMITED =
         new Memory() {
           @Override
@@ -50,7 +50,7 @@ final class Wire {
           public void end() {}
         };
 
-    /** The error for a connection that has exhausted its memory budget. */
+    /** Returns the error for a connection that has exhausted its memory budget. */
     static ProtocolException exhausted() {
       return new ProtocolException("clients at this address, or all together, use too much memory");
     }
@@ -66,10 +66,12 @@ final class Wire {
   }
 
   /**
-   * @param socket the connection
+   * Wraps a connected socket. Nothing is sent before {@link #start}.
+   *
+   * @param socket the socket to read and write, with TLS if that is configured
    * @param connection the underlying plain socket, or the same as {@code socket} without TLS.
    *     Closing a TLS socket waits until the other side has read all data, without a limit; closing
-   *     this one does not wait.
+   *     the plain socket does not wait.
    */
   Wire(Socket socket, Socket connection, String name, Memory memory) throws IOException {
     this.connection = connection;
@@ -113,7 +115,7 @@ final class Wire {
     try {
       connection.close();
     } catch (IOException e) {
-      // It is closed in any case.
+      // The socket is unusable either way.
     }
   }
 
@@ -144,14 +146,17 @@ final class Wire {
     private static final int TLS_ALERT = 0x15;
     private static final int TLS_HANDSHAKE = 0x16;
     private static final int TLS_VERSION = 3; // The major version, the same in all versions.
-    private static final int JGROUPS = 0x62656c61; // "bela", the first bytes of a JGroups
 
-    // connection.
+    /** The first bytes of a JGroups connection: "bela" in ASCII. */
+    private static final int JGROUPS = 0x62656c61;
 
     /** Enough for the largest value with its path and the other fields. */
     private static final int LONGEST = 128 * 1024;
 
-    /** Encoded as a letter. */
+    /**
+     * The kind of a frame, encoded as a letter. Each constant names its sender, and then its fields
+     * in order. The "counter" is the highest version in the voter's replica.
+     */
     enum Kind {
       /** Client: magic, cluster. */
       HELLO('h'),
@@ -161,26 +166,26 @@ final class Wire {
        * Voter: its {@link VoterState}. Answers HELLO and PING, and is also sent after each change.
        */
       STATE('s'),
-      /** Client. */
+      /** Client: no fields. */
       PING('p'),
-      /** Client: call, path, floor. */
+      /** Client: call id, path, the version that the voter must have reached. */
       READ('r'),
-      /** Client: run, sequence, path, expected version, value. */
+      /** Client: request id, path, expected version, value, whether it may be a renewal. */
       WRITE('w'),
       /** Client: path. Answered by a hint. */
       WATCH('f'),
       /** Client: path. */
       UNWATCH('u'),
-      /** Voter: call, counter, record. */
+      /** Voter: call id, counter, record. */
       READING('R'),
-      /** Voter: run, sequence, version, counter, existing record if the write was refused. */
+      /** Voter: request id, version, counter, existing record if the write was refused. */
       APPLIED('W'),
       /**
-       * Voter: run, sequence, why the write failed, and whether the voter refused it, so that it
-       * has no effect. Without the last field, the outcome is not known.
+       * Voter: request id, why the write failed, and whether the voter refused it, so that it has
+       * no effect. Without the last field, the outcome is not known.
        */
       FAILED('F'),
-      /** Voter: path, counter. */
+      /** Voter: path, counter, the record's version. */
       HINT('H');
 
       private final char letter;

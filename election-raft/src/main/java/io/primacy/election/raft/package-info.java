@@ -2,7 +2,7 @@
  * Election records kept by the nodes themselves: a replicated state machine on JGroups-raft. Begin
  * with {@code Voter}; docs/internals/stores.md lists the corrected rules and their tests.
  *
- * <h2>Corrections to the library</h2>
+ * <h2>Corrections to JGroups and JGroups-raft</h2>
  *
  * <ul>
  *   <li>Raft's rules: {@code SafeRaft}, {@code SafeElection}, {@code Transfer}, {@code
@@ -12,7 +12,7 @@
  *       {@code ForeignVoters}
  *   <li>Connections between voters: {@code Stack}, {@code ParallelTcp}, {@code PlainMessages},
  *       {@code VerifyByPort}, {@code Suspicions}, {@code MergeOrder}
- *   <li>Its log messages: {@code LibraryLog}
+ *   <li>Logging: {@code LibraryLog}
  * </ul>
  *
  * <h2>The log</h2>
@@ -30,7 +30,8 @@
  *   <li>The client's side: {@code RemoteStore}, {@code ClientEndpoint}
  *   <li>The voter's side: {@code ClientListener}, {@code ClientService}
  *   <li>Messages: {@code Wire}, {@code VoterState}
- *   <li>Virtual records: {@code Listing}, {@code StorageUsage}, {@code VoterReport}
+ *   <li>Virtual records, which a voter generates on request: {@code Listing}, {@code StorageUsage},
+ *       {@code VoterReport}
  *   <li>Access to both ports: {@code ConnectionGuard}, {@code RaftTls}
  * </ul>
  *
@@ -41,7 +42,7 @@
  *       {@code RecordStore}, {@code RaftThreads}, {@code JgroupsVersion}
  *   <li>A running voter: {@code Voter}, {@code RaftGroup}, {@code PendingWrites}, {@code
  *       AddressTracker}, {@code AddressClaim}
- *   <li>The state of the others: {@code VoterSurvey}, {@code VoterProbe}
+ *   <li>The state of the other voters: {@code VoterSurvey}, {@code VoterProbe}
  * </ul>
  */
 @NullMarked
