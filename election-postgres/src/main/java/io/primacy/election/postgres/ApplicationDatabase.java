@@ -14,9 +14,10 @@ import javax.sql.DataSource;
 import org.postgresql.PGProperty;
 import org.postgresql.ds.PGSimpleDataSource;
 
-/** How the application logs in to its database, and which schema it uses there. */
+/** Extracts the login and the schema from the application's own {@link DataSource}. */
 final class ApplicationDatabase {
 
+  // The names under which connection pools expose these settings. They are called by reflection.
   private static final String[] SCHEMA = {"getSchema", "getDefaultSchema"};
   private static final String[] FIRST_STATEMENT = {"getConnectionInitSql", "getInitSQL"};
 
@@ -34,6 +35,8 @@ final class ApplicationDatabase {
   private final ApplicationDataSource source;
 
   /**
+   * Wraps the application's data source.
+   *
    * @throws IllegalArgumentException if the data source does not contain the URL of a PostgreSQL
    *     database
    */
@@ -41,12 +44,15 @@ final class ApplicationDatabase {
     this.source = new ApplicationDataSource(source, POSTGRES);
   }
 
-  /** Rereads the data source each time, because the application may change its password. */
+  /**
+   * Returns the application's login. Rereads the data source each time, because the application may
+   * change its password.
+   */
   JdbcLogin login() {
     return source.login();
   }
 
-  /** The schema that a pool sets on each connection, if the pool exposes it. */
+  /** Returns the schema that a pool sets on each connection, if the pool exposes it. */
   Optional<String> schema() {
     for (DataSource level : source.levels()) {
       Optional<String> name = ApplicationDataSource.find(String.class, level, SCHEMA);
@@ -59,7 +65,8 @@ final class ApplicationDatabase {
   }
 
   /**
-   * Queries the application's database, using the application's login.
+   * Returns the schemas that the application may use. Unless the pool sets a schema, this queries
+   * the application's database with the application's login.
    *
    * @param limit the timeout for each wait for the server; rounded up to at least one second
    */

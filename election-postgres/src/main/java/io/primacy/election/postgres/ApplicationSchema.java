@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class ApplicationSchema {
 
-  /** The columns for {@link #possible}. */
+  /** The select list that yields the three arguments of {@link #possible}. */
   static final String COLUMNS = "current_setting('search_path'), current_user, current_schema()";
 
   /*
@@ -31,12 +31,13 @@ final class ApplicationSchema {
 
   private ApplicationSchema() {}
 
-  /** The schema that a statement sets, for example {@code SET search_path TO north}. */
+  /** Returns the schema that a statement sets, for example {@code SET search_path TO north}. */
   static Optional<String> setBy(String sql) {
     Matcher set = SET_PATH.matcher(sql);
     if (!set.find()) {
       return Optional.empty();
     }
+    // Groups 1, 2 and 4 match quoted names, which keep their case. Group 3 is an unquoted name.
     for (int quoted : new int[] {1, 2, 4}) {
       if (set.group(quoted) != null) {
         return Optional.of(set.group(quoted)).filter(name -> !name.equals(USER));
@@ -46,10 +47,10 @@ final class ApplicationSchema {
   }
 
   /**
-   * The schemas in which an application with this search path may create its tables. Normally that
-   * is the first one, even if it does not exist yet. The default path, however, starts with a
-   * schema named after the role, which rarely exists but can be created at any time; in that case,
-   * the next schema is possible too.
+   * Returns the schemas in which an application with this search path may create its tables.
+   * Normally that is the first one, even if it does not exist yet. The default path, however,
+   * starts with a schema named after the role, which rarely exists but can be created at any time;
+   * in that case, the next schema is possible too.
    *
    * @param current the first schema that exists
    */
@@ -68,7 +69,7 @@ final class ApplicationSchema {
     return Set.of(); // There is no schema yet.
   }
 
-  /** The names in a search path, without their quotes. */
+  /** Returns the names in a search path, without their quotes. */
   static List<String> elements(String searchPath) {
     return ELEMENT
         .matcher(searchPath)

@@ -54,7 +54,10 @@ final class ChangeFeed {
   private final boolean isClientOnly;
   private final Thread thread;
   private final Backoff pause = new Backoff(PostgresProblems::isWrongLogin);
-  private final Map<String, Long> known = new HashMap<>(); // Confined to the thread.
+
+  /** The last version seen of each watched record, by path. Confined to the feed's thread. */
+  private final Map<String, Long> known = new HashMap<>();
+
   private final Queue<CompletableFuture<List<String>>> durabilityChecks =
       new ArrayBlockingQueue<>(10);
 
@@ -83,17 +86,20 @@ final class ChangeFeed {
     thread.start();
   }
 
-  /** A node that has just written may hold a lease, so it must reconnect without long pauses. */
+  /**
+   * Records a committed write. The node may hold a lease from now on, so the feed must reconnect
+   * without long delays.
+   */
   void writeCommitted() {
     leaseEnd = System.nanoTime() + lease.toNanos();
   }
 
-  /** Connects at once if there is something to watch now. */
+  /** Wakes the thread, so that it connects at once if there is new work. */
   void wake() {
     LockSupport.unpark(thread);
   }
 
-  /** Asks for {@link PostgresProblems#durability}. */
+  /** Queues a run of {@link PostgresProblems#durability} on this feed's connection. */
   CompletableFuture<List<String>> durability() {
     CompletableFuture<List<String>> check = new CompletableFuture<>();
     if (!durabilityChecks.offer(check)) {
@@ -151,6 +157,7 @@ final class ChangeFeed {
         || requests.isStuck();
   }
 
+  /** Waits for notifications and polls, until the connection is unneeded or must be replaced. */
   private void follow(PostgresConnection fresh) throws SQLException {
     long start = System.nanoTime();
     long nextComparison = start;
@@ -181,7 +188,7 @@ final class ChangeFeed {
 
   private void compareVersions(PostgresConnection fresh, boolean all) throws SQLException {
     if (all || !fresh.isListening()) {
-      fresh.listen(); // Before the comparison, so that no change is missed in between.
+      fresh.listen(); // Listening starts before the poll, so that no change is missed in between.
     }
     List<String> watched = watchers.paths();
     if (all) {
@@ -196,6 +203,7 @@ final class ChangeFeed {
     for (String path : watched) {
       long version = versions.getOrDefault(path, 0L);
       Long last = known.put(path, version);
+      // Versions only rise on one server, so a lower version reveals a different server.
       if (last != null && version != 0 && version < last) {
         known.clear();
         throw new SQLException("The server is not the primary that Primacy used before");

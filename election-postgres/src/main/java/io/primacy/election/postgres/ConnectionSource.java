@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.Supplier;
 
-/** Opens the connections of one backend. */
+/** Opens the connections of one {@link PostgresBackend} to the primary server. */
 final class ConnectionSource {
 
   private final BackendContext context;
@@ -23,6 +23,8 @@ final class ConnectionSource {
   private volatile Set<String> schemasAtLogin = Set.of();
 
   /**
+   * Creates a source, without connecting.
+   *
    * @param login returns a new object with the URL, the credentials and the TLS options
    * @param schema the schema that contains Primacy's tables
    */
@@ -35,13 +37,16 @@ final class ConnectionSource {
     this.name = ConnectionName.of(context);
   }
 
-  /** Whether the underlying storage keeps every commit, so that a failover loses none. */
+  /** Returns whether the underlying storage keeps every commit, so that a failover loses none. */
   boolean isManaged() {
     return isManaged;
   }
 
   /**
-   * @param purpose distinguishes the connections of one backend for administrators
+   * Returns a helper that finds the primary among the servers in the URL and connects to it.
+   *
+   * @param purpose becomes part of the connection's {@code application_name}, so that
+   *     administrators can tell the connections apart
    */
   Primary<PostgresConnection> primary(String purpose) {
     Duration limit = context.callTimeout();
@@ -57,9 +62,10 @@ final class ConnectionSource {
     return FailoverAdvice.of("postgres", context, primary("requests"));
   }
 
-  /** The other servers in the URL that accept writes. */
+  /** Returns the other servers in the URL that accept writes. */
   List<String> writableBeside(PostgresConnection database) throws SQLException {
-    // A silent host may have delayed the connection as long, and the call must not time out.
+    // The check gets only a quarter of the call timeout, because an unresponsive host may already
+    // have delayed the connection, and the whole call must not time out.
     return primary("survey").writableBeside(database, context.callTimeout().dividedBy(4));
   }
 
@@ -73,7 +79,10 @@ final class ConnectionSource {
     schemasAtLogin = database.schemasAtLogin();
   }
 
-  /** The schemas that the last connection had at login; see {@link ApplicationSchema#possible}. */
+  /**
+   * Returns the schemas that the last connection had at login; see {@link
+   * ApplicationSchema#possible}.
+   */
   Set<String> schemasAtLogin() {
     return schemasAtLogin;
   }

@@ -7,17 +7,17 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 
 /**
- * Clients that stream PostgreSQL's WAL but are not standbys: subscribers, change data capture,
- * archives and backups. PostgreSQL counts them as synchronous standbys if {@code
+ * Detects clients that stream PostgreSQL's WAL but are not standbys: subscribers, change data
+ * capture, archives and backups. PostgreSQL counts them as synchronous standbys if {@code
  * synchronous_standby_names} matches their name. It then confirms commits that no standby has, and
  * after a failover, a token can be granted twice.
  */
 final class FalseStandbys {
 
   /**
-   * Whether a row of pg_stat_replication AS r is such a client. A role without pg_monitor
-   * privileges sees only the name and the slot. The two names are those that pg_receivewal uses by
-   * default and when Barman starts it.
+   * An SQL condition that is true if a row of {@code pg_stat_replication AS r} is such a client. A
+   * role without pg_monitor privileges sees only the name and the slot. The two names are those
+   * that pg_receivewal uses by default and when Barman starts it.
    */
   static final String IS_CONNECTED =
       "(r.application_name IN ('pg_receivewal', 'barman_receive_wal') OR EXISTS ("
@@ -36,7 +36,7 @@ final class FalseStandbys {
 
   private FalseStandbys() {}
 
-  /** The names of the clients that are connected, and of those that can connect. */
+  /** Returns the names of the clients that are connected, and of those that can connect. */
   static List<String> names(PostgresConnection database) throws SQLException {
     List<String> names = new ArrayList<>();
     database.query(NAMES, row -> names.add(row.getString(1)));
@@ -44,9 +44,10 @@ final class FalseStandbys {
   }
 
   /**
-   * What an administrator must change if commits can wait for such a client instead of a standby.
+   * Returns a warning for the administrator if commits can wait for such a client instead of a
+   * standby.
    *
-   * @param setting synchronous_standby_names
+   * @param setting the value of {@code synchronous_standby_names}
    * @param names the clients' names
    */
   static Optional<String> problem(String setting, List<String> names) {

@@ -38,7 +38,7 @@ final class Login {
 
   private Login() {}
 
-  /** Whether a driver can open a PostgreSQL database with this URL. */
+  /** Returns whether a driver can open a PostgreSQL database with this URL. */
   static boolean isPossible(String url) {
     if (url.startsWith("jdbc:postgresql:")) {
       return Driver.parseURL(url, new Properties()) != null;
@@ -50,7 +50,9 @@ final class Login {
     }
   }
 
-  /** One login for each server in the URL. A URL that names no servers is left unchanged. */
+  /**
+   * Returns one login for each server in the URL. A URL that names no servers is left unchanged.
+   */
   static List<JdbcLogin> servers(JdbcLogin login) {
     String type = PGProperty.TARGET_SERVER_TYPE.getName();
     List<String> urls = inAuthority(login.url());
@@ -63,8 +65,8 @@ final class Login {
   }
 
   /*
-   * One URL for each host in the authority. Another driver's URL with a single host is left alone,
-   * because that driver may give the name its own meaning, such as a container's name.
+   * Returns one URL for each host in the authority. Another driver's URL with a single host is left
+   * alone, because that driver may give the name its own meaning, such as a container's name.
    */
   private static List<String> inAuthority(String url) {
     Matcher hosts = HOSTS.matcher(url);
@@ -77,8 +79,9 @@ final class Login {
   }
 
   /*
-   * The driver also accepts a host list in the host and port parameters, in its properties, and in
-   * a service file. The last parameter in the URL overrides all of these.
+   * Returns one URL for each host that is listed outside the authority. The driver also accepts a
+   * host list in the host and port parameters, in its properties, and in a service file. The last
+   * parameter in the URL overrides all of these.
    */
   private static List<String> inParameters(JdbcLogin login) {
     List<Host> hosts = parsed(login);
@@ -96,7 +99,7 @@ final class Login {
 
   private record Host(String name, String port) {}
 
-  /* Empty for the URL of another driver. */
+  /* Returns the hosts as the driver parses them, or none for the URL of another driver. */
   private static List<Host> parsed(JdbcLogin login) {
     Properties all = Driver.parseURL(login.url(), login.options());
     List<Host> hosts = new ArrayList<>();
@@ -110,7 +113,7 @@ final class Login {
     return hosts;
   }
 
-  /** The host and port of one of the {@link #servers}, without credentials. */
+  /** Returns the host and port of one of the {@link #servers}, without credentials. */
   static String address(JdbcLogin server) {
     List<Host> hosts = parsed(server);
     if (!hosts.isEmpty()) {
@@ -147,7 +150,7 @@ final class Login {
         throw new SQLException(
             e.getMessage() + " with " + file.getName() + " in the database URL.", e);
       } catch (InvalidPathException e) {
-        // The driver reports it.
+        // The driver reports the invalid path when it connects.
       }
     }
   }

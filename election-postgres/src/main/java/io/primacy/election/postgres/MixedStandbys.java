@@ -8,8 +8,9 @@ import java.util.Locale;
 import java.util.Optional;
 
 /**
- * Asynchronous standbys beside synchronous ones. After a promotion, nothing shows which kind the
- * server was, and Primacy assumes that it has every commit.
+ * Detects a primary that has both synchronous and asynchronous standbys. That mix is dangerous:
+ * after a promotion, nothing shows which kind of standby the new primary was, and Primacy assumes
+ * that it has every commit.
  */
 final class MixedStandbys {
 
@@ -19,7 +20,10 @@ final class MixedStandbys {
 
   private MixedStandbys() {}
 
-  /** The names of the connected standbys. Their sync_state is visible only with pg_monitor. */
+  /**
+   * Returns the names of the connected standbys. Callers must infer from the names which standbys
+   * are synchronous, because {@code sync_state} is visible only with {@code pg_monitor}.
+   */
   static List<String> connected(PostgresConnection database) throws SQLException {
     List<String> names = new ArrayList<>();
     database.query(NAMES, row -> names.add(row.getString(1)));
@@ -27,9 +31,9 @@ final class MixedStandbys {
   }
 
   /**
-   * Warns if commits wait for some of the standbys, but not for others.
+   * Returns a warning if commits wait for some of the standbys, but not for others.
    *
-   * @param setting synchronous_standby_names
+   * @param setting the value of {@code synchronous_standby_names}
    */
   static Optional<String> problem(String setting, List<String> connected, Policy policy) {
     StandbyNames standbys = StandbyNames.parse(setting);

@@ -28,8 +28,9 @@ import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 
 /**
- * Extends a {@link BlockingBackend}, which reads and writes on one connection, with a second
- * connection that listens for changes and never waits for a commit.
+ * The backend of the PostgreSQL store. It delegates reads and writes to a {@link BlockingBackend}
+ * on one connection. A {@link ChangeFeed} listens for changes on a second connection, which never
+ * waits for a commit.
  */
 final class PostgresBackend implements ElectionBackend {
 
@@ -46,6 +47,8 @@ final class PostgresBackend implements ElectionBackend {
   private final ChangeFeed changes;
 
   /**
+   * Creates the backend and starts its threads.
+   *
    * @param schemas derives the application's schemas from a connection's schemas at login
    * @param schemaQuery asks for the schema instead, if the application has another database or
    *     login
@@ -79,7 +82,8 @@ final class PostgresBackend implements ElectionBackend {
   }
 
   /*
-   * After a refusal, calls fail fast until the next connection attempt, since none could succeed.
+   * After a refusal (an error that an operator must fix, such as a wrong password), calls fail fast
+   * until the next connection attempt, since none could succeed.
    */
   @Override
   public CompletionStage<Optional<StoredRecord>> read(RecordKey key) {

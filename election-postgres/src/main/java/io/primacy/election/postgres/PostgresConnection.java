@@ -28,8 +28,8 @@ import org.postgresql.util.PSQLWarning;
  *
  * <p>Each statement is one message and one transaction. A client that freezes or loses its network
  * therefore never leaves a lock behind that blocks other nodes' writes. For the same reason, the
- * answer to a write fits into the server's send buffer (8 KB; a transaction has at most 100 writes
- * with 40 bytes each): the server commits even if nobody reads the answer.
+ * response to a write fits into the server's send buffer (8 KB; a transaction has at most 100
+ * writes with 40 bytes each): the server commits even if nobody reads the response.
  */
 final class PostgresConnection implements SqlConnection {
 
@@ -44,7 +44,10 @@ final class PostgresConnection implements SqlConnection {
   private final Connection connection; // The unwrapped connection to the server.
   private final String address;
   private final String schema;
+
+  /** The start of {@link #name} that all processes of this node or application share. */
   private final String group;
+
   private final String name;
 
   /*
@@ -57,7 +60,9 @@ final class PostgresConnection implements SqlConnection {
   private Set<String> schemasAtLogin = Set.of();
   private String channel = ""; // The channel that this connection listens on.
   private @Nullable SQLWarning warning; // From the last statement.
-  private volatile long sentAt; // When the running statement was sent; 0 if there is none.
+
+  /** The nanoTime at which the running statement was sent, made odd so that 0 can mean none. */
+  private volatile long sentAt;
 
   PostgresConnection(Connection opened, String address, String schema, String group, String name) {
     this.address = address;
@@ -70,9 +75,9 @@ final class PostgresConnection implements SqlConnection {
   }
 
   /*
-   * Overrides the defaults of the role and the database. A statement timeout, for example, would
-   * cancel commits that wait for a standby. Also makes the server close the session if the client
-   * disappears.
+   * Checks that this is a direct connection to a writable primary, and overrides the defaults of
+   * the role and the database. A statement timeout, for example, would cancel commits that wait for
+   * a standby. Also makes the server close the session if the client disappears.
    */
   void prepareSession(Duration callTimeout) throws SQLException {
     List<Integer> processes = new ArrayList<>();
@@ -93,6 +98,7 @@ final class PostgresConnection implements SqlConnection {
           schemasAtLogin =
               ApplicationSchema.possible(row.getString(3), row.getString(4), row.getString(5));
         });
+    // A pooler gives the driver a process id that differs from that of the real server process.
     if (!processes.contains(connection.unwrap(PGConnection.class).getBackendPID())) {
       throw BackendException.refused(
           "The URL points to a connection pooler such as PgBouncer. Connect Primacy"
@@ -121,22 +127,24 @@ final class PostgresConnection implements SqlConnection {
     }
   }
 
-  /** The schemas that this connection had at login; see {@link ApplicationSchema#possible}. */
+  /**
+   * Returns the schemas that this connection had at login; see {@link ApplicationSchema#possible}.
+   */
   Set<String> schemasAtLogin() {
     return schemasAtLogin;
   }
 
-  /** The host and the port in the URL. */
+  /** Returns the host and the port in the URL. */
   String address() {
     return address;
   }
 
-  /** The schema, quoted for use in SQL. */
+  /** Returns the schema, quoted for use in SQL. */
   String schema() {
     return schema;
   }
 
-  /** This connection's role, quoted for use in SQL. */
+  /** Returns this connection's role, quoted for use in SQL. */
   String user() throws SQLException {
     return text("SELECT quote_ident(current_user)");
   }
@@ -149,15 +157,16 @@ final class PostgresConnection implements SqlConnection {
   /* ---- Records ---- */
 
   /*
-   * Any role that knows a channel's name can send notifications to it: forged ones, or enough to
-   * exhaust the listeners' memory. The name is therefore derived from a secret in the table. The
-   * channel named after the schema is kept only for earlier releases, which listen on it.
+   * Selects the name of the notification channel. Any role that knows a channel's name can send
+   * notifications to it: forged ones, or enough to exhaust the listeners' memory. The name is
+   * therefore derived from a secret in the table. The channel named after the schema is kept only
+   * for earlier releases, which listen on it.
    */
   static final String CHANNEL =
       "SELECT 'primacy_' || left(encode(sha256(value), 'hex'), 40) FROM %1$s.record"
           + " WHERE path = 'channel'";
 
-  /** The versions of the records that exist at these paths. */
+  /** Returns the versions of the records that exist at these paths. */
   Map<String, Long> versions(Collection<String> paths) throws SQLException {
     Map<String, Long> versions = new HashMap<>();
     try {
@@ -185,9 +194,9 @@ final class PostgresConnection implements SqlConnection {
   }
 
   /*
-   * If an administrator cancels the wait for a standby, PostgreSQL commits anyway and only sends a
-   * warning. The warning is recognized by the routine that sent it, because its text depends on
-   * the server's locale.
+   * Throws if the last commit may not have reached a standby. If an administrator cancels the wait
+   * for a standby, PostgreSQL commits anyway and only sends a warning. The warning is recognized by
+   * the routine that sent it, because its text depends on the server's locale.
    */
   void requireReplicated() throws SQLException {
     for (SQLWarning each = warning; each != null; each = each.getNextWarning()) {
@@ -201,7 +210,7 @@ final class PostgresConnection implements SqlConnection {
 
   /* ---- Notifications ---- */
 
-  /** Whether {@link #listen} has found the channel. */
+  /** Returns whether {@link #listen} has found the channel. */
   boolean isListening() {
     return !channel.isEmpty();
   }
@@ -227,7 +236,10 @@ final class PostgresConnection implements SqlConnection {
     }
   }
 
-  /** The paths and versions from pending notifications. Waits up to the limit for the first one. */
+  /**
+   * Returns the paths and versions from pending notifications. Waits up to the timeout for the
+   * first one.
+   */
   Map<String, Long> notified(Duration limit) throws SQLException {
     Map<String, Long> changes = new HashMap<>();
     PGNotification[] notifications =
@@ -242,17 +254,20 @@ final class PostgresConnection implements SqlConnection {
     return changes;
   }
 
-  /* ---- Statements without an answer ---- */
+  /* ---- Statements that have not returned ---- */
 
-  /** Whether the running statement has been waiting for an answer for longer than this. */
+  /**
+   * Returns whether the running statement has been waiting for a response for longer than the given
+   * time.
+   */
   boolean isWaitingFor(Duration time) {
     long sent = sentAt;
     return sent != 0 && System.nanoTime() - sent > time.toNanos();
   }
 
   /**
-   * The {@code pg_stat_activity} wait event of the other connection's statement; empty if this
-   * connection's server is not executing such a statement.
+   * Returns the {@code pg_stat_activity} wait event of the other connection's statement; empty if
+   * this connection's server is not executing such a statement.
    */
   Optional<String> waitEventOf(PostgresConnection other) throws SQLException {
     List<String> events = new ArrayList<>();
@@ -268,7 +283,8 @@ final class PostgresConnection implements SqlConnection {
   }
 
   /**
-   * Terminates this backend's earlier connections that are waiting for a client that is gone.
+   * Checks for statements left over from earlier connections. Also terminates those of this
+   * backend's earlier connections that are waiting for a client that is gone.
    *
    * @param normalWait how long a commit may normally wait for a standby
    * @return whether earlier connections still have statements running: any statement of this
@@ -317,7 +333,7 @@ final class PostgresConnection implements SqlConnection {
   /**
    * Executes a statement that returns rows, in its own transaction.
    *
-   * @param sql with %s or %1$s for the schema
+   * @param sql the statement, with %s or %1$s for the schema
    * @return the number of rows
    */
   @Override

@@ -6,7 +6,7 @@ import io.primacy.election.jdbc.RecordSql;
 import io.primacy.election.spi.BackendException;
 import java.sql.SQLException;
 
-/** The SQL and the error codes of PostgreSQL. */
+/** Supplies PostgreSQL's SQL and error codes to the code that all JDBC stores share. */
 record PostgresDialect(ConnectionSource connections, RequestMonitor requests)
     implements Dialect<PostgresConnection> {
 

@@ -13,8 +13,9 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The SQL for the history of a server. The table {@code server} names the system and the timeline
- * on which the tables were last used, and says whether commits waited for a standby there.
+ * The SQL that shows whether a PostgreSQL server still has every earlier commit. The table {@code
+ * server} names the <em>owner</em> of Primacy's tables: the system identifier and the timeline on
+ * which they were last used. It also says whether commits waited for a standby there.
  */
 final class PostgresHistorySql implements HistorySql, PostgresRecoverySql.ServerTable {
 
@@ -25,6 +26,7 @@ final class PostgresHistorySql implements HistorySql, PostgresRecoverySql.Server
       "SELECT 1 FROM %s.server"
           + " WHERE system = ? OR (current_setting('synchronous_standby_names') <> '') <> ?";
 
+  /** The timeline is the first eight hex digits of the name of the current WAL file. */
   static final String SYSTEM_AND_TIMELINE =
       "SELECT system_identifier,"
           + " ('x' || left(pg_walfile_name(pg_current_wal_lsn()), 8))::bit(32)::bigint"
@@ -36,6 +38,8 @@ final class PostgresHistorySql implements HistorySql, PostgresRecoverySql.Server
   private boolean lacksKey; // Whether the table has no primary key yet.
 
   /**
+   * Creates the SQL for one connection.
+   *
    * @param isManaged whether the underlying storage keeps every commit, so that a failover loses
    *     none
    */
@@ -103,7 +107,8 @@ final class PostgresHistorySql implements HistorySql, PostgresRecoverySql.Server
         owner,
         state.system == PostgresRecoverySql.MARK,
         !isCopy && state.timeline != state.actualTimeline,
-        // A synchronous standby has all commits. In case this was another one, versions are raised.
+        // A promoted synchronous standby has all commits of the former owner. Versions are raised
+        // anyway, in case the promoted standby was not a synchronous one.
         !isCopy && state.wasReplicated ? List.of(own, owner) : List.of(own),
         isCopy
             ? "its tables were copied from another server"
@@ -161,7 +166,7 @@ final class PostgresHistorySql implements HistorySql, PostgresRecoverySql.Server
   }
 
   private Optional<State> state() throws SQLException {
-    // Not every managed service supports these functions.
+    // Not every managed service supports the functions that SYSTEM_AND_TIMELINE calls.
     String server = isManaged ? "SELECT 0::bigint, 0::bigint" : SYSTEM_AND_TIMELINE;
     List<State> states = new ArrayList<>();
     database.query(

@@ -15,7 +15,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.postgresql.util.GT;
 
-/** Explains errors of PostgreSQL, and finds settings of a server with which it can lose commits. */
+/** Explains PostgreSQL errors to operators, and finds server settings that can lose commits. */
 final class PostgresProblems {
 
   static final String TITLE = "PostgreSQL";
@@ -52,7 +52,7 @@ final class PostgresProblems {
             + ": check pg_stat_activity, and the server's load and disks";
   }
 
-  /** PostgreSQL's error message, followed by the remedy. */
+  /** Returns PostgreSQL's error message, followed by the remedy. */
   static String explain(SQLException e) {
     String message = String.valueOf(e.getMessage()).strip().lines().findFirst().orElse("");
     // GT is how the driver translates its messages into the system's language.
@@ -62,7 +62,10 @@ final class PostgresProblems {
     return ("PostgreSQL: " + message + (message.endsWith(".") ? " " : ". ") + remedy(e)).strip();
   }
 
-  /* The driver has one message for timeouts, unknown hosts and failing proxies. */
+  /*
+   * Returns the underlying I/O error, because the driver has one message for timeouts, unknown
+   * hosts and failing proxies.
+   */
   private static String networkError(SQLException e) {
     return Stream.<Throwable>iterate(e, Objects::nonNull, Throwable::getCause)
         .limit(20) // Causes can form a cycle.
@@ -86,7 +89,10 @@ final class PostgresProblems {
         : new BackendException(explain(e), cause);
   }
 
-  /* The driver gives this the same SQL state as other rejected connections. */
+  /*
+   * Checks the message, because a missing password has the same SQLSTATE as other rejected
+   * connections.
+   */
   private static boolean lacksPassword(SQLException e) {
     String message = String.valueOf(e.getMessage());
     return message.contains("no password was provided")
@@ -98,7 +104,7 @@ final class PostgresProblems {
             "The server requested password-based authentication, but no password was provided by plugin {0}");
   }
 
-  /* Whether a message contains the driver's translation of a text, with any argument. */
+  /* Returns whether a message contains the driver's translation of a text, with any argument. */
   private static boolean isTranslation(String message, String english) {
     return GT.tr(english, "\n").lines().allMatch(message::contains);
   }
@@ -107,12 +113,15 @@ final class PostgresProblems {
     return String.valueOf(e.getMessage()).contains("pg_hba.conf");
   }
 
+  /** Returns whether the SQLSTATE is in class 28, "invalid authorization specification". */
   static boolean isWrongLogin(SQLException e) {
     return String.valueOf(e.getSQLState()).startsWith("28");
   }
 
   private static boolean isRefusal(SQLException e) {
     return switch (String.valueOf(e.getSQLState())) {
+      // In order: wrong password, login rejected, no such database, no such schema, missing
+      // privilege, no such table, read-only transaction, disk full.
       case "28P01", "28000", "3D000", "3F000", "42501", "42P01", "25006", "53100" -> true;
       default -> false;
     };
@@ -151,7 +160,10 @@ final class PostgresProblems {
     };
   }
 
-  /** Finds settings under which a failure can lose or block commits, or tables get hidden. */
+  /**
+   * Finds settings under which a failure can lose or block commits, or under which Primacy's schema
+   * hides the application's tables.
+   */
   static List<String> durability(PostgresConnection database, ConnectionSource source)
       throws SQLException {
     boolean isManaged = source.isManaged();
@@ -204,7 +216,8 @@ final class PostgresProblems {
   }
 
   /**
-   * Warns if a failover can lose commits, or if losing one standby would block all writes.
+   * Returns a warning if a failover can lose commits, or if losing one standby would block all
+   * writes.
    *
    * @param names the setting synchronous_standby_names
    * @param connected the number of standbys, synchronous or not
@@ -236,7 +249,7 @@ final class PostgresProblems {
   }
 
   /**
-   * Warns if this server version can confirm commits without its standby.
+   * Returns a warning if this server version can confirm commits without its standby.
    *
    * @param names the setting synchronous_standby_names
    * @param number the version as PostgreSQL numbers it: 170004 is 17.4

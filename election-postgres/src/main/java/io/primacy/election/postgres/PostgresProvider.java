@@ -35,7 +35,7 @@ import org.postgresql.Driver;
  */
 public final class PostgresProvider implements ElectionProvider, SqlProvider {
 
-  /** What keeps commits when the primary fails. */
+  /** The mechanism that preserves commits when the primary fails. */
   enum Durability {
     /** PostgreSQL's own standbys, if there are any. */
     REPLICATION,
@@ -48,7 +48,10 @@ public final class PostgresProvider implements ElectionProvider, SqlProvider {
   private static final Pattern SERVERS = Pattern.compile("(?<=//)[^/?]*");
   private static final Pattern WITHOUT_DATABASE = Pattern.compile("[^/?]*//[^/?]+\\?");
 
-  /** An @ before the parameters, or after a "port" that is really a password with a ? in it. */
+  /**
+   * Matches {@code user:password@host}: an at sign before the parameters, or after a "port" that is
+   * really a password with a question mark in it.
+   */
   private static final Pattern LOGIN_BEFORE_HOST =
       Pattern.compile("[^?]*@|[^/?]*//[^/?:\\[]*:(?!\\d+[,/]).*@");
 
@@ -97,15 +100,15 @@ public final class PostgresProvider implements ElectionProvider, SqlProvider {
             URL, USER, PASSWORD, Optional.ofNullable(application).map(source -> source::login));
   }
 
-  /** Uses the database that the settings name. */
+  /** Creates a provider that uses the database that the settings name. */
   public PostgresProvider() {
     this(null, null);
   }
 
   /**
-   * Uses the database named in the settings, for an application whose data source points to a
-   * different database or to a pooler. Queries the application's database once for its schema, in
-   * order to detect another application with the same name.
+   * Returns a provider that uses the database named in the settings, for an application whose data
+   * source points to a different database or to a pooler. Queries the application's database once
+   * for its schema, in order to detect another application with the same name.
    *
    * @param application returns the application's data source, if it has one. Called on a separate
    *     thread when the node joins an election
@@ -115,9 +118,10 @@ public final class PostgresProvider implements ElectionProvider, SqlProvider {
   }
 
   /**
-   * Uses the application's database. Reads only the URL, credentials and driver properties from the
-   * data source and bypasses the pool, so an exhausted pool cannot delay lease renewals. Pass the
-   * provider to {@link io.primacy.election.ElectionsConfig.Builder#provider(ElectionProvider)}.
+   * Creates a provider that uses the application's database. Reads only the URL, credentials and
+   * driver properties from the data source and bypasses the pool, so an exhausted pool cannot delay
+   * lease renewals. Pass the provider to {@link
+   * io.primacy.election.ElectionsConfig.Builder#provider(ElectionProvider)}.
    *
    * @param application a data source of the PostgreSQL driver; or a connection pool that has the
    *     methods {@code getJdbcUrl} or {@code getUrl}, {@code getUsername} and {@code getPassword},
@@ -188,12 +192,12 @@ public final class PostgresProvider implements ElectionProvider, SqlProvider {
   }
 
   /*
-   * The query for the application's schema, needed if Primacy's login differs from the
+   * Returns the query for the application's schema, needed if Primacy's login differs from the
    * application's.
    */
   private Optional<SchemaLookup.Query> schemaQuery(Settings settings, BackendContext context) {
     if (context.clientOnly()) {
-      return Optional.empty(); // A command belongs to no application.
+      return Optional.empty(); // An operator command belongs to no application.
     }
     ApplicationDatabase same = application;
     if (same != null && settings.find(USER).isPresent()) {
@@ -214,7 +218,7 @@ public final class PostgresProvider implements ElectionProvider, SqlProvider {
     try {
       database = new ApplicationDatabase(source.get());
     } catch (IllegalArgumentException e) {
-      return Optional.of(Set.of()); // It is not PostgreSQL.
+      return Optional.of(Set.of()); // The application's database is not PostgreSQL.
     }
     return Optional.of(database.askForSchemas(limit));
   }
@@ -247,7 +251,7 @@ public final class PostgresProvider implements ElectionProvider, SqlProvider {
               : "write the user into primacy.election.postgres.user and the password into"
                   + " primacy.election.postgres.password, not into the URL");
     }
-    // The driver logs a URL that it rejects, so it first gets one without sslpassword.
+    // The driver logs any URL that it rejects, so a copy without sslpassword is checked first.
     String harmless = url.replaceAll("(?i)(password=)[^&]*", "$1");
     if (WITHOUT_DATABASE.matcher(url).lookingAt()
         || Driver.parseURL(harmless, new Properties()) == null

@@ -5,9 +5,12 @@ import java.sql.SQLException;
 import java.util.Optional;
 
 /**
- * Raises the versions on a new timeline.
+ * Raises all record versions after a promotion has started a new PostgreSQL timeline, so that
+ * fencing tokens cannot repeat. Changes no record unless the table {@code server} still has the
+ * expected system and timeline.
  *
- * @param system with the timeline, the owner that the table {@code server} must still name
+ * @param system the expected system identifier
+ * @param timeline the expected timeline
  */
 record PostgresRaiseSql(PostgresConnection database, long system, long timeline)
     implements RaiseSql {

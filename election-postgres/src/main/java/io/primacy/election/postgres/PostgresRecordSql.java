@@ -19,7 +19,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/** The SQL for records, on one connection. */
+/**
+ * Reads and writes records in PostgreSQL, and notifies other nodes of changes, on one connection.
+ */
 final class PostgresRecordSql implements RecordSql {
 
   private static final Logger LOG = System.getLogger(PostgresRecordSql.class.getName());
@@ -42,7 +44,7 @@ final class PostgresRecordSql implements RecordSql {
           + "), 'base64') b, current_setting('synchronous_standby_names') <> '' r"
           + " FROM %1$s.record WHERE path = ANY";
 
-  /* Prepared, so that requests are short and are not planned each time. */
+  /* These statements are prepared, so that requests are short and are not planned each time. */
   private static final String STATEMENTS =
       """
       PREPARE read_records(text[]) AS
@@ -192,7 +194,7 @@ final class PostgresRecordSql implements RecordSql {
    * commits of all transactions that send notifications, server-wide.
    *
    * Renewals are left to polling: each notification wakes every listener in the database, so the
-   * load would grow with the square of the nodes.
+   * load would grow with the square of the number of nodes.
    */
   @Override
   public void announce(
@@ -212,8 +214,8 @@ final class PostgresRecordSql implements RecordSql {
           "EXECUTE announce_changes(?)", row -> {}, (Object) changes.toArray(String[]::new));
     } catch (SQLException e) {
       // The server's queue may be full, or another transaction with notifications may take long.
-      // The writes are committed all the same, and the comparison of versions finds them. If the
-      // connection is broken, the next call reports that.
+      // The writes are committed all the same, and polling finds them. If the connection is broken,
+      // the next call reports that.
       LOG.log(Level.DEBUG, "Other nodes were not notified of a change", e);
     }
   }

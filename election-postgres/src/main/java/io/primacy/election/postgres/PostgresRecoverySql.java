@@ -15,17 +15,18 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** The SQL for a recovery. */
+/** The SQL that recovers a PostgreSQL store after it may have lost writes, on one connection. */
 final class PostgresRecoverySql implements RecoverySql {
 
   /**
-   * Replaces the system identifier during a recovery. It cannot clash with a real identifier, which
-   * starts with a timestamp.
+   * The value that replaces the system identifier in the table {@code server} during a recovery. It
+   * cannot clash with a real identifier, which starts with a timestamp.
    */
   static final long MARK = -1;
 
   /*
-   * Allows 100,000 writes per second and keeps versions below 2^53 for 2,800 years.
+   * The rate at which a recovery converts the server's clock into a version. It allows 100,000
+   * writes per second and keeps versions below 2^53 for 2,800 years.
    */
   private static final long VERSIONS_PER_MILLI = 100;
 
@@ -58,7 +59,7 @@ final class PostgresRecoverySql implements RecoverySql {
   /** The {@code server} table. */
   interface ServerTable {
 
-    /** The row that names the connected server, as it was last read. */
+    /** Returns the row that names the connected server, as it was last read. */
     Owner present();
 
     /** Executes a statement that changes the table. */
@@ -124,6 +125,7 @@ final class PostgresRecoverySql implements RecoverySql {
                     + grant);
   }
 
+  /** Returns the GRANT that this role needs to advance the version sequence, if it lacks it. */
   static Optional<String> missingGrant(PostgresConnection database) throws SQLException {
     if (database.number("SELECT has_sequence_privilege('%s.version', 'UPDATE')::int") > 0) {
       return Optional.empty();
@@ -145,7 +147,7 @@ final class PostgresRecoverySql implements RecoverySql {
         MARK);
   }
 
-  /** Creates one of Primacy's own rows, empty, unless it exists. */
+  /** Creates an empty internal row, such as the one for a recovery's progress, unless it exists. */
   static void createRow(PostgresConnection database, String path) throws SQLException {
     database.query(
         "INSERT INTO %s.record (path, version, value) VALUES (?, 0, '')"

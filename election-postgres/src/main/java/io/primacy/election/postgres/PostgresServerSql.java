@@ -40,13 +40,15 @@ final class PostgresServerSql implements ServerSql<PostgresConnection> {
   private final Duration callTimeout;
 
   /**
+   * Creates the SQL for the connections that serve one purpose.
+   *
    * @param purpose distinguishes the connections of one backend for administrators
    * @param isManaged whether the storage keeps every commit; if so, the tables name no server
    * @param callTimeout the timeout for each step; rounded up to at least one second
    */
   PostgresServerSql(
       ConnectionName name, String purpose, String schema, boolean isManaged, Duration callTimeout) {
-    // The application_name in pg_stat_activity, which is limited to 63 bytes.
+    // These form the application_name in pg_stat_activity, which is limited to 63 bytes.
     this.group = name.node() + " " + purpose + " ";
     this.name = group + name.run();
     this.schema = schema;
@@ -133,6 +135,7 @@ final class PostgresServerSql implements ServerSql<PostgresConnection> {
       lineage = isManaged ? lineage : Optional.of(lineage(database));
       ownsTables = ownsTables(database, lineage);
     } catch (SQLException e) {
+      // SQLSTATE class 08 means that the connection has failed.
       if (String.valueOf(e.getSQLState()).startsWith("08")) {
         throw e;
       }
@@ -150,6 +153,7 @@ final class PostgresServerSql implements ServerSql<PostgresConnection> {
     return found.get(0);
   }
 
+  /** Returns whether the tables name this server as their owner, or no server yet (system 0). */
   private static boolean ownsTables(PostgresConnection database, Optional<Lineage> lineage)
       throws SQLException {
     String condition =

@@ -8,8 +8,8 @@ import java.sql.SQLException;
 import java.util.Optional;
 
 /**
- * This store's tables, and the privileges that a role needs to use them. If a privilege is missing,
- * the error message contains the SQL for an administrator.
+ * Creates this store's tables, and knows the privileges that a role needs to use them. If a
+ * privilege is missing, the error message contains the SQL for an administrator.
  */
 final class PostgresTables {
 
@@ -60,16 +60,16 @@ final class PostgresTables {
       """;
 
   /*
-   * A dump without data, or a test that truncates all tables, leaves the table server empty. If the
-   * tables were never used, they are a new store. Otherwise, a leader may still be at work, so they
-   * get the mark of a recovery.
+   * A dump without data, or a test that truncates all tables, leaves the table "server" empty. If
+   * the tables were never used, they are a new store. Otherwise, a leader may still be at work, so
+   * the new row marks them as needing a recovery.
    */
   private static final String ADD_ROW =
       "INSERT INTO %1$s.server SELECT 1, CASE WHEN is_called OR EXISTS (SELECT FROM %1$s.record)"
           + (" THEN " + PostgresRecoverySql.MARK + " ELSE 0 END, 0, false FROM %1$s.version")
           + " WHERE NOT EXISTS (SELECT FROM %1$s.server);";
 
-  /* Without a primary key, two nodes could each add a row. This lock lets readers pass. */
+  /* Without a primary key, two nodes could each add a row. This lock does not block readers. */
   private static final String LOCK = "LOCK TABLE %1$s.server IN SHARE ROW EXCLUSIVE MODE; ";
 
   private static final String CREATE_SCHEMA = "CREATE SCHEMA IF NOT EXISTS %1$s;\n";
@@ -158,7 +158,7 @@ final class PostgresTables {
         .formatted(database.schema());
   }
 
-  /** The refusal for a table {@code server} that does not have exactly one row. */
+  /** Returns the refusal for a table {@code server} that does not have exactly one row. */
   static BackendException wrongRowCount(PostgresConnection database) {
     return BackendException.refused(
         ("The table %1$s.server in PostgreSQL must have one row. Was a dump loaded into existing"
@@ -189,8 +189,8 @@ final class PostgresTables {
   }
 
   /*
-   * The SQL that an administrator must run. It creates the tables as the schema's owner, so that
-   * they belong to that role.
+   * Returns the SQL that an administrator must run. It creates the tables as the schema's owner, so
+   * that they belong to that role.
    */
   private static String forAdministrator(PostgresConnection database, Use use) throws SQLException {
     String owner = database.text(OWNER);
@@ -209,7 +209,8 @@ final class PostgresTables {
   static BackendException explain(SQLException refusal, PostgresConnection database, Use use) {
     if (!INSUFFICIENT_PRIVILEGE.equals(refusal.getSQLState())
         || String.valueOf(refusal.getMessage()).contains("pg_")) {
-      // The privilege is for a built-in function.
+      // Grants on the tables would not help: either no privilege is missing, or the missing one is
+      // for a built-in function (pg_*).
       return PostgresProblems.failure(refusal);
     }
     try {

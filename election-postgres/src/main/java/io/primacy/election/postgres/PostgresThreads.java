@@ -9,7 +9,7 @@ import java.util.concurrent.ThreadFactory;
  */
 record PostgresThreads(String node, EventLoop loop) {
 
-  /** Creates daemon threads named {@code postgres-PURPOSE-NODE}. */
+  /** Returns a factory for daemon threads named {@code postgres-PURPOSE-NODE}. */
   ThreadFactory forPurpose(String purpose) {
     return task -> {
       Thread thread = new Thread(task, "postgres-" + purpose + "-" + node);

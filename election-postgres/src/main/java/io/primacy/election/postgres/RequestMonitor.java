@@ -33,9 +33,9 @@ final class RequestMonitor {
   }
 
   /**
-   * Takes over a new connection, once no statement of an earlier one is left.
+   * Starts monitoring a new connection, once no statement of an earlier connection is running.
    *
-   * @throws BackendException if one is still left after the call timeout
+   * @throws BackendException if such a statement is still running after the call timeout
    */
   void adopt(PostgresConnection fresh) throws SQLException {
     // If the last connection broke while its commit was waiting for a standby, that commit is still
@@ -85,7 +85,7 @@ final class RequestMonitor {
     }
   }
 
-  /** Whether the running statement has exceeded the call timeout. */
+  /** Returns whether the running statement has exceeded the call timeout. */
   boolean isStuck() {
     PostgresConnection mine = database;
     return mine != null && mine.isWaitingFor(callTimeout);

@@ -18,8 +18,8 @@ final class SchemaLookup implements AutoCloseable {
   interface Query {
 
     /**
-     * The application's possible schemas: an empty set if they cannot be determined, and an empty
-     * Optional if the application has no database other than Primacy's.
+     * Returns the application's possible schemas: an empty set if they cannot be determined, and an
+     * empty Optional if the application has no database other than Primacy's.
      *
      * @throws SQLException if the query should be retried; a RuntimeException has the same effect
      */
@@ -38,7 +38,10 @@ final class SchemaLookup implements AutoCloseable {
     thread.start();
   }
 
-  /** The answer; no schemas if there is none yet. The first call starts the lookup. */
+  /**
+   * Returns the result of the {@link Query} without waiting, or an empty set until the query has
+   * succeeded. The first call starts the lookup.
+   */
   Optional<Set<String>> answer() {
     if (!needed) {
       needed = true;

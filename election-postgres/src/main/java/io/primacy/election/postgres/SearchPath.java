@@ -37,7 +37,10 @@ final class SearchPath {
       FROM pg_settings WHERE name = 'search_path' AND current_user = btrim('%s', '"')
       """;
 
-  /* Leaves out Primacy's tables, those of extensions, and those that the role cannot write to. */
+  /*
+   * Selects the application's tables. Leaves out Primacy's tables, those of extensions, and those
+   * that the role cannot write to.
+   */
   private static final String TABLES =
       """
       SELECT nspname, relname, nspname = current_user
@@ -84,8 +87,8 @@ final class SearchPath {
   }
 
   /**
-   * The statement that protects the application's tables. Empty if none is at risk, or if some are
-   * in Primacy's schema already, because the other order would then hide those.
+   * Returns the statement that protects the application's tables. Empty if no table is at risk, or
+   * if some are already in Primacy's schema, because reordering the path could then hide those.
    */
   Optional<String> remedy() throws SQLException {
     boolean isAtRisk =
@@ -103,12 +106,15 @@ final class SearchPath {
     return Optional.of(database.text(ALTER_ROLE) + " SET search_path = " + reordered + ";");
   }
 
-  /* The fence finds its tables anywhere in the path. */
+  /*
+   * The fence's tables do not prevent reordering, because the fence finds them anywhere in the
+   * path.
+   */
   private static boolean isOfFence(String table) {
     return table.startsWith("primacy_");
   }
 
-  /** A warning if tables are hidden or at risk. */
+  /** Returns a warning if tables are hidden or at risk. */
   Optional<String> problem() throws SQLException {
     String cause =
         "Primacy's schema %s has the name of the role, so it is in the role's search_path. "

@@ -14,7 +14,7 @@ final class ServerKey {
 
   private static final Logger LOG = System.getLogger(ServerKey.class.getName());
 
-  /** Also shown to administrators. */
+  /** The statement that adds the key. Error messages also show it to administrators. */
   static final String STATEMENT = "ALTER TABLE %1$s.server ADD PRIMARY KEY (format);";
 
   /*
@@ -26,8 +26,8 @@ final class ServerKey {
           + " AND NOT EXISTS (SELECT FROM pg_index WHERE indrelid = c.oid AND indisprimary)";
 
   /*
-   * Checked first, because each failed attempt logs an error on the server, and a backup can lock
-   * the table for hours.
+   * This is checked before each attempt, because each failed attempt logs an error on the server,
+   * and a backup can lock the table for hours.
    */
   private static final String CAN_BE_ADDED =
       MISSING
@@ -66,7 +66,10 @@ final class ServerKey {
     return !isMissing(database);
   }
 
-  /** What an administrator must do if the key is missing and cannot be added. */
+  /**
+   * Returns a message that says what an administrator must do if the key is missing and cannot be
+   * added.
+   */
   static String problem(String schema) {
     return ("The table %1$s.server has no primary key. If a publication contains it, for example"
             + " one FOR ALL TABLES, PostgreSQL rejects its updates, and no node leads after a"

@@ -7,14 +7,17 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The setting {@code synchronous_standby_names}.
+ * The parsed value of PostgreSQL's setting {@code synchronous_standby_names}.
  *
  * @param needed how many standbys must have a commit
- * @param names in lower case, because PostgreSQL ignores the case
+ * @param names the standbys' names, in lower case because PostgreSQL ignores the case
  */
 record StandbyNames(int needed, List<String> names) {
 
-  /* "FIRST 1 (a, b)", "ANY 1 (a, b)" or "1 (a, b)". Without a number, commits wait for one. */
+  /*
+   * Matches "FIRST 1 (a, b)", "ANY 1 (a, b)" or "1 (a, b)". With a plain list of names, commits
+   * wait for one standby.
+   */
   private static final Pattern QUORUM =
       Pattern.compile("(?is)\\s*(?:FIRST|ANY)?\\s*(\\d{1,9})\\s*\\((.*)\\)\\s*");
 
@@ -30,7 +33,7 @@ record StandbyNames(int needed, List<String> names) {
             .toList());
   }
 
-  /** Whether commits can wait for a client of this name. */
+  /** Returns whether commits can wait for a client of this name. */
   boolean matches(String name) {
     return matchesAll() || names.contains(name.toLowerCase(Locale.ROOT));
   }
