@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
-/** Which applications are different ones. */
+/** Tests when two instances count as different applications. */
 class ApplicationTest {
 
   private static final Application PORTAL = in("customer1");

@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-/** What is wrong with a configuration, in sentences. */
+/** Tests the error messages for invalid configurations. */
 class ConfigurationProblemsTest extends LakeConfigurations {
 
   @Test

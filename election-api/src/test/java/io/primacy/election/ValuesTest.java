@@ -17,7 +17,7 @@ import java.util.OptionalLong;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
-/** Names, tokens, candidacies, views, reasons. */
+/** Tests the value types: names, tokens, candidacies, views and end reasons. */
 class ValuesTest {
 
   private static String refusal(Runnable call) {

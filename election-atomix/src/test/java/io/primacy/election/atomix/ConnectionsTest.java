@@ -40,7 +40,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Isolated;
 
-/** Connections, and what is left of them: a free port and no thread. */
+/** Tests the transport's connections, and that closing it frees its port and ends its threads. */
 @Isolated
 @Tag("service")
 final class ConnectionsTest {

@@ -17,7 +17,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** What is left of a vote that was begun early and elected nobody. */
+/** An early election that elects nobody must not disturb the next leader. */
 @Tag("service")
 final class EarlyElectionTest {
 

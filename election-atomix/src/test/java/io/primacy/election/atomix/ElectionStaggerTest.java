@@ -10,7 +10,7 @@ import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Who begins a vote when the leader is gone, and how often. */
+/** Tests which voter starts an election when the leader is gone, and how often it may do so. */
 final class ElectionStaggerTest {
 
   private static final Duration TIMEOUT = Duration.ofMillis(800);

@@ -13,7 +13,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Without the flag: one sentence with the flag in it, before anything of the library runs. */
+/** A missing JVM flag causes one error that names the flag, before any Atomix code runs. */
 @Tag("service")
 @Tag("jdk")
 final class JavaAccessTest {

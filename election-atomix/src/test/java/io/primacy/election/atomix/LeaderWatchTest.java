@@ -17,7 +17,10 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Silence tells these voters too late for a test that their leader is gone. */
+/**
+ * Voters must notice a lost leader without their timeout, which is too long to expire in these
+ * tests.
+ */
 @Tag("service")
 final class LeaderWatchTest {
 

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A reader that stands before an entry that is replaced. */
+/** Tests a log reader whose next entry is replaced. */
 final class LogReadersTest {
 
   @TempDir Path directory;

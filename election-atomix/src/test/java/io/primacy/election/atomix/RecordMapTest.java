@@ -9,7 +9,7 @@ import io.primacy.election.spi.ElectionBackend.WriteOutcome;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** What voters keep, on three of them in this process. */
+/** Tests the replicated records with three voters in this process. */
 @Tag("service")
 final class RecordMapTest {
 

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** With keys, only who has one takes part. */
+/** With TLS, only voters and clients that have a key can take part. */
 @Tag("service")
 @Tag("jdk")
 final class TlsTest {

@@ -29,8 +29,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * The stock library's bug that there is only one map for here: with two in a group, a replica that
- * is restored from a snapshot applies the commands of the second to the first.
+ * Shows the Atomix bug that limits this store to one map. With two maps in a group, a replica that
+ * is restored from a snapshot applies the second map's commands to the first.
  */
 @Tag("soak")
 final class TwoMapsTest {

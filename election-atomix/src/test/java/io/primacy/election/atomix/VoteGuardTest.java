@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.atomix.cluster.MemberId;
 import org.junit.jupiter.api.Test;
 
-/** One candidate in a term, whatever the library forgets. */
+/** A voter votes for at most one candidate per term, even if Atomix forgets the vote. */
 final class VoteGuardTest {
 
   private static final MemberId A = MemberId.from("a");

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Sends one marked password down every way out of a process. */
+/** Checks that a marked password appears in none of the outputs of a process. */
 class RedactionTest {
 
   private static final String MARK = "Lantern77";

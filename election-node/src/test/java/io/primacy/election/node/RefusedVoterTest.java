@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A voter that cannot be one as configured: {@code run} and {@code witness} say why, and go. */
+/** For a misconfigured voter, {@code run} and {@code witness} report the reason and exit. */
 @Tag("service")
 class RefusedVoterTest {
 

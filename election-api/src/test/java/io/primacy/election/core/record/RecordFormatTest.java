@@ -25,7 +25,7 @@ import java.util.TreeMap;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** What records look like, and that nothing in them is lost. */
+/** Tests the text format of records, and that reading and rewriting a record loses nothing. */
 class RecordFormatTest {
 
   private static final String READABLE =

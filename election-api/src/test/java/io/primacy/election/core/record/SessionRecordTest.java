@@ -12,7 +12,7 @@ import java.util.Set;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** What a session slot looks like, and that nothing in it is lost. */
+/** Tests the text format of session records, and that reading and rewriting one loses nothing. */
 class SessionRecordTest {
 
   @Test

@@ -16,7 +16,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Whatever a configuration file says, it is a configuration or the list of what is wrong. */
+/** Any file content yields either a configuration or a list of problems. */
 class ConfigFuzzTest {
 
   private static final Path EXAMPLES = Path.of("..", "docs", "examples");

@@ -26,7 +26,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
-/** Whatever bytes come, the port answers as HTTP demands or hangs up, and goes on. */
+/** For any input, the server sends a valid HTTP response or disconnects, and keeps serving. */
 class HttpFuzzTest {
 
   private static final Pattern HEAD =

@@ -32,7 +32,7 @@ import java.util.OptionalLong;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
-/** What a node answers, in each state and at each end of it. */
+/** Tests the responses of a node's HTTP endpoints in each state of the node. */
 class NodeEndpointsTest {
 
   private static final Duration SOON = Duration.ofMinutes(2);
