@@ -29,7 +29,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.postgresql.ds.PGSimpleDataSource;
 
-/** In which schema the application is. */
+/** Tests how Primacy determines the application's schema. */
 final class ApplicationSchemaTest {
 
   @ParameterizedTest

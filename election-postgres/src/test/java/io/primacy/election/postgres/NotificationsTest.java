@@ -30,7 +30,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.postgresql.PGConnection;
 import org.postgresql.PGNotification;
 
-/** Which changes wake all nodes, and how nodes find the others. */
+/** Tests which changes notify all nodes, and how nodes detect the remaining changes. */
 @Tag("service")
 final class NotificationsTest {
 

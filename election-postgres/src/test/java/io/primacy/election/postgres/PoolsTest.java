@@ -37,9 +37,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.postgresql.ds.PGSimpleDataSource;
 
-/**
- * Whatever connects for the application connects for Primacy, with the same password and options.
- */
+/** Primacy can connect with the password and options of each kind of application data source. */
 @Tag("service")
 final class PoolsTest {
 

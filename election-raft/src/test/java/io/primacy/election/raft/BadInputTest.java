@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** One clear error for everything that can be wrong; nothing is overwritten. */
+/** Invalid settings and damaged logs each cause one clear error, and no file is overwritten. */
 @Tag("service")
 final class BadInputTest extends RefusedVoters<TestVoters> {
 

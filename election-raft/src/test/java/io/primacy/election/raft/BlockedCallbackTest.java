@@ -12,7 +12,7 @@ import org.jgroups.protocols.raft.RAFT;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Whoever does not return from a callback holds up nobody else. */
+/** A callback that blocks must not hold up the voter. */
 @Tag("service")
 final class BlockedCallbackTest {
 

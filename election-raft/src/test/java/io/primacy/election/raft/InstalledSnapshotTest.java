@@ -17,7 +17,7 @@ import org.jgroups.util.ByteArrayDataOutputStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A log whose entries a snapshot of the leader's has replaced, opened again. */
+/** Reopens a log whose entries were replaced by a snapshot from the leader. */
 final class InstalledSnapshotTest {
 
   private static final long INDEX = 10;

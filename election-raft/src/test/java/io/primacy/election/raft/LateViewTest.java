@@ -8,7 +8,7 @@ import org.jgroups.View;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** A view whose thread was held up comes after the next one. */
+/** A view arrives after its successor, because the thread that delivers it was delayed. */
 @Tag("service")
 final class LateViewTest {
 

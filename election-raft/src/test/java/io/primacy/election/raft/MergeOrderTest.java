@@ -8,7 +8,7 @@ import org.jgroups.Address;
 import org.jgroups.View;
 import org.junit.jupiter.api.Test;
 
-/** Only w reaches both the a's and the b's. */
+/** Tests which voter coordinates after a merge. Only the witness w reaches both sites, a and b. */
 final class MergeOrderTest {
 
   private final Address a1 = LoneVoter.address("a1");

@@ -9,7 +9,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** A hint names what the change made, so that nobody reads what he wrote. */
+/** A hint carries the version of the change, so that a writer need not read its own write back. */
 @Tag("service")
 final class NamedVersionsTest {
 

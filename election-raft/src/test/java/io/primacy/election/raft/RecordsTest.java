@@ -29,7 +29,9 @@ import org.jgroups.protocols.raft.LogEntry;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** The state machine: deterministic, total, and whole in its snapshot. */
+/**
+ * The state machine is deterministic, handles every entry, and is fully captured by its snapshot.
+ */
 @Tag("service")
 final class RecordsTest {
 

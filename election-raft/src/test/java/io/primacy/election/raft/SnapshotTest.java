@@ -11,7 +11,9 @@ import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Snapshots, then restarts, then another leader: nothing is lost and no version comes again. */
+/**
+ * Across snapshots, restarts and a change of leader, no record is lost and no version is reused.
+ */
 @Tag("service")
 final class SnapshotTest {
 

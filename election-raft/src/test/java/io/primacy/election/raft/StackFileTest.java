@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A stack of the operator's own works, if it has what safety needs. */
+/** A custom JGroups stack works if it contains the protocols that safety requires. */
 @Tag("service")
 final class StackFileTest {
 

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Whose ports are closed need not be waited for. */
+/** A suspected voter whose ports are closed counts as gone without waiting for the timeout. */
 @Tag("service")
 final class VerifyByPortTest {
 

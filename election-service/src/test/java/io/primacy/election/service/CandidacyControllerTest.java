@@ -25,7 +25,9 @@ import java.util.logging.Level;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** How a node stands when several parts of it have something to say, in virtual time. */
+/**
+ * Tests how the inputs from several parts of a node combine into one candidacy, in virtual time.
+ */
 class CandidacyControllerTest {
 
   private static final Duration SOON = Duration.ofSeconds(30);

@@ -19,7 +19,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
-/** The states of an election's work: walked completely, and as an operator meets them. */
+/** Tests the states of an election's work, both exhaustively and in typical sequences. */
 class LifecycleStateMachineTest {
 
   private static final int MOST_TOKENS = 3;

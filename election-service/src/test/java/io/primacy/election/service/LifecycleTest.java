@@ -23,7 +23,9 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Components as a leadership begins and ends; the test is the election. */
+/**
+ * Tests how components start and stop with a leadership. The test plays the role of the election.
+ */
 @Timeout(300)
 class LifecycleTest {
 

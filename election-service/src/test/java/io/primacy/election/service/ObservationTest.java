@@ -17,7 +17,7 @@ import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-/** What a view says of a node, whose third run this is. */
+/** Tests what a node in its third run concludes about itself from a view of the election. */
 class ObservationTest {
 
   private static final SessionView OPEN = session(SessionView.State.OPEN, "");

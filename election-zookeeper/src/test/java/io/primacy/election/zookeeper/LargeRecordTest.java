@@ -21,8 +21,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Somebody writes a record that ZooKeeper's client cannot read. With the default settings, the
- * largest that a server accepts is one: its answer is longer than the request.
+ * Tests a record that is too large for ZooKeeper's client to read. With the default settings, this
+ * applies to the largest record that a server accepts, because the read response is longer than the
+ * write request.
  */
 @Tag("service")
 final class LargeRecordTest {

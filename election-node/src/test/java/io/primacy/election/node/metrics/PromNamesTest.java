@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** That a wrong name is noticed, whatever it is the name of. */
+/** Checks that misspelt metric names, labels and label values are detected. */
 class PromNamesTest {
 
   private final PromNames names =

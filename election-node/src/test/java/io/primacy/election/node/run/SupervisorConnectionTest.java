@@ -31,7 +31,10 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.parallel.ResourceLock;
 import org.junit.jupiter.api.parallel.Resources;
 
-/** What a supervised node says, and what it hears. */
+/**
+ * Tests what a supervised node sends to its supervisor, and how it notices that the supervisor is
+ * gone.
+ */
 @Timeout(300)
 @ResourceLock(Resources.SYSTEM_PROPERTIES)
 class SupervisorConnectionTest {

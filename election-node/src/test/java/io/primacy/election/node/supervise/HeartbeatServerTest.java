@@ -18,7 +18,7 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** What a supervisor hears of a process, also when that is dead by then. */
+/** Tests what a supervisor reads from a node's process, even if that process has already died. */
 @Timeout(300)
 class HeartbeatServerTest {
 

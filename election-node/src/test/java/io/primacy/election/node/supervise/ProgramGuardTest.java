@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** When the supervisor kills the program of a node that says nothing more. */
+/** Tests when the supervisor kills the program of a node that has gone silent. */
 @Timeout(300)
 @NeedsLinux("/proc")
 class ProgramGuardTest {

@@ -40,7 +40,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The built-in checks on what they check. */
+/** Tests the built-in health checks. */
 @Timeout(300)
 @Tag("jdk")
 class CheckTest {

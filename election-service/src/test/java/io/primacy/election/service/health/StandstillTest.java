@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** A real process that is stopped and goes on. */
+/** Suspends and resumes a real process. */
 @Timeout(300)
 @Tag("service")
 class StandstillTest {
