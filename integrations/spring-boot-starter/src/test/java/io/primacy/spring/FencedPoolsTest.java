@@ -54,7 +54,7 @@ import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.transaction.TransactionException;
 import org.springframework.transaction.support.TransactionTemplate;
 
-/** What an application can do with its pool stays possible when it gets a fenced method. */
+/** Adding a fenced method does not restrict how an application can use its connection pool. */
 @Tag("service")
 @ExtendWith(OutputCaptureExtension.class)
 final class FencedPoolsTest {

@@ -15,7 +15,7 @@ import org.springframework.test.context.bean.override.convention.TestBean;
 import org.springframework.test.context.bean.override.mockito.MockitoBean;
 import org.springframework.test.context.bean.override.mockito.MockitoSpyBean;
 
-/** Existing tests replace beans that have since got a method with the annotation. */
+/** An application's tests can still mock a bean that has a {@code @LeaderOnly} method. */
 @SpringBootTest
 class MockedBeanTest {
 

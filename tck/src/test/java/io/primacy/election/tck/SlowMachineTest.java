@@ -30,7 +30,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** On a machine that is too slow, a correct store is never accused, and a wrong one is. */
+/**
+ * On a machine that is too slow, the kit never blames a correct store, but still detects a faulty
+ * one.
+ */
 @Tag("service")
 class SlowMachineTest {
 

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The ledger test across planned switchovers of Patroni. Nobody helps the instances. */
+/** Runs the ledger scenario across planned Patroni switchovers, without an operator's help. */
 @Tag("soak")
 @NeedsLinux("Debian's Patroni and HAProxy")
 final class SwitchoverTest {

@@ -10,7 +10,7 @@ import java.util.List;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** The files of the tools can be read in one direction. */
+/** The source files of the tools have no cyclic dependencies. */
 class FileCyclesTest implements SliceAssignment {
 
   static List<String> builtTools() {

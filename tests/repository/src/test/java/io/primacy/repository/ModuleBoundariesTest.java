@@ -23,7 +23,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The arrows between modules, checked on the classes themselves. */
+/** Checks the dependencies between modules on the compiled classes. */
 class ModuleBoundariesTest {
 
   private static final String OURS = "io.primacy..";

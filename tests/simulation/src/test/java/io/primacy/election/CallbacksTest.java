@@ -21,7 +21,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** What user code may do, and what it cannot harm. */
+/** Tests callbacks that close the node, throw or never return. */
 class CallbacksTest {
 
   private final ThreadedCluster cluster = new ThreadedCluster();

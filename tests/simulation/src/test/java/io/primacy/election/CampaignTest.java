@@ -23,7 +23,7 @@ import java.util.concurrent.TimeoutException;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** Standing, leading, leaving; in real time over a store in memory. */
+/** Tests campaigning, leading and withdrawing, in real time on an in-memory store. */
 class CampaignTest {
 
   private final ThreadedCluster cluster = new ThreadedCluster();

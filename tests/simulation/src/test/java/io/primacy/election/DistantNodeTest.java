@@ -15,7 +15,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A node far from the store competes for a key with two near ones that never rest. */
+/**
+ * A node far from the store competes for a key with two nearby nodes that request it continuously.
+ */
 @Tag("slow")
 class DistantNodeTest {
 

@@ -27,7 +27,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Handing over, closing, and what comes after. */
+/** Tests handovers, closing a node, and calls to a closed node. */
 class HandoverAndCloseTest {
 
   private final ThreadedCluster cluster = new ThreadedCluster();

@@ -24,8 +24,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.postgresql.ds.PGSimpleDataSource;
 
 /**
- * A master in a process of its own is stopped by SIGSTOP inside of a transaction, with rows of its
- * own locked; another takes over; the first goes on where it was, and commits.
+ * Suspends a leader's process with SIGSTOP while its transaction holds row locks. After another
+ * leader has taken over, the process resumes and tries to commit.
  */
 @Timeout(300)
 @Tag("service")

@@ -46,8 +46,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.postgresql.ds.PGSimpleDataSource;
 
 /**
- * Real databases, and nodes in virtual time. That time stands still between the steps of a test, so
- * a node behaves like a process that is frozen there.
+ * Tests the fencing of locks with real databases and with nodes in virtual time. Virtual time
+ * stands still between the steps of a test, so a node behaves like a frozen process.
  */
 @ParameterizedClass
 @ValueSource(strings = {"postgresql", "mariadb", "mysql"})

@@ -11,7 +11,10 @@ import java.sql.SQLFeatureNotSupportedException;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Real servers of which several accept writes: a lock on one of them stops no other. */
+/**
+ * Clusters with several writable servers are refused, because a lock on one server does not block
+ * writes on another. The tests use real servers.
+ */
 @Tag("service")
 class SeveralPrimariesTest {
 

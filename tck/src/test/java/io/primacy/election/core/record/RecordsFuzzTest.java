@@ -33,8 +33,9 @@ import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 /**
- * Whatever bytes are in the store: they are a record within all limits, or refused. And whatever a
- * node makes of a record can be read again. Here, because the fuzzer is part of the kit.
+ * Arbitrary bytes in the store either decode to a record within all limits or are refused, and
+ * every record that a node derives from them is readable. This test is in the kit's module because
+ * the fuzzer is.
  */
 class RecordsFuzzTest {
 

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Counted and held requests. */
+/** Tests how the proxy counts requests and holds them back. */
 class TcpProxyTest {
 
   private static final int PATIENCE_MILLIS = 20_000;

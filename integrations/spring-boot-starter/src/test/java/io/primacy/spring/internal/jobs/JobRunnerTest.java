@@ -47,7 +47,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.scheduling.concurrent.SimpleAsyncTaskScheduler;
 
-/** A daily job, in the time of the test. The store answers in real time. */
+/** Runs a daily job on a clock that the test controls. The store answers in real time. */
 final class JobRunnerTest {
 
   private static final Instant START = Instant.parse("2026-03-01T12:00:00Z");

@@ -27,7 +27,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** What user code is told, and how. */
+/** Tests when and in which order contenders and actions are called. */
 class UserCodeTest {
 
   private final ManualLoop threads = new ManualLoop();
