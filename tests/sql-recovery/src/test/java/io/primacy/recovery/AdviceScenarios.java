@@ -22,7 +22,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Each test provokes a message that asks for a person, does what it says, and expects a leader. */
+/**
+ * Each test provokes a message that asks an operator to act, does what it says, and expects a
+ * leader.
+ */
 @Tag("service")
 abstract class AdviceScenarios {
 

@@ -26,7 +26,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** An inspection reads every version, so their number must not grow with the records. */
+/**
+ * An inspection reads every version, so the number of inspections must not grow with the records.
+ */
 class ManyRecordsTest {
 
   private static final byte[] OLD_SESSION =

@@ -32,7 +32,10 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.yaml.snakeyaml.Yaml;
 
-/** Kubernetes knows each field of the examples. It ignores the others, or refuses the file. */
+/**
+ * Checks the example manifests. Kubernetes must know every field, because it either ignores an
+ * unknown field or refuses the file.
+ */
 class KubernetesExampleTest {
 
   private static final Map<String, Class<? extends KubernetesResource>> KINDS =

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * The unchanged alerts in a real Prometheus that scrapes real processes. The rules need minutes, so
- * three services meet their fates at the same time.
+ * the scenarios of three services run concurrently.
  */
 @Tag("soak")
 @Timeout(value = 30, unit = TimeUnit.MINUTES)

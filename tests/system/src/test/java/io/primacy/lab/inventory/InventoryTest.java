@@ -6,7 +6,7 @@ import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What users can depend on, as far as files and classes show it. */
+/** Compares the build's files and classes with the inventory of what users can depend on. */
 class InventoryTest {
 
   /** Programs use its commands, not its classes. */

@@ -44,7 +44,7 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What users can depend on and only running nodes show. */
+/** Compares the output of running nodes with the inventory of what users can depend on. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Tag("service")
 class RunningNodeInventoryTest {

@@ -26,12 +26,12 @@ import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Two data centres and a tie-breaker lose one of their three lines, and get it back. Both times,
- * one master must soon work without interruption, and never two. The test of each store inherits
- * this, and prints the interruptions.
+ * Two data centres and a tie-breaker lose one of their three network links, and get it back. Both
+ * times, one master must soon work without interruption, and never two. The test of each store
+ * inherits this, and prints the interruptions.
  *
  * <p>A store does not know which site has which role. So each {@link Pair} of sites holds its own
- * election, and three cuts cover every line with the store's leader in every site.
+ * election, and three partitions cover every link with the store's leader in every site.
  */
 public abstract class ThreeSites {
 

@@ -10,7 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Urgent tasks and timers overtake others, and both go on. */
+/** Urgent tasks and timers overtake ordinary tasks without starving them. */
 class UrgentLoopTest {
 
   private final ManualLoop hand = new ManualLoop();

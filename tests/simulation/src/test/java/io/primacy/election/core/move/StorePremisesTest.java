@@ -29,7 +29,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
-/** That the core sees only one store, whose versions rise; see docs/internals/audit.md. */
+/** Checks that the core sees only one store, whose versions rise; see docs/internals/audit.md. */
 class StorePremisesTest {
 
   private static final RecordKey LEDGER = new RecordKey("elections", "ledger");

@@ -17,7 +17,7 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** The elections of a node start on a machine that needs longer for that than the lease. */
+/** A node keeps its leaderships even if starting its elections takes longer than the lease. */
 @Tag("slow")
 class BusyMachineTest {
 

@@ -15,7 +15,7 @@ import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 
-/** A record that was not written by us is refused as a whole, and said to be unreadable. */
+/** A damaged or foreign record is refused as a whole, and reported as unreadable. */
 class DamagedRecordTest {
 
   private static final String ELECTION =

@@ -26,7 +26,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** While only the event loop runs, a contender does not return. */
+/**
+ * Tests the notes that an election publishes, such as whether its work is starting or stopping. To
+ * keep a contender's call pending, a test runs only the event loop.
+ */
 class ElectionNotesTest extends ManualNodeFixture {
 
   private static final RecordKey LEDGER = new RecordKey("elections", "ledger");

@@ -22,7 +22,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A forced acceptance causes one recovery, whatever others do while the command is not looking. */
+/**
+ * A forced acceptance causes one recovery, whatever other processes do between the command's steps.
+ */
 class ForcedRecoveryTest {
 
   private static final Actor ANN = new Actor("ann", "restored");

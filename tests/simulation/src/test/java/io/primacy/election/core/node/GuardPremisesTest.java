@@ -22,7 +22,7 @@ import java.util.concurrent.Executor;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** That the work stops while the event loop hangs; see docs/internals/audit.md. */
+/** Checks that the work stops while the event loop hangs; see docs/internals/audit.md. */
 class GuardPremisesTest extends ManualNodeFixture {
 
   private final ManualLoop guard = new ManualLoop();

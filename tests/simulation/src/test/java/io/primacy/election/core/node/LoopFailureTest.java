@@ -26,7 +26,7 @@ import java.util.logging.Level;
 import java.util.logging.Logger;
 import org.junit.jupiter.api.Test;
 
-/** What an error on the loop, or in the store's client, does to a node: it ends everything. */
+/** An error on the event loop or in the store's client shuts down the whole node. */
 class LoopFailureTest extends ManualNodeFixture {
 
   private static final String WHY =

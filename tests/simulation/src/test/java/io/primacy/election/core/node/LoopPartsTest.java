@@ -21,7 +21,7 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 
-/** Timer, back-off, pending. */
+/** Tests timers, the backoff after a contender fails, and pending operations. */
 class LoopPartsTest {
 
   private final ManualLoop loop = new ManualLoop();

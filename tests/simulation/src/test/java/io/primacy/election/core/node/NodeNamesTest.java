@@ -16,7 +16,7 @@ import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/** Which name a node takes that has only the name of its application. */
+/** Tests how a node picks a free name when only the name of its application is configured. */
 class NodeNamesTest extends ManualNodeFixture {
 
   private final Node pod =

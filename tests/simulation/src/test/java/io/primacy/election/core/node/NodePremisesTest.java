@@ -30,8 +30,8 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 
 /**
- * That a node executes its decisions as the safety argument assumes; see docs/internals/audit.md.
- * While only {@code loop} advances, the contender's calls do not run.
+ * Checks that a node executes its decisions as the safety argument assumes; see
+ * docs/internals/audit.md. While only {@code loop} advances, the contender's calls do not run.
  */
 class NodePremisesTest extends ManualNodeFixture {
 

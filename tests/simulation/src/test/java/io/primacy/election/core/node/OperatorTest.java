@@ -32,7 +32,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What an operator asks from a process that does not stand, in virtual time. */
+/** Tests an operator's requests from a process that is not a candidate, in virtual time. */
 class OperatorTest {
 
   private static final Timing TIMING = Timing.ofLease(Duration.ofNanos(Simulation.LEASE));

@@ -11,7 +11,7 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
-/** The session of a process that is dead is closed, and nobody else's: in virtual time. */
+/** Reaping closes the session of a dead process and no other session. Runs in virtual time. */
 class ReapAmongNodesTest {
 
   private static final Timing TIMING = Timing.ofLease(Duration.ofNanos(Simulation.LEASE));

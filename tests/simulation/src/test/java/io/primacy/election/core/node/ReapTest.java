@@ -20,7 +20,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import org.junit.jupiter.api.Test;
 
-/** The session of a process that is dead is closed: on a store that is driven by hand. */
+/** Tests reaping, which closes the session of a dead process, on a store that the test controls. */
 class ReapTest {
 
   private static final RecordKey SLOT = new RecordKey("sessions", "n1");

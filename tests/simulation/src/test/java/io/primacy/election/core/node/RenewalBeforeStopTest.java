@@ -12,7 +12,10 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** A lease of 4 s: renewed every second, and an orderly end waits a quarter of that at most. */
+/**
+ * A leader renews its session before it stops its work. The lease of 4 s is renewed every second,
+ * and an orderly stop waits a quarter of that at most.
+ */
 class RenewalBeforeStopTest extends ManualNodeFixture {
 
   private static final RecordKey SESSION = new RecordKey("sessions", "n1");

@@ -13,7 +13,7 @@ import java.time.Duration;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-/** What a lease tells of its renewals. */
+/** Tests the statistics that a lease keeps about its renewals. */
 class RenewalLogTest {
 
   private static final Duration SECOND = Duration.ofSeconds(1);

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** What a process does while another one runs as the same node, and must not be disturbed. */
+/** A second process with the same node name waits, and does not disturb the running process. */
 class SameNodeTwiceTest extends ManualNodeFixture {
 
   private static final RecordKey SESSION = new RecordKey("sessions", "n1");

@@ -17,7 +17,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
-/** The operations for operators, and a shard group, when the server lags that answers reads. */
+/** Tests operators' requests and a shard group when reads come from a lagging server. */
 class StaleOperationsTest extends ManualNodeFixture {
 
   private static final Actor ALICE = new Actor("alice", "a test");

@@ -12,7 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** What user code finds when it is told something: it was so before. */
+/** A change of state is already visible when user code is notified of it. */
 class ToldInOrderTest extends ManualNodeFixture {
 
   @Test

@@ -12,7 +12,10 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** A simulation that ignored the shift would go on passing, on its old seeds. */
+/**
+ * Checks that every simulation applies the seed shift. A simulation that ignored it would keep
+ * passing without trying new seeds.
+ */
 class SeedShiftTest {
 
   private static final String SHIFT = "simulation.shift";
