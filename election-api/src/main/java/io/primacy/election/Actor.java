@@ -11,7 +11,7 @@ import static java.util.Objects.requireNonNull;
  */
 public record Actor(String name, String reason) {
 
-  /** The maximum length of a reason, in characters. */
+  /** The maximum length of a name, in characters. */
   public static final int LONGEST_NAME = 60;
 
   /** The maximum length of a reason, in characters. */

@@ -181,7 +181,7 @@ public final class ManagedBeans implements NodeExtension {
   /** The state of a node, for JMX. Durations are in milliseconds. */
   public interface NodeMXBean {
 
-    /** Its name. */
+    /** Returns the node's name. */
     String getNode();
 
     /** Returns the node's namespace. */
@@ -214,7 +214,7 @@ public final class ManagedBeans implements NodeExtension {
   /** The state of one election on a node, for JMX. */
   public interface ElectionMXBean {
 
-    /** Its name. */
+    /** Returns the election's name. */
     String getElection();
 
     /**
