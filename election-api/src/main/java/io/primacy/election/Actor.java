@@ -18,15 +18,15 @@ public record Actor(String name, String reason) {
   public static final int LONGEST_REASON = 120;
 
   public Actor {
-    check("name", requireNonNull(name, "name"), LONGEST_NAME);
-    check("reason", requireNonNull(reason, "reason"), LONGEST_REASON);
+    requirePrintable("name", requireNonNull(name, "name"), LONGEST_NAME);
+    requirePrintable("reason", requireNonNull(reason, "reason"), LONGEST_REASON);
   }
 
-  private static void check(String what, String text, int longest) {
+  private static void requirePrintable(String fieldName, String text, int maxLength) {
     String problem = "";
     if (text.isBlank()) {
       problem = "is blank";
-    } else if (text.length() > longest) {
+    } else if (text.length() > maxLength) {
       problem = "has " + text.length() + " characters";
     } else if (text.codePoints().anyMatch(Actor::isUnprintable)) {
       problem = "has a character that cannot be printed";
@@ -34,11 +34,11 @@ public record Actor(String name, String reason) {
     if (!problem.isEmpty()) {
       throw new IllegalArgumentException(
           "The "
-              + what
+              + fieldName
               + " "
               + problem
               + ": write 1 to "
-              + longest
+              + maxLength
               + " characters that can be printed on one line.");
     }
   }

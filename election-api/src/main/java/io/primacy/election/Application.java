@@ -28,18 +28,19 @@ public record Application(String name, Set<String> schemas) {
    * as a difference.
    */
   public boolean differsFrom(Application other) {
-    boolean otherSchema =
+    boolean schemasDiffer =
         !schemas.isEmpty()
             && !other.schemas.isEmpty()
             && Collections.disjoint(schemas, other.schemas);
-    return !name.equals(other.name) || otherSchema;
+    return !name.equals(other.name) || schemasDiffer;
   }
 
   /** Returns a description for messages, for example {@code "portal" (schema "north")}. */
   @Override
   public String toString() {
-    List<String> known = schemas.stream().map(Application::quoted).toList();
-    return quoted(name) + (known.isEmpty() ? "" : " (schema " + String.join(" or ", known) + ")");
+    List<String> quotedSchemas = schemas.stream().map(Application::quoted).toList();
+    return quoted(name)
+        + (quotedSchemas.isEmpty() ? "" : " (schema " + String.join(" or ", quotedSchemas) + ")");
   }
 
   /* Replaces line breaks and terminal control characters, so that the text is safe to log. */

@@ -40,7 +40,7 @@ public record Candidacy(
   public static final int HIGHEST = 1_000;
 
   private static final int MAX_ATTRIBUTES = 16;
-  private static final int LONGEST_VALUE = 200;
+  private static final int MAX_VALUE_LENGTH = 200;
 
   private static final Candidacy PLAIN = new Candidacy(0, true, Map.of());
 
@@ -52,7 +52,7 @@ public record Candidacy(
       throw new IllegalArgumentException(
           attributes.size() + " attributes: give at most " + MAX_ATTRIBUTES + ".");
     }
-    attributes.forEach(Candidacy::check);
+    attributes.forEach(Candidacy::requireValidAttribute);
     attributes = java.util.Collections.unmodifiableMap(new TreeMap<>(attributes));
   }
 
@@ -94,16 +94,16 @@ public record Candidacy(
     return new Candidacy(priority, eligible, attributes, newFailback);
   }
 
-  private static void check(String key, String value) {
+  private static void requireValidAttribute(String key, String value) {
     Names.requireValid("attribute", key);
-    if (value.length() > LONGEST_VALUE) {
+    if (value.length() > MAX_VALUE_LENGTH) {
       throw new IllegalArgumentException(
           "Attribute '"
               + key
               + "' has "
               + value.length()
               + " characters: write at most "
-              + LONGEST_VALUE
+              + MAX_VALUE_LENGTH
               + ".");
     }
     for (int i = 0; i < value.length(); i++) {
@@ -135,8 +135,8 @@ public record Candidacy(
    */
   public record Failback(Duration holdOff, int movesPerHour) {
 
-    private static final Duration SHORTEST = Duration.ofMillis(10);
-    private static final Duration LONGEST = Duration.ofDays(1);
+    private static final Duration MIN_HOLD_OFF = Duration.ofMillis(10);
+    private static final Duration MAX_HOLD_OFF = Duration.ofDays(1);
 
     /** No failback. */
     public static final Failback NEVER = new Failback(Duration.ZERO, 1);
@@ -164,15 +164,16 @@ public record Candidacy(
 
     private static List<String> problems(Duration holdOff, int movesPerHour) {
       List<String> problems = new ArrayList<>();
-      boolean fits = holdOff.compareTo(SHORTEST) >= 0 && holdOff.compareTo(LONGEST) <= 0;
-      if (!holdOff.isZero() && !fits) {
+      boolean inRange =
+          holdOff.compareTo(MIN_HOLD_OFF) >= 0 && holdOff.compareTo(MAX_HOLD_OFF) <= 0;
+      if (!holdOff.isZero() && !inRange) {
         problems.add(
             "hold-off = "
                 + Timing.text(holdOff)
                 + ": write "
-                + Timing.text(SHORTEST)
+                + Timing.text(MIN_HOLD_OFF)
                 + " to "
-                + Timing.text(LONGEST)
+                + Timing.text(MAX_HOLD_OFF)
                 + ", or omit it to disable failback.");
       }
       if (movesPerHour < 1 || movesPerHour > MOST_MOVES) {

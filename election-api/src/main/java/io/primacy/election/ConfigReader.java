@@ -54,7 +54,7 @@ final class ConfigReader {
   /** The entries that have not been consumed yet, by their full key. */
   private final Map<String, String> raw;
 
-  private final Supplier<Providers> search;
+  private final Supplier<Providers> providerSearch;
   // The "given" fields hold what the program set on ElectionsConfig.Builder, or null.
   private final @Nullable ElectionProvider givenProvider;
   private final @Nullable Timing givenTiming;
@@ -62,11 +62,11 @@ final class ConfigReader {
   private final @Nullable String givenIdentity;
   private final @Nullable ElectionProvider givenOldProvider;
   private final List<Problem> problems = new ArrayList<>();
-  private @Nullable Providers found;
+  private @Nullable Providers cachedProviders;
 
   ConfigReader(
       Map<String, String> raw,
-      Supplier<Providers> search,
+      Supplier<Providers> providerSearch,
       @Nullable ElectionProvider givenProvider,
       @Nullable Timing givenTiming,
       @Nullable Duration givenShortestLease,
@@ -75,14 +75,15 @@ final class ConfigReader {
     this.raw = new TreeMap<>();
     raw.forEach(
         (key, value) -> {
-          String full = GeneralSettings.fullKey(key);
-          String other = this.raw.put(full, value);
-          if (other != null && !other.equals(value)) {
-            problem(
-                full, full + " is set twice, with and without 'primacy.'. Remove one of the two.");
+          String fullKey = GeneralSettings.fullKey(key);
+          String previousValue = this.raw.put(fullKey, value);
+          if (previousValue != null && !previousValue.equals(value)) {
+            addProblem(
+                fullKey,
+                fullKey + " is set twice, with and without 'primacy.'. Remove one of the two.");
           }
         });
-    this.search = search;
+    this.providerSearch = providerSearch;
     this.givenProvider = givenProvider;
     this.givenTiming = givenTiming;
     this.givenShortestLease = givenShortestLease;
@@ -91,40 +92,47 @@ final class ConfigReader {
   }
 
   ElectionsConfig read() {
-    String written = raw.getOrDefault(PREFIX + PROVIDER.name(), "").strip();
-    List<Problem> whyNoProvider = new ArrayList<>();
-    ElectionProvider provider = provider(written, whyNoProvider);
+    String configuredProvider = raw.getOrDefault(PREFIX + PROVIDER.name(), "").strip();
+    List<Problem> providerProblems = new ArrayList<>();
+    ElectionProvider provider = provider(configuredProvider, providerProblems);
     String providerName =
-        provider == null ? written : ProviderNames.resolve(written, List.of(provider.name()));
-    Map<String, String> ofProvider =
-        providerName.isEmpty() ? new TreeMap<>() : take(PREFIX + providerName + ".");
-    take(PREFIX + UnlistedSettings.PREFIX)
-        .forEach((name, value) -> ofProvider.put(UnlistedSettings.PREFIX + name, value));
-    Map<String, String> ofOldStore = take(OldStoreReader.PREFIX);
-    Map<String, String> ofElection = take(PREFIX);
+        provider == null
+            ? configuredProvider
+            : ProviderNames.resolve(configuredProvider, List.of(provider.name()));
+    Map<String, String> providerEntries =
+        providerName.isEmpty() ? new TreeMap<>() : removeSection(PREFIX + providerName + ".");
+    removeSection(PREFIX + UnlistedSettings.PREFIX)
+        .forEach((name, value) -> providerEntries.put(UnlistedSettings.PREFIX + name, value));
+    Map<String, String> oldStoreEntries = removeSection(OldStoreReader.PREFIX);
+    Map<String, String> generalEntries = removeSection(PREFIX);
     // Any key that is left lies outside primacy.election, and is therefore unknown.
-    raw.keySet().forEach(key -> problem(key, unknownKeyMessage(key)));
+    raw.keySet().forEach(key -> addProblem(key, unknownKeyMessage(key)));
 
-    removeOtherProviders(ofElection, provider);
-    Settings general = Settings.check(PREFIX, declarations(ofElection), ofElection, this::problem);
-    problems.addAll(whyNoProvider);
-    boolean timesRead =
+    removeOtherProviders(generalEntries, provider);
+    Settings general =
+        Settings.check(PREFIX, declarations(generalEntries), generalEntries, this::addProblem);
+    problems.addAll(providerProblems);
+    boolean timingParsed =
         problems.stream()
             .noneMatch(problem -> GeneralSettings.fullKey(problem.key()).startsWith(TIMING));
     Settings settings =
         provider == null
             ? general
             : Settings.check(
-                PREFIX + providerName + ".", provider.settings(), ofProvider, this::problem);
-    Timing timing = timing(general, ofElection.keySet(), timesRead);
+                PREFIX + providerName + ".",
+                provider.settings(),
+                providerEntries,
+                this::addProblem);
+    Timing timing = timing(general, generalEntries.keySet(), timingParsed);
     Optional<OldStore> oldStore =
-        new OldStoreReader(ofOldStore, this::providers, this::problem)
+        new OldStoreReader(oldStoreEntries, this::providers, this::addProblem)
             .read(Optional.ofNullable(givenOldProvider), general.get(NAMESPACE));
     if (!problems.isEmpty() || provider == null || timing == null) {
       throw ConfigurationException.of(problems);
     }
-    reportSpaces(PREFIX, GeneralSettings.ALL, general, ofElection);
-    reportSpaces(PREFIX + providerName + ".", provider.settings(), settings, ofProvider);
+    warnOfSurroundingSpaces(PREFIX, GeneralSettings.ALL, general, generalEntries);
+    warnOfSurroundingSpaces(
+        PREFIX + providerName + ".", provider.settings(), settings, providerEntries);
     Optional<String> node = general.find(NODE);
     return new ElectionsConfig(
         node.orElseGet(() -> general.get(APPLICATION)),
@@ -141,12 +149,12 @@ final class ConfigReader {
   }
 
   /* Warns instead of trimming silently, because a space can be part of a value such as a path. */
-  static void reportSpaces(
-      String prefix, List<Setting<?>> declared, Settings read, Map<String, String> given) {
+  static void warnOfSurroundingSpaces(
+      String prefix, List<Setting<?>> declared, Settings parsed, Map<String, String> given) {
     for (Setting<?> setting : declared) {
-      String written = given.getOrDefault(setting.name(), "");
-      boolean isText = read.find(setting).filter(String.class::isInstance).isPresent();
-      if (isText && !setting.isVerbatim() && !written.equals(written.strip())) {
+      String rawValue = given.getOrDefault(setting.name(), "");
+      boolean isText = parsed.find(setting).filter(String.class::isInstance).isPresent();
+      if (isText && !setting.isVerbatim() && !rawValue.equals(rawValue.strip())) {
         LOG.log(
             Level.WARNING,
             "{0}: spaces and line ends around this value are ignored. Remove them.",
@@ -156,7 +164,7 @@ final class ConfigReader {
   }
 
   /** Warns about each value that seems to end in a comment. */
-  static void reportComments(Map<String, String> given) {
+  static void warnOfTrailingComments(Map<String, String> given) {
     given.forEach(
         (key, value) ->
             TrailingComment.warning(GeneralSettings.fullKey(key), String.valueOf(value))
@@ -191,7 +199,7 @@ final class ConfigReader {
       String section = dot < 0 ? key : key.substring(0, dot);
       if (Nearest.to(section, Set.of(OldStoreReader.SECTION)).isPresent()) {
         String closest = OldStoreReader.PREFIX + (dot < 0 ? "provider" : key.substring(dot + 1));
-        problem(PREFIX + key, PREFIX + key + " is not a setting. Closest: " + closest + ".");
+        addProblem(PREFIX + key, PREFIX + key + " is not a setting. Closest: " + closest + ".");
         keys.remove(key);
         continue;
       }
@@ -203,12 +211,12 @@ final class ConfigReader {
         names.add(chosen.name());
       }
       String first = key.substring(0, dot);
-      Optional<String> meant = Nearest.to(first, names);
-      if (chosen != null && !names.contains(first) && meant.isPresent()) {
-        String closest = PREFIX + meant.get() + key.substring(dot);
-        problem(PREFIX + key, PREFIX + key + " is not a setting. Closest: " + closest + ".");
+      Optional<String> closestProvider = Nearest.to(first, names);
+      if (chosen != null && !names.contains(first) && closestProvider.isPresent()) {
+        String closest = PREFIX + closestProvider.get() + key.substring(dot);
+        addProblem(PREFIX + key, PREFIX + key + " is not a setting. Closest: " + closest + ".");
       }
-      if (chosen == null || meant.isPresent()) {
+      if (chosen == null || closestProvider.isPresent()) {
         keys.remove(key);
       }
     }
@@ -219,14 +227,14 @@ final class ConfigReader {
    * needed if the caller supplies a provider.
    */
   private Providers providers() {
-    if (found == null) {
-      found = search.get();
+    if (cachedProviders == null) {
+      cachedProviders = providerSearch.get();
     }
-    return found;
+    return cachedProviders;
   }
 
-  private void problem(String key, String sentence) {
-    problems.add(new Problem(GeneralSettings.shortKey(key), sentence));
+  private void addProblem(String key, String message) {
+    problems.add(new Problem(GeneralSettings.shortKey(key), message));
   }
 
   private static String unknownKeyMessage(String key) {
@@ -241,29 +249,30 @@ final class ConfigReader {
   }
 
   /** Removes the entries below a prefix, and returns them without the prefix. */
-  private Map<String, String> take(String prefix) {
+  private Map<String, String> removeSection(String prefix) {
     Map<String, String> taken = new LinkedHashMap<>();
     raw.entrySet()
         .removeIf(
             entry -> {
-              boolean ours =
+              boolean matches =
                   entry.getKey().startsWith(prefix) && entry.getKey().length() > prefix.length();
-              if (ours) {
+              if (matches) {
                 taken.put(entry.getKey().substring(prefix.length()), entry.getValue());
               }
-              return ours;
+              return matches;
             });
     return taken;
   }
 
-  private @Nullable ElectionProvider provider(String name, List<Problem> whyNone) {
+  private @Nullable ElectionProvider provider(String name, List<Problem> providerProblems) {
     if (givenProvider != null || name.isEmpty()) {
       return givenProvider;
     }
     try {
       return providers().get(name);
     } catch (ConfigurationException e) {
-      e.problems().forEach(sentence -> whyNone.add(new Problem("election.provider", sentence)));
+      e.problems()
+          .forEach(message -> providerProblems.add(new Problem("election.provider", message)));
       return null;
     }
   }
@@ -272,7 +281,7 @@ final class ConfigReader {
    * Restates a problem of {@code lease} for {@code longest-lease}, which replaces it if the lease
    * is adaptive.
    */
-  static Problem ofLongestLease(Problem problem) {
+  static Problem restateForLongestLease(Problem problem) {
     String lease = LEASE.name();
     String longest = LONGEST_LEASE.name();
     return new Problem(
@@ -293,19 +302,19 @@ final class ConfigReader {
    * Checks the bounds of an adaptive lease, and rejects them for a fixed lease, where they have no
    * effect.
    */
-  private void requireBounds(boolean adapts, Settings general, Set<String> keys) {
-    if (adapts) {
+  private void checkLeaseBounds(boolean adaptive, Settings general, Set<String> keys) {
+    if (adaptive) {
       Duration longest = general.get(LONGEST_LEASE);
       Duration shortest = general.get(SHORTEST_LEASE);
       // The caller reports an invalid longest lease.
-      if (!Timing.isLease(longest)) {
+      if (!Timing.isValidLease(longest)) {
         return;
       }
       if (keys.contains(SHORTEST_LEASE.name())) {
         problems.addAll(Timing.shortestLeaseProblems(shortest, longest));
       } else if (longest.compareTo(shortest) < 0) {
         String key = PREFIX + LONGEST_LEASE.name();
-        problem(
+        addProblem(
             key,
             "%s = %s is below the shortest lease, which is %s: write a longer one, or set %s."
                 .formatted(
@@ -319,7 +328,7 @@ final class ConfigReader {
     for (Setting<Duration> bound : List.of(SHORTEST_LEASE, LONGEST_LEASE)) {
       if (keys.contains(bound.name())) {
         String key = PREFIX + bound.name();
-        problem(
+        addProblem(
             key,
             key
                 + " has no effect on a fixed lease: remove it, or set primacy.election.timing.lease = auto.");
@@ -332,38 +341,41 @@ final class ConfigReader {
    * problem was found. A duration that could not be parsed has its default here, so the durations
    * are checked against each other only if all were parsed.
    */
-  private @Nullable Timing timing(Settings general, Set<String> keys, boolean timesRead) {
+  private @Nullable Timing timing(Settings general, Set<String> keys, boolean timingParsed) {
     if (givenTiming != null) {
       keys.stream()
           .filter(key -> (PREFIX + key).startsWith(TIMING))
           .map(key -> PREFIX + key)
           .forEach(
               key ->
-                  problem(
+                  addProblem(
                       key,
                       key
                           + " is set, but the program already sets the timing: remove one of the"
                           + " two."));
       return givenTiming;
     }
-    boolean adapts = general.get(LEASE).equals(AUTO);
-    Duration lease = adapts ? general.get(LONGEST_LEASE) : general.get(LEASE);
-    if (timesRead) {
-      requireBounds(adapts, general, keys);
+    boolean adaptive = general.get(LEASE).equals(AUTO);
+    Duration lease = adaptive ? general.get(LONGEST_LEASE) : general.get(LEASE);
+    if (timingParsed) {
+      checkLeaseBounds(adaptive, general, keys);
     }
-    Timing usual = Timing.ofLease(Timing.isLease(lease) ? lease : Duration.ofSeconds(10));
-    Duration renewEvery = general.find(RENEW_EVERY).orElse(usual.renewEvery());
-    Duration callTimeout = general.find(CALL_TIMEOUT).orElse(usual.callTimeout());
-    double drift = general.find(CLOCK_DRIFT).orElse(usual.clockDrift());
-    Duration margin = general.find(MARGIN).orElse(usual.margin());
-    Duration stagger = general.find(STAGGER).orElse(usual.stagger());
-    Duration drainLimit = general.find(DRAIN_LIMIT).orElse(usual.drainLimit());
-    List<Problem> wrong =
+    Timing defaults = Timing.ofLease(Timing.isValidLease(lease) ? lease : Duration.ofSeconds(10));
+    Duration renewEvery = general.find(RENEW_EVERY).orElse(defaults.renewEvery());
+    Duration callTimeout = general.find(CALL_TIMEOUT).orElse(defaults.callTimeout());
+    double drift = general.find(CLOCK_DRIFT).orElse(defaults.clockDrift());
+    Duration margin = general.find(MARGIN).orElse(defaults.margin());
+    Duration stagger = general.find(STAGGER).orElse(defaults.stagger());
+    Duration drainLimit = general.find(DRAIN_LIMIT).orElse(defaults.drainLimit());
+    List<Problem> timingProblems =
         Timing.outOfBounds(lease, renewEvery, callTimeout, drift, margin, stagger, drainLimit);
-    if (wrong.isEmpty() && timesRead) {
-      wrong = Timing.contradictions(lease, renewEvery, callTimeout);
+    if (timingProblems.isEmpty() && timingParsed) {
+      timingProblems = Timing.contradictions(lease, renewEvery, callTimeout);
     }
-    problems.addAll(adapts ? wrong.stream().map(ConfigReader::ofLongestLease).toList() : wrong);
+    problems.addAll(
+        adaptive
+            ? timingProblems.stream().map(ConfigReader::restateForLongestLease).toList()
+            : timingProblems);
     return problems.isEmpty()
         ? new Timing(lease, renewEvery, callTimeout, drift, margin, stagger, drainLimit)
         : null;

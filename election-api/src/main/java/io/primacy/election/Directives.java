@@ -20,7 +20,7 @@ public record Directives(List<Directive> all) {
   public static final Directives NONE = new Directives(List.of());
 
   /** The rank of a preferred node is above all priorities. */
-  private static final int ABOVE_ALL = Integer.MAX_VALUE;
+  private static final int PREFERRED_RANK = Integer.MAX_VALUE;
 
   public Directives {
     all = List.copyOf(all);
@@ -31,7 +31,7 @@ public record Directives(List<Directive> all) {
    * is preferred. The candidate with the highest rank leads next.
    */
   public int rank(String node, int configuredPriority) {
-    return isPreferred(node) ? ABOVE_ALL : priority(node, configuredPriority);
+    return isPreferred(node) ? PREFERRED_RANK : priority(node, configuredPriority);
   }
 
   /** Returns the priority of a node, with its directives applied. */
@@ -71,18 +71,18 @@ public record Directives(List<Directive> all) {
 
   /** Returns a copy with the given directive, which replaces any that contradict it. */
   public Directives with(Directive directive) {
-    return changed(directive::replaces, Optional.of(directive));
+    return copyWith(directive::replaces, Optional.of(directive));
   }
 
   /** Returns a copy without the directives of a kind for a node, or for the whole election. */
   public Directives without(Directive.Kind kind, Optional<String> node) {
-    return changed(
+    return copyWith(
         directive -> directive.kind() == kind && directive.node().equals(node), Optional.empty());
   }
 
-  private Directives changed(Predicate<Directive> gone, Optional<Directive> added) {
+  private Directives copyWith(Predicate<Directive> toRemove, Optional<Directive> added) {
     List<Directive> changed = new ArrayList<>(all);
-    changed.removeIf(gone);
+    changed.removeIf(toRemove);
     added.ifPresent(changed::add);
     return new Directives(changed);
   }
@@ -152,8 +152,8 @@ public record Directives(List<Directive> all) {
       }
       long length = until.getAsLong() - setAt;
       // The subtraction can overflow, so the order is checked separately.
-      boolean later = until.getAsLong() > setAt;
-      if (!later || length <= 0 || length > LONGEST_PAUSE.toMillis()) {
+      boolean endsAfterStart = until.getAsLong() > setAt;
+      if (!endsAfterStart || length <= 0 || length > LONGEST_PAUSE.toMillis()) {
         throw new IllegalArgumentException(
             "A pause of "
                 + length

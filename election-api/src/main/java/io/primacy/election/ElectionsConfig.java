@@ -84,7 +84,7 @@ public final class ElectionsConfig {
    *     durations that contradict each other, an unknown provider
    */
   public static ElectionsConfig parse(Map<String, String> keysAndValues) {
-    ConfigReader.reportComments(keysAndValues);
+    ConfigReader.warnOfTrailingComments(keysAndValues);
     return parse(keysAndValues, Providers.onClassPath());
   }
 
@@ -238,7 +238,13 @@ public final class ElectionsConfig {
   /** Returns the context in which the provider opens a backend for this configuration. */
   public BackendContext backendContext(Environment environment) {
     return new BackendContext(
-        namespace, node, settings, timing.longestCall(), timing.lease(), environment, clientOnly);
+        namespace,
+        node,
+        settings,
+        timing.maxCallDuration(),
+        timing.lease(),
+        environment,
+        clientOnly);
   }
 
   /** Returns the configuration as readable text, without secrets. */
@@ -358,9 +364,9 @@ public final class ElectionsConfig {
     public Builder adaptiveLease(Duration shortest, Duration longest) {
       requireNonNull(shortest, "shortest");
       List<Problem> problems =
-          Timing.isLease(requireNonNull(longest, "longest"))
+          Timing.isValidLease(requireNonNull(longest, "longest"))
               ? Timing.shortestLeaseProblems(shortest, longest)
-              : List.of(ConfigReader.ofLongestLease(Timing.invalidLease(longest)));
+              : List.of(ConfigReader.restateForLongestLease(Timing.invalidLease(longest)));
       if (!problems.isEmpty()) {
         throw ConfigurationException.of(problems);
       }

@@ -30,7 +30,7 @@ public record Interruptions(Duration longest, Duration observed) {
   private static final int LEASE_PER_INTERRUPTION = 3;
 
   /** The interruption that a lease allows for even if all observed ones were shorter. */
-  private static final Duration SHORTEST_INTERRUPTION = Duration.ofMillis(100);
+  private static final Duration MIN_INTERRUPTION = Duration.ofMillis(100);
 
   private static final Duration WEEK = Duration.ofDays(7);
 
@@ -73,13 +73,13 @@ public record Interruptions(Duration longest, Duration observed) {
     if (observed.isZero()) {
       return most;
     }
-    double unseen =
+    double uncertaintyFactor =
         Math.sqrt(Math.max(1.0, (double) WEEK.toMillis() / (double) observed.toMillis()));
-    double safe =
+    double safeLeaseMillis =
         LEASE_PER_INTERRUPTION
-            * unseen
-            * (double) longer(SHORTEST_INTERRUPTION, longest).toMillis();
-    long millis = (long) Math.ceil(safe);
+            * uncertaintyFactor
+            * (double) longer(MIN_INTERRUPTION, longest).toMillis();
+    long millis = (long) Math.ceil(safeLeaseMillis);
     return Duration.ofMillis(Math.min(most.toMillis(), Math.max(least.toMillis(), millis)));
   }
 

@@ -39,7 +39,7 @@ public final class Names {
     return name;
   }
 
-  private static String article(String what) {
-    return "aeio".indexOf(what.charAt(0)) >= 0 ? "an " : "a ";
+  private static String article(String noun) {
+    return "aeio".indexOf(noun.charAt(0)) >= 0 ? "an " : "a ";
   }
 }

@@ -38,38 +38,42 @@ record OldStoreReader(
    * @param defaultNamespace the namespace of the new store, which applies unless the old store has
    *     its own
    */
-  Optional<OldStore> read(Optional<ElectionProvider> given, String namespace) {
+  Optional<OldStore> read(Optional<ElectionProvider> givenProvider, String defaultNamespace) {
     if (keys.isEmpty()) {
       return Optional.empty();
     }
-    String written = keys.getOrDefault(PROVIDER.name(), "").strip();
+    String configuredProvider = keys.getOrDefault(PROVIDER.name(), "").strip();
     Optional<ElectionProvider> provider =
-        given.or(() -> written.isEmpty() ? Optional.empty() : find(written));
+        givenProvider.or(
+            () ->
+                configuredProvider.isEmpty() ? Optional.empty() : findProvider(configuredProvider));
     String name =
-        ProviderNames.resolve(written, provider.map(ElectionProvider::name).stream().toList());
-    Map<String, String> own = new TreeMap<>();
-    Map<String, String> ofProvider = new TreeMap<>();
+        ProviderNames.resolve(
+            configuredProvider, provider.map(ElectionProvider::name).stream().toList());
+    Map<String, String> generalEntries = new TreeMap<>();
+    Map<String, String> providerEntries = new TreeMap<>();
     // If the provider is unknown, other keys with a dot are skipped rather than reported, because
     // they could be valid settings of the intended provider.
     keys.forEach(
         (key, value) -> {
           if (key.startsWith(name + ".")) {
-            ofProvider.put(key.substring(name.length() + 1), value);
+            providerEntries.put(key.substring(name.length() + 1), value);
           } else if (provider.isPresent() || !key.contains(".")) {
-            own.put(key, value);
+            generalEntries.put(key, value);
           }
         });
-    Settings general = Settings.check(PREFIX, List.of(PROVIDER, NAMESPACE), own, problems);
+    Settings general =
+        Settings.check(PREFIX, List.of(PROVIDER, NAMESPACE), generalEntries, problems);
     return provider.map(
         found -> {
           String prefix = PREFIX + name + ".";
-          Settings settings = Settings.check(prefix, found.settings(), ofProvider, problems);
-          ConfigReader.reportSpaces(prefix, found.settings(), settings, ofProvider);
-          return new OldStore(found, settings, general.find(NAMESPACE).orElse(namespace));
+          Settings settings = Settings.check(prefix, found.settings(), providerEntries, problems);
+          ConfigReader.warnOfSurroundingSpaces(prefix, found.settings(), settings, providerEntries);
+          return new OldStore(found, settings, general.find(NAMESPACE).orElse(defaultNamespace));
         });
   }
 
-  private Optional<ElectionProvider> find(String name) {
+  private Optional<ElectionProvider> findProvider(String name) {
     String key = PREFIX + PROVIDER.name();
     try {
       return Optional.of(providers.get().get(name, key));

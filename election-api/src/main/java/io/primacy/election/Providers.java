@@ -60,24 +60,24 @@ public final class Providers {
    * names that this library's class loader sees.
    */
   public static Providers onClassPath() {
-    ClassLoader own = Providers.class.getClassLoader();
+    ClassLoader libraryLoader = Providers.class.getClassLoader();
     ClassLoader context = Thread.currentThread().getContextClassLoader();
-    Providers providers = in(CLASS_PATH, List.of(context != null ? context : own));
-    if (context != null && own != null && !context.equals(own)) {
-      providers.addMissing(in(CLASS_PATH, List.of(own)));
+    Providers providers = in(CLASS_PATH, List.of(context != null ? context : libraryLoader));
+    if (context != null && libraryLoader != null && !context.equals(libraryLoader)) {
+      providers.addMissing(in(CLASS_PATH, List.of(libraryLoader)));
     }
     return providers;
   }
 
   private void addMissing(Providers others) {
-    Set<String> present = installed();
+    Set<String> present = installedNames();
     others.found.stream().filter(other -> !present.contains(other.name())).forEach(found::add);
     found.sort(Comparator.comparing(ElectionProvider::name));
     others.broken.stream().filter(other -> !broken.contains(other)).forEach(broken::add);
     others.incompatible.forEach(incompatible::putIfAbsent);
   }
 
-  private Set<String> installed() {
+  private Set<String> installedNames() {
     Set<String> names = new TreeSet<>(incompatible.keySet());
     found.forEach(provider -> names.add(provider.name()));
     return names;
@@ -105,7 +105,7 @@ public final class Providers {
         add(iterator.next());
       } catch (ServiceConfigurationError | LinkageError e) {
         failures++;
-        broken.add(failure(e));
+        broken.add(describeLoadError(e));
       }
     }
   }
@@ -130,7 +130,7 @@ public final class Providers {
     }
   }
 
-  private static String failure(Error error) {
+  private static String describeLoadError(Error error) {
     if (error instanceof LinkageError) {
       return error.toString();
     }
@@ -173,30 +173,30 @@ public final class Providers {
    * @param key the key of that setting, for the error message
    */
   ElectionProvider get(String name, String key) {
-    String meant = ProviderNames.resolve(name, installed());
-    List<ElectionProvider> named =
-        found.stream().filter(provider -> provider.name().equals(meant)).toList();
-    if (named.size() == 1) {
-      return named.get(0);
+    String resolvedName = ProviderNames.resolve(name, installedNames());
+    List<ElectionProvider> matches =
+        found.stream().filter(provider -> provider.name().equals(resolvedName)).toList();
+    if (matches.size() == 1) {
+      return matches.get(0);
     }
-    if (named.size() > 1) {
-      throw new ConfigurationException(List.of(severalNamed(meant, named)));
+    if (matches.size() > 1) {
+      throw new ConfigurationException(List.of(duplicateNameMessage(resolvedName, matches)));
     }
-    String mismatch = incompatible.get(meant);
+    String mismatch = incompatible.get(resolvedName);
     throw new ConfigurationException(
-        List.of(mismatch != null ? mismatch + "." : noneNamed(name, key)));
+        List.of(mismatch != null ? mismatch + "." : notFoundMessage(name, key)));
   }
 
-  private String noneNamed(String name, String key) {
+  private String notFoundMessage(String name, String key) {
     List<String> names = found.stream().map(ElectionProvider::name).toList();
     String artifact = ARTIFACTS.get(ProviderNames.usual(name));
-    String toDo =
+    String remedy =
         artifact != null ? "add " + artifact + " to " + place + "." : "check " + key + ".";
     String closest =
         artifact != null
             ? ""
             : Nearest.to(name, names()).map(other -> " Closest: " + other + ".").orElse("");
-    String asked =
+    String problem =
         "No election provider named '"
             + name
             + "'. Found: "
@@ -204,18 +204,18 @@ public final class Providers {
             + "."
             + closest;
     if (place.equals(CLASS_PATH) && closest.isEmpty() && broken.isEmpty()) {
-      toDo += " A fat JAR must merge the service files in META-INF/services.";
+      remedy += " A fat JAR must merge the service files in META-INF/services.";
     }
     return broken.isEmpty()
-        ? asked + " " + toDo.substring(0, 1).toUpperCase(ROOT) + toDo.substring(1)
-        : asked + failures(name) + toDo;
+        ? problem + " " + remedy.substring(0, 1).toUpperCase(ROOT) + remedy.substring(1)
+        : problem + describeBrokenProviders(name) + remedy;
   }
 
   /*
    * Describes the providers that failed to load. Their names are unknown, so any of them may be the
    * requested provider.
    */
-  private String failures(String name) {
+  private String describeBrokenProviders(String name) {
     return " Failed to load: "
         + String.join("; ", broken)
         + ". If "
@@ -225,9 +225,9 @@ public final class Providers {
         + "', repair it; otherwise ";
   }
 
-  private String severalNamed(String name, List<ElectionProvider> named) {
+  private String duplicateNameMessage(String name, List<ElectionProvider> matches) {
     List<String> places =
-        named.stream()
+        matches.stream()
             .map(provider -> provider.getClass().getName() + " in " + location(provider))
             .toList();
     return "Several election providers are named '"

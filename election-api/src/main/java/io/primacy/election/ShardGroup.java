@@ -49,9 +49,9 @@ public record ShardGroup(
     requireNonNull(weights, "weights");
     requireNonNull(zone, "zone");
     requireNonNull(rebalanceAfter, "rebalanceAfter");
-    requireBetween("The number of shards", weights.size(), MOST_SHARDS);
-    requireBetween("The capacity", capacity, MAX_CAPACITY);
-    requireBetween("The number of drains at once", drainsAtOnce, MOST_SHARDS);
+    requirePositiveUpTo("The number of shards", weights.size(), MOST_SHARDS);
+    requirePositiveUpTo("The capacity", capacity, MAX_CAPACITY);
+    requirePositiveUpTo("The number of drains at once", drainsAtOnce, MOST_SHARDS);
     if (rebalanceAfter.isNegative() || rebalanceAfter.compareTo(MAX_REBALANCE_AFTER) > 0) {
       throw new IllegalArgumentException(
           "rebalanceAfter is " + rebalanceAfter + ": write at most " + MAX_REBALANCE_AFTER + ".");
@@ -60,7 +60,7 @@ public record ShardGroup(
         (shard, weight) -> {
           Names.requireValid("shard", shard);
           Names.requireValid("election", name + "." + shard);
-          requireBetween("The weight of shard '" + shard + "'", weight, MAX_WEIGHT);
+          requirePositiveUpTo("The weight of shard '" + shard + "'", weight, MAX_WEIGHT);
         });
     weights = Collections.unmodifiableMap(new TreeMap<>(weights));
   }
@@ -70,7 +70,7 @@ public record ShardGroup(
    * Choose ten times the largest number of nodes that you expect.
    */
   public static ShardGroup numbered(String name, int count) {
-    requireBetween("The number of shards", count, MOST_SHARDS);
+    requirePositiveUpTo("The number of shards", count, MOST_SHARDS);
     Map<String, Integer> weights =
         IntStream.range(0, count).boxed().collect(Collectors.toMap(String::valueOf, shard -> 1));
     return new ShardGroup(name, weights, true, 1, "", Duration.ofMinutes(1), 8);
@@ -121,10 +121,10 @@ public record ShardGroup(
     return new ShardGroup(name, weights, numbered, capacity, zone, rebalanceAfter, most);
   }
 
-  private static void requireBetween(String what, int value, int most) {
-    if (value < 1 || value > most) {
+  private static void requirePositiveUpTo(String description, int value, int max) {
+    if (value < 1 || value > max) {
       throw new IllegalArgumentException(
-          what + " is " + value + ": write a number from 1 to " + most + ".");
+          description + " is " + value + ": write a number from 1 to " + max + ".");
     }
   }
 }

@@ -33,10 +33,10 @@ public record Timing(
   /** The longest lease in a configuration or a record. */
   public static final Duration LONGEST_LEASE = Duration.ofMinutes(10);
 
-  static final Duration SHORTEST_LEASE = Duration.ofMillis(100);
-  static final double LARGEST_DRIFT = 0.2;
-  private static final Duration SHORTEST = Duration.ofMillis(1);
-  private static final Duration LONGEST_DRAIN = Duration.ofDays(1);
+  static final Duration MIN_LEASE = Duration.ofMillis(100);
+  static final double MAX_CLOCK_DRIFT = 0.2;
+  private static final Duration MIN_DURATION = Duration.ofMillis(1);
+  private static final Duration MAX_DRAIN_LIMIT = Duration.ofDays(1);
   private static final int NANOS_PER_MILLI = 1_000_000;
 
   public Timing {
@@ -58,7 +58,7 @@ public record Timing(
 
   /** Returns the default timing for a lease. */
   public static Timing ofLease(Duration lease) {
-    if (!isLease(lease)) {
+    if (!isValidLease(lease)) {
       throw ConfigurationException.of(List.of(invalidLease(lease)));
     }
     return new Timing(
@@ -107,7 +107,7 @@ public record Timing(
    * 7/16 of the lease, which lets a write take a third of the lease even if the client keeps some
    * time in reserve. The result always leaves one call timeout of the lease for another renewal.
    */
-  Duration longestCall() {
+  Duration maxCallDuration() {
     Duration wanted = callTimeout.multipliedBy(7).dividedBy(4);
     Duration available = lease.minus(renewEvery).minus(callTimeout);
     return wanted.compareTo(available) < 0 ? wanted : available;
@@ -136,14 +136,13 @@ public record Timing(
    * Returns whether a duration is a valid lease. It must be whole milliseconds, because records
    * store no fraction, so other nodes would wait for less than the lease.
    */
-  static boolean isLease(Duration lease) {
-    return isBetween(SHORTEST_LEASE, lease, LONGEST_LEASE)
-        && lease.toNanos() % NANOS_PER_MILLI == 0;
+  static boolean isValidLease(Duration lease) {
+    return isBetween(MIN_LEASE, lease, LONGEST_LEASE) && lease.toNanos() % NANOS_PER_MILLI == 0;
   }
 
   /** Checks the lower bound of an adaptive lease, and returns an empty list if it is valid. */
   static List<Problem> shortestLeaseProblems(Duration shortest, Duration longest) {
-    if (isLease(shortest) && shortest.compareTo(longest) <= 0) {
+    if (isValidLease(shortest) && shortest.compareTo(longest) <= 0) {
       return List.of();
     }
     return List.of(
@@ -151,7 +150,7 @@ public record Timing(
             "shortest-lease",
             text(shortest),
             ": write whole milliseconds from "
-                + text(SHORTEST_LEASE)
+                + text(MIN_LEASE)
                 + " to the longest lease, which is "
                 + text(longest)
                 + "."));
@@ -161,14 +160,14 @@ public record Timing(
     return problem(
         "lease",
         text(lease),
-        isBetween(SHORTEST_LEASE, lease, LONGEST_LEASE)
+        isBetween(MIN_LEASE, lease, LONGEST_LEASE)
             ? ": write whole milliseconds."
-            : ": write " + text(SHORTEST_LEASE) + " to " + text(LONGEST_LEASE) + ".");
+            : ": write " + text(MIN_LEASE) + " to " + text(LONGEST_LEASE) + ".");
   }
 
-  private static Problem problem(String name, String value, String rest) {
+  private static Problem problem(String name, String value, String explanation) {
     String key = "election.timing." + name;
-    return new Problem(key, "primacy." + key + " = " + value + rest);
+    return new Problem(key, "primacy." + key + " = " + value + explanation);
   }
 
   /** Checks each value on its own. */
@@ -181,21 +180,21 @@ public record Timing(
       Duration stagger,
       Duration drainLimit) {
     List<Problem> problems = new ArrayList<>();
-    if (!isLease(lease)) {
+    if (!isValidLease(lease)) {
       problems.add(invalidLease(lease));
     }
-    requireBetween("renew-every", renewEvery, LONGEST_LEASE, problems);
-    requireBetween("call-timeout", callTimeout, LONGEST_LEASE, problems);
-    if (!(clockDrift >= 0 && clockDrift <= LARGEST_DRIFT)) {
+    checkRange("renew-every", renewEvery, LONGEST_LEASE, problems);
+    checkRange("call-timeout", callTimeout, LONGEST_LEASE, problems);
+    if (!(clockDrift >= 0 && clockDrift <= MAX_CLOCK_DRIFT)) {
       problems.add(
           problem(
               "clock-drift",
               String.valueOf(clockDrift),
-              ": write a fraction from 0 to " + LARGEST_DRIFT + ", for example 0.01."));
+              ": write a fraction from 0 to " + MAX_CLOCK_DRIFT + ", for example 0.01."));
     }
-    requireBetween("margin", margin, LONGEST_LEASE, problems);
-    requireBetween("stagger", stagger, LONGEST_LEASE, problems);
-    requireBetween("drain-limit", drainLimit, LONGEST_DRAIN, problems);
+    checkRange("margin", margin, LONGEST_LEASE, problems);
+    checkRange("stagger", stagger, LONGEST_LEASE, problems);
+    checkRange("drain-limit", drainLimit, MAX_DRAIN_LIMIT, problems);
     return problems;
   }
 
@@ -219,16 +218,16 @@ public record Timing(
                 + ". Lengthen the lease or shorten the others."));
   }
 
-  private static void requireBetween(
-      String name, Duration value, Duration most, List<Problem> problems) {
-    if (!isBetween(SHORTEST, value, most)) {
+  private static void checkRange(
+      String name, Duration value, Duration max, List<Problem> problems) {
+    if (!isBetween(MIN_DURATION, value, max)) {
       problems.add(
-          problem(name, text(value), ": write " + text(SHORTEST) + " to " + text(most) + "."));
+          problem(name, text(value), ": write " + text(MIN_DURATION) + " to " + text(max) + "."));
     }
   }
 
-  private static boolean isBetween(Duration least, Duration value, Duration most) {
-    return value.compareTo(least) >= 0 && value.compareTo(most) <= 0;
+  private static boolean isBetween(Duration min, Duration value, Duration max) {
+    return value.compareTo(min) >= 0 && value.compareTo(max) <= 0;
   }
 
   /** Formats a duration for messages, for example {@code 10s} or {@code 250ms}. */
@@ -236,9 +235,9 @@ public record Timing(
     if (duration.toNanosPart() == 0) {
       return duration.toSeconds() + "s";
     }
-    boolean whole = duration.toNanosPart() % NANOS_PER_MILLI == 0;
-    return isBetween(LONGEST_DRAIN.negated(), duration, LONGEST_DRAIN)
-        ? whole ? duration.toMillis() + "ms" : duration.toNanos() + "ns"
+    boolean wholeMillis = duration.toNanosPart() % NANOS_PER_MILLI == 0;
+    return isBetween(MAX_DRAIN_LIMIT.negated(), duration, MAX_DRAIN_LIMIT)
+        ? wholeMillis ? duration.toMillis() + "ms" : duration.toNanos() + "ns"
         : duration.toString();
   }
 }
