@@ -81,7 +81,7 @@ public final class AtomixProvider implements ElectionProvider {
      * The classes whose fields the serializer reads. Depending on Guava's version, the entry class
      * is Guava's own or the JDK's.
      */
-    private static final List<Class<?>> READ =
+    private static final List<Class<?>> REFLECTED_CLASSES =
         List.of(AtomicBoolean.class, Maps.immutableEntry("key", "value").getClass());
 
     private JavaAccess() {}
@@ -96,18 +96,19 @@ public final class AtomixProvider implements ElectionProvider {
       // A class literal does not initialize the class.
       Module library = Serializer.class.getModule();
       require(
-          READ.stream().filter(read -> !read.getModule().isOpen(read.getPackageName(), library)));
+          REFLECTED_CLASSES.stream()
+              .filter(type -> !type.getModule().isOpen(type.getPackageName(), library)));
     }
 
-    static void require(Stream<Class<?>> closed) {
+    static void require(Stream<Class<?>> inaccessible) {
       String flags =
-          closed
+          inaccessible
               .map(
-                  read ->
+                  type ->
                       "--add-opens "
-                          + read.getModule().getName()
+                          + type.getModule().getName()
                           + "/"
-                          + read.getPackageName()
+                          + type.getPackageName()
                           + "=ALL-UNNAMED")
               .collect(Collectors.joining(" "));
       if (!flags.isEmpty()) {

@@ -42,21 +42,21 @@ record AtomixTls(TlsFiles<Contexts> files) {
    * Describes the TLS problem that made an outgoing connection fail, as a clause about the peer.
    * Empty if the cause is not TLS.
    */
-  Optional<String> whyRefused(Throwable failure) {
-    return reason(failure).map(reason -> reason + ownExpiry());
+  Optional<String> describeRefusal(Throwable failure) {
+    return describeFailure(failure).map(reason -> reason + localExpiryWarning());
   }
 
   /**
-   * Like {@link #whyRefused}, for a peer that closed the connection without giving a reason, or
-   * before this process could read it.
+   * Like {@link #describeRefusal}, for a peer that closed the connection without giving a reason,
+   * or before this process could read it.
    */
-  Optional<String> whyClosed() {
-    String expiry = ownExpiry();
+  Optional<String> describeSilentClose() {
+    String expiry = localExpiryWarning();
     return expiry.isEmpty() ? Optional.empty() : Optional.of("it closes connections" + expiry);
   }
 
   /** Describes the TLS problem behind a failed connection; empty if none is recognized. */
-  static Optional<String> reason(Throwable failure) {
+  static Optional<String> describeFailure(Throwable failure) {
     Optional<String> expired = TlsFiles.expired(failure);
     if (expired.isPresent()) {
       return expired.map(
@@ -80,10 +80,10 @@ record AtomixTls(TlsFiles<Contexts> files) {
         : Optional.empty();
   }
 
-  private String ownExpiry() {
+  private String localExpiryWarning() {
     return files.expiry().isAfter(Instant.now())
         ? ""
-        : files.expiryWarning().map(own -> ". " + own.replaceFirst("\\.$", "")).orElse("");
+        : files.expiryWarning().map(warning -> ". " + warning.replaceFirst("\\.$", "")).orElse("");
   }
 
   private static Contexts contexts(KeyManagerFactory keys, TrustManagerFactory trusted)
@@ -104,12 +104,12 @@ record AtomixTls(TlsFiles<Contexts> files) {
   }
 
   /** Creates the handler for an incoming connection. */
-  SslHandler accepting(ByteBufAllocator buffers) {
+  SslHandler newServerHandler(ByteBufAllocator buffers) {
     return files.context().accepting().newHandler(buffers);
   }
 
   /** Creates the handler for an outgoing connection. */
-  SslHandler connecting(ByteBufAllocator buffers) {
+  SslHandler newClientHandler(ByteBufAllocator buffers) {
     return files.context().connecting().newHandler(buffers);
   }
 }

@@ -26,19 +26,21 @@ final class CertificateWatch {
    * starts a reload, but waits for it only if the cached certificate has expired, because the file
    * may have been renewed since.
    */
-  CompletableFuture<Optional<String>> obstacle() {
-    CompletableFuture<OwnCertificate> current = readAgain();
+  CompletableFuture<Optional<String>> checkExpiry() {
+    CompletableFuture<OwnCertificate> current = reloadAsync();
     return latest.expired().isEmpty()
         ? CompletableFuture.completedFuture(Optional.empty())
-        : current.thenApply(CertificateWatch::obstacleOf);
+        : current.thenApply(CertificateWatch::describeExpiry);
   }
 
-  private static Optional<String> obstacleOf(OwnCertificate own) {
-    return own.expired().map(why -> why + ". Replace it, or correct the clock of its machine");
+  private static Optional<String> describeExpiry(OwnCertificate certificate) {
+    return certificate
+        .expired()
+        .map(reason -> reason + ". Replace it, or correct the clock of its machine");
   }
 
   /* Reloads on a separate thread, because the callers are network threads and must not block. */
-  private synchronized CompletableFuture<OwnCertificate> readAgain() {
+  private synchronized CompletableFuture<OwnCertificate> reloadAsync() {
     if (reading.isDone()) {
       try {
         reading =

@@ -32,19 +32,19 @@ final class FirstCommit {
   }
 
   private static void advance(RaftContext raft) {
-    long last = raft.getLogWriter().getLastIndex();
-    if (raft.getCommitIndex() >= last) {
+    long lastIndex = raft.getLogWriter().getLastIndex();
+    if (raft.getCommitIndex() >= lastIndex) {
       // Atomix would not apply the entry that this class appended.
-      raft.getServiceManager().applyAll(last);
-    } else if (isOnMajority(raft, last)) {
+      raft.getServiceManager().applyAll(lastIndex);
+    } else if (isOnMajority(raft, lastIndex)) {
       raft.getLogWriter().append(new InitializeEntry(raft.getTerm(), System.currentTimeMillis()));
     }
   }
 
-  private static boolean isOnMajority(RaftContext raft, long last) {
+  private static boolean isOnMajority(RaftContext raft, long lastIndex) {
     long followers =
         raft.getCluster().getActiveMemberStates().stream()
-            .filter(follower -> follower.getMatchIndex() >= last)
+            .filter(follower -> follower.getMatchIndex() >= lastIndex)
             .count();
     return followers + 1 >= raft.getCluster().getQuorum();
   }

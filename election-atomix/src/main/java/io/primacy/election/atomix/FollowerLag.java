@@ -10,29 +10,29 @@ import org.jspecify.annotations.Nullable;
 final class FollowerLag {
 
   /** The leader's commit index at a moment on the monotonic clock. */
-  private record Commit(long index, long at) {}
+  private record Commit(long index, long seenAtNanos) {}
 
   /** The latest sampled commit that this voter has stored. */
   private @Nullable Commit reached; // Guarded by this.
 
   /** The sampled commit that this voter is catching up with; null if it is not behind. */
-  private @Nullable Commit next; // Guarded by this.
+  private @Nullable Commit target; // Guarded by this.
 
   /** Notes that the disk has the leader's log up to {@code storedIndex}. */
-  synchronized void acknowledged(long stored, long committed, long now) {
-    if (stored >= committed) {
-      reached = new Commit(committed, now);
-      next = null;
-    } else if (next == null) {
-      next = new Commit(committed, now);
-    } else if (stored >= next.index()) {
-      reached = next;
-      next = new Commit(committed, now);
+  synchronized void acknowledged(long storedIndex, long commitIndex, long now) {
+    if (storedIndex >= commitIndex) {
+      reached = new Commit(commitIndex, now);
+      target = null;
+    } else if (target == null) {
+      target = new Commit(commitIndex, now);
+    } else if (storedIndex >= target.index()) {
+      reached = target;
+      target = new Commit(commitIndex, now);
     }
   }
 
   /** Returns whether this voter has all that the leader had committed less than maxLag ago. */
-  synchronized boolean isBelow(Duration limit, long now) {
-    return reached != null && now - reached.at() < limit.toNanos();
+  synchronized boolean isBelow(Duration maxLag, long now) {
+    return reached != null && now - reached.seenAtNanos() < maxLag.toNanos();
   }
 }

@@ -27,13 +27,13 @@ final class KnownCommands {
 
   private KnownCommands() {}
 
-  static boolean contain(PrimitiveOperation operation) {
+  static boolean isKnown(PrimitiveOperation operation) {
     return NAMES.contains(operation.id().id());
   }
 
   /** Describes why this version cannot apply a log entry; empty if it can. */
   static Optional<String> problem(RaftLogEntry entry) {
-    return entry instanceof CommandEntry command && !contain(command.operation())
+    return entry instanceof CommandEntry command && !isKnown(command.operation())
         ? Optional.of(
             "has the command "
                 + command.operation().id().id()

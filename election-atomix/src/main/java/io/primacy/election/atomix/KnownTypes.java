@@ -27,12 +27,12 @@ final class KnownTypes implements Serializer {
   /** For operations on the map, which are the content of such messages. */
   static final Serializer MAP = new KnownTypes(AtomicMapType.instance().namespace());
 
-  private static final int DEEPEST = 30;
+  private static final int MAX_DEPTH = 30;
 
   private final Namespace types;
 
   private KnownTypes(Namespace types) {
-    this.types = withoutNames(types);
+    this.types = withoutClassLoading(types);
   }
 
   @Override
@@ -50,12 +50,12 @@ final class KnownTypes implements Serializer {
   public <T> T decode(byte[] bytes) {
     return types.run(
         kryo -> {
-          kryo.setMaxDepth(DEEPEST);
+          kryo.setMaxDepth(MAX_DEPTH);
           return (T) kryo.readClassAndObject(new WholeMessage(bytes));
         });
   }
 
-  private static Namespace withoutNames(Namespace types) {
+  private static Namespace withoutClassLoading(Namespace types) {
     return Namespace.builder().setClassLoader(new NoClasses()).register(types).build();
   }
 
@@ -77,7 +77,7 @@ final class KnownTypes implements Serializer {
   private static final class WholeMessage extends Input {
 
     /** Added to the bound, because type ids are read like lengths, even in tiny messages. */
-    private static final int HIGHEST_TYPE = 1000;
+    private static final int MAX_TYPE_ID = 1000;
 
     WholeMessage(byte[] bytes) {
       super(bytes);
@@ -89,7 +89,7 @@ final class KnownTypes implements Serializer {
     @Override
     public int readVarInt(boolean positive) {
       int number = super.readVarInt(positive);
-      return positive ? possible(number) : number;
+      return positive ? requirePlausible(number) : number;
     }
 
     /*
@@ -105,7 +105,7 @@ final class KnownTypes implements Serializer {
      */
     @Override
     public int readInt() {
-      return possible(super.readInt());
+      return requirePlausible(super.readInt());
     }
 
     @Override
@@ -121,14 +121,14 @@ final class KnownTypes implements Serializer {
           length |= (next & 0x7FL) << shift;
           more = next < 0;
         }
-        possible(length);
+        requirePlausible(length);
       }
       position = start;
       return super.readString();
     }
 
-    private int possible(long number) {
-      if (number < 0 || number > limit + HIGHEST_TYPE) {
+    private int requirePlausible(long number) {
+      if (number < 0 || number > limit + MAX_TYPE_ID) {
         throw new KryoException("A message of " + limit + " bytes announces " + number + " parts");
       }
       return (int) number;
@@ -140,7 +140,7 @@ final class KnownTypes implements Serializer {
 
     @Override
     public Namespace namespace() {
-      return withoutNames(super.namespace());
+      return withoutClassLoading(super.namespace());
     }
 
     @Override
@@ -151,17 +151,17 @@ final class KnownTypes implements Serializer {
 
   private static final class MapService extends DefaultAtomicMapService {
 
-    private final Serializer known;
+    private final Serializer hardenedSerializer;
 
     MapService() {
       Serializer library = super.serializer();
       VarHandle types = LogReaders.field(library.getClass(), "val$namespace", Namespace.class);
-      this.known = new KnownTypes((Namespace) types.get(library));
+      this.hardenedSerializer = new KnownTypes((Namespace) types.get(library));
     }
 
     @Override
     public Serializer serializer() {
-      return known;
+      return hardenedSerializer;
     }
   }
 }

@@ -45,8 +45,9 @@ final class LeaderWatch {
   private static final String SUBJECT = "primacy-alive";
   private static final byte[] PING = {};
   private static final byte[] LONG_POLL = {1};
-  private static final Duration PAUSE = Duration.ofMillis(100);
-  private static final int HELD = 10; // How many failure timeouts the long poll lasts.
+  private static final Duration RETRY_DELAY = Duration.ofMillis(100);
+  private static final int LONG_POLL_TIMEOUTS =
+      10; // How many failure timeouts the long poll lasts.
 
   private final Network network;
   private final EventLoop loop;
@@ -55,10 +56,10 @@ final class LeaderWatch {
 
   private final MemberId self;
   private @Nullable Watched watched; // Only on the loop.
-  private final AtomicInteger begun = new AtomicInteger();
+  private final AtomicInteger electionsStarted = new AtomicInteger();
   private final ElectionStagger stagger;
   private volatile ThreadFactory threads = task -> AtomixThreads.daemon("atomix-dials", task);
-  private volatile boolean held;
+  private volatile boolean longPollOpen;
   private volatile boolean closed;
 
   /** One period in which a voter leads. Compared by identity. */
@@ -88,8 +89,8 @@ final class LeaderWatch {
   void begin() {
     network
         .messenger()
-        .subscribe(SUBJECT, Function.identity(), LeaderWatch::answer, Function.identity());
-    raft.addLeaderElectionListener(this::leads);
+        .subscribe(SUBJECT, Function.identity(), LeaderWatch::handleRequest, Function.identity());
+    raft.addLeaderElectionListener(this::onLeaderElected);
   }
 
   void close() {
@@ -106,8 +107,8 @@ final class LeaderWatch {
    * Returns whether the long poll to the leader is open, so that the leader's death would be
    * detected.
    */
-  boolean isHeld() {
-    return held;
+  boolean isLongPollOpen() {
+    return longPollOpen;
   }
 
   ElectionStagger stagger() {
@@ -115,77 +116,78 @@ final class LeaderWatch {
   }
 
   /** Returns how many elections were started because the leader's process had ended. */
-  int begun() {
-    return begun.get();
+  int electionsStarted() {
+    return electionsStarted.get();
   }
 
   /*
    * Answers a ping immediately. A request with content is a long poll, which stays open until its
    * connection closes.
    */
-  private static CompletableFuture<byte[]> answer(byte[] question) {
-    return question.length == 0
-        ? CompletableFuture.completedFuture(question)
+  private static CompletableFuture<byte[]> handleRequest(byte[] request) {
+    return request.length == 0
+        ? CompletableFuture.completedFuture(request)
         : new CompletableFuture<>();
   }
 
-  private void leads(RaftMember leader) {
+  private void onLeaderElected(RaftMember leader) {
     MemberId id = leader.memberId();
     stagger.leaderKnown(System.nanoTime());
     loop.execute(
         () -> {
-          held = false;
+          longPollOpen = false;
           watched = id.equals(self) ? null : new Watched(id);
-          greet(watched);
+          ping(watched);
         });
   }
 
-  private void greet(@Nullable Watched now) {
-    if (now == null || now != watched || closed) {
+  private void ping(@Nullable Watched target) {
+    if (target == null || target != watched || closed) {
       return;
     }
-    ask(
-        now,
+    sendRequest(
+        target,
         PING,
         raft.getElectionTimeout(),
         error -> {
           if (error == null) {
-            stay(now);
+            longPoll(target);
           } else {
-            dial(now); // The leader may have died before it answered.
+            probePort(target); // The leader may have died before it answered.
           }
         });
   }
 
-  private void stay(Watched now) {
-    held = true;
-    ask(
-        now,
+  private void longPoll(Watched target) {
+    longPollOpen = true;
+    sendRequest(
+        target,
         LONG_POLL,
-        raft.getElectionTimeout().multipliedBy(HELD),
+        raft.getElectionTimeout().multipliedBy(LONG_POLL_TIMEOUTS),
         error -> {
-          held = false;
+          longPollOpen = false;
           if (error instanceof TimeoutException) {
-            stay(now);
+            longPoll(target);
           } else if (error == null) {
-            loop.schedule(PAUSE, () -> greet(now)); // A long poll should never be answered.
+            loop.schedule(RETRY_DELAY, () -> ping(target)); // A long poll should never be answered.
           } else {
-            dial(now);
+            probePort(target);
           }
         });
   }
 
-  private void ask(Watched now, byte[] question, Duration limit, Then then) {
+  private void sendRequest(Watched target, byte[] request, Duration timeout, Then callback) {
     CompletableFuture<byte[]> answer =
         network
             .messenger()
-            .send(SUBJECT, question, Function.identity(), Function.identity(), now.leader, limit);
+            .send(
+                SUBJECT, request, Function.identity(), Function.identity(), target.leader, timeout);
     answer.whenComplete(
         (bytes, error) ->
             loop.execute(
                 () -> {
-                  if (now == watched && !closed) {
-                    then.ended(cause(error));
+                  if (target == watched && !closed) {
+                    callback.ended(cause(error));
                   }
                 }));
   }
@@ -202,38 +204,39 @@ final class LeaderWatch {
   /*
    * Probes the leader's port on a separate thread, for at most the failure timeout.
    */
-  private void dial(Watched now) {
-    if (now != watched || closed) {
+  private void probePort(Watched target) {
+    if (target != watched || closed) {
       return;
     }
-    Member leader = network.membership().getMember(now.leader);
+    Member leader = network.membership().getMember(target.leader);
     if (leader == null) { // The leader's address is not known yet.
-      loop.schedule(PAUSE, () -> greet(now));
+      loop.schedule(RETRY_DELAY, () -> ping(target));
       return;
     }
-    Address at = leader.address();
-    Thread dialling =
+    Address address = leader.address();
+    Thread probeThread =
         threads.newThread(
             () -> {
-              if (isRefused(at, raft.getElectionTimeout())) {
-                gone(now.leader);
+              if (isRefused(address, raft.getElectionTimeout())) {
+                scheduleElection(target.leader);
               }
-              loop.schedule(PAUSE, () -> greet(now));
+              loop.schedule(RETRY_DELAY, () -> ping(target));
             });
-    dialling.setName("atomix-dials-" + now.leader);
+    probeThread.setName("atomix-dials-" + target.leader);
 
     try {
-      dialling.start();
+      probeThread.start();
     } catch (OutOfMemoryError e) { // An error on the loop would end the elections of this process.
-      LOG.log(Level.WARNING, "No thread can be created to look for {0}: {1}", now.leader, e);
-      loop.schedule(PAUSE, () -> dial(now));
+      LOG.log(Level.WARNING, "No thread can be created to look for {0}: {1}", target.leader, e);
+      loop.schedule(RETRY_DELAY, () -> probePort(target));
     }
   }
 
-  private static boolean isRefused(Address at, Duration limit) {
+  private static boolean isRefused(Address address, Duration timeout) {
     try (Socket socket = new Socket()) {
       socket.connect(
-          new InetSocketAddress(at.host(), at.port()), (int) Math.max(1, limit.toMillis()));
+          new InetSocketAddress(address.host(), address.port()),
+          (int) Math.max(1, timeout.toMillis()));
       return false;
     } catch (ConnectException e) {
       return true;
@@ -242,32 +245,34 @@ final class LeaderWatch {
     }
   }
 
-  private void gone(MemberId leader) {
+  private void scheduleElection(MemberId leader) {
     raft.getThreadContext()
         .execute(
             () -> {
               long term = raft.getTerm();
               raft.getThreadContext()
                   .schedule(
-                      stagger.after(leader, raft.getElectionTimeout()), () -> vote(leader, term));
+                      stagger.delayAfterDeathOf(leader, raft.getElectionTimeout()),
+                      () -> startElectionIfStillNeeded(leader, term));
             });
   }
 
   /*
    * Runs on the voter's thread. Another leader may have been elected in the meantime.
    */
-  private void vote(MemberId gone, long term) {
+  private void startElectionIfStillNeeded(MemberId deadLeader, long term) {
     RaftMember leader = raft.getLeader();
     boolean stillFollows =
-        leader != null && leader.memberId().equals(gone) && raft.getTerm() == term;
+        leader != null && leader.memberId().equals(deadLeader) && raft.getTerm() == term;
     if (!closed
         && stillFollows
         && raft.getRaftRole() instanceof FollowerRole follower
         && raft.getState() == RaftContext.State.READY
         && readmission.mayVote(raft)
-        && stagger.take(System.nanoTime(), raft.getElectionTimeout())) {
-      begun.incrementAndGet();
-      LOG.log(Level.INFO, "{0}, the leader of the voters, has ended: starting an election", gone);
+        && stagger.tryAcquire(System.nanoTime(), raft.getElectionTimeout())) {
+      electionsStarted.incrementAndGet();
+      LOG.log(
+          Level.INFO, "{0}, the leader of the voters, has ended: starting an election", deadLeader);
       EarlyElection.begin(raft, follower);
     }
   }
@@ -281,7 +286,7 @@ final class LeaderWatch {
    */
   static final class ElectionStagger {
 
-    private static final int STEPS = 4;
+    private static final int STEPS_PER_FAILURE_TIMEOUT = 4;
 
     private final MemberId self;
     private final List<MemberId> voters;
@@ -298,15 +303,15 @@ final class LeaderWatch {
     }
 
     /** Returns how long this voter delays its election after the given voter has died. */
-    Duration after(MemberId gone, Duration failureTimeout) {
-      List<MemberId> order = voters.stream().filter(id -> !id.equals(gone)).toList();
-      return failureTimeout.dividedBy(STEPS).multipliedBy(order.indexOf(self));
+    Duration delayAfterDeathOf(MemberId deadLeader, Duration failureTimeout) {
+      List<MemberId> order = voters.stream().filter(id -> !id.equals(deadLeader)).toList();
+      return failureTimeout.dividedBy(STEPS_PER_FAILURE_TIMEOUT).multipliedBy(order.indexOf(self));
     }
 
     /**
      * Holds back this voter's own election, so that a voter that has asked for its vote can win.
      */
-    synchronized void leave(long now, Duration failureTimeout) {
+    synchronized void holdBack(long now, Duration failureTimeout) {
       notBefore = now + failureTimeout.toNanos();
     }
 
@@ -322,11 +327,11 @@ final class LeaderWatch {
     }
 
     /** Returns whether this voter may start an election now, and if so holds back the next one. */
-    synchronized boolean take(long now, Duration failureTimeout) {
+    synchronized boolean tryAcquire(long now, Duration failureTimeout) {
       if (now - notBefore < 0) {
         return false;
       }
-      leave(now, failureTimeout);
+      holdBack(now, failureTimeout);
       return true;
     }
   }
@@ -343,15 +348,16 @@ final class LeaderWatch {
    */
   static final class EarlyElection {
 
-    private static final VarHandle SILENCE;
-    private static final MethodHandle ASK;
+    private static final VarHandle HEARTBEAT_TIMER;
+    private static final MethodHandle SEND_POLL_REQUESTS;
 
     static {
       try {
         MethodHandles.Lookup inside =
             MethodHandles.privateLookupIn(FollowerRole.class, MethodHandles.lookup());
-        SILENCE = inside.findVarHandle(FollowerRole.class, "heartbeatTimer", Scheduled.class);
-        ASK =
+        HEARTBEAT_TIMER =
+            inside.findVarHandle(FollowerRole.class, "heartbeatTimer", Scheduled.class);
+        SEND_POLL_REQUESTS =
             inside.findVirtual(
                 FollowerRole.class, "sendPollRequests", MethodType.methodType(void.class));
       } catch (ReflectiveOperationException e) {
@@ -363,13 +369,13 @@ final class LeaderWatch {
 
     /** Starts the election. Must be called on the voter's thread. */
     static void begin(RaftContext raft, FollowerRole follower) {
-      Scheduled silence = (Scheduled) SILENCE.get(follower);
-      if (silence != null) {
-        silence.cancel();
+      Scheduled failureTimer = (Scheduled) HEARTBEAT_TIMER.get(follower);
+      if (failureTimer != null) {
+        failureTimer.cancel();
       }
       raft.setLeader(null);
       try {
-        ASK.invokeExact(follower);
+        SEND_POLL_REQUESTS.invokeExact(follower);
       } catch (RuntimeException | Error e) {
         throw e;
       } catch (Throwable e) {

@@ -1,7 +1,7 @@
 package io.primacy.election.atomix;
 
-import static io.primacy.election.atomix.Segments.FIRST_ENTRY;
-import static io.primacy.election.atomix.Segments.HEAD;
+import static io.primacy.election.atomix.Segments.FIRST_ENTRY_OFFSET;
+import static io.primacy.election.atomix.Segments.HEADER_BYTES;
 
 import io.atomix.protocols.raft.storage.log.entry.RaftLogEntry;
 import io.atomix.protocols.raft.storage.snapshot.SnapshotDescriptor;
@@ -31,21 +31,21 @@ import org.jspecify.annotations.Nullable;
  */
 final class LogCheck {
 
-  private static final String SNAPSHOT = ".snapshot";
+  private static final String SNAPSHOT_SUFFIX = ".snapshot";
 
-  private final Path log;
+  private final Path logDir;
   private final String name;
 
   /* Files without entries, which a full disk or a crash has left behind. */
   private final List<Path> obsolete = new ArrayList<>();
 
   private @Nullable TornEntry torn;
-  private long term;
+  private long lastEntryTerm;
 
-  private record Segment(Path file, long first) {}
+  private record Segment(Path file, long firstIndex) {}
 
-  private LogCheck(Path log, String name) {
-    this.log = log;
+  private LogCheck(Path logDir, String name) {
+    this.logDir = logDir;
     this.name = name;
   }
 
@@ -57,26 +57,26 @@ final class LogCheck {
    * @throws BackendException if the log is damaged, or a later version has written a part of it;
    *     nothing is changed in that case
    */
-  static boolean requireWhole(Path log, String name) {
-    if (Files.exists(log)) {
+  static boolean requireIntact(Path logDir, String name) {
+    if (Files.exists(logDir)) {
       try {
-        LogReplacement.recover(log, name);
-        return new LogCheck(log, name).check();
+        LogReplacement.recover(logDir, name);
+        return new LogCheck(logDir, name).check();
       } catch (IOException e) {
-        throw new BackendException("The log in " + log + " cannot be read: " + e, e);
+        throw new BackendException("The log in " + logDir + " cannot be read: " + e, e);
       }
     }
     return false;
   }
 
   /** Returns whether a checked log has no segment file, although every start creates one. */
-  static boolean isMissing(Path log, String name) throws IOException {
-    return Segments.files(log, name).isEmpty();
+  static boolean isMissing(Path logDir, String name) throws IOException {
+    return Segments.files(logDir, name).isEmpty();
   }
 
   private boolean check() throws IOException {
     List<Segment> segments = segments();
-    boolean hasEntries = !segments.isEmpty() && requireWhole(segments) > 0;
+    boolean hasEntries = !segments.isEmpty() && requireIntact(segments) > 0;
     if (segments.isEmpty() && hasTerm()) {
       throw damaged("this voter has taken part, but there are no entries");
     }
@@ -89,54 +89,55 @@ final class LogCheck {
     if (hasEntries) {
       return false;
     }
-    NewestSegment.forget(log);
-    if (!segments.isEmpty() && segments.get(0).first() > 1) {
+    NewestSegment.delete(logDir);
+    if (!segments.isEmpty() && segments.get(0).firstIndex() > 1) {
       // An earlier release died while replacing its log. If the next leader's log began before this
       // one, Atomix would store its entries under the wrong indexes.
       try (FileChannel empty = FileChannel.open(segments.get(0).file(), StandardOpenOption.WRITE)) {
         Segments.setFirstIndex(empty, 1);
       }
     }
-    return !segments.isEmpty() && snapshot() > 0;
+    return !segments.isEmpty() && latestSnapshotIndex() > 0;
   }
 
   private boolean hasTerm() throws IOException {
-    Path meta = log.resolve(name + ".meta");
+    Path meta = logDir.resolve(name + ".meta");
     byte[] bytes = Files.exists(meta) ? DataDirectory.read(meta) : new byte[0];
     return bytes.length >= Long.BYTES && ByteBuffer.wrap(bytes).getLong() != 0;
   }
 
   /* Verifies that the segments are intact and contiguous, and returns the number of entries. */
-  private long requireWhole(List<Segment> segments) throws IOException {
-    if (!Files.exists(log.resolve(name + ".meta"))) {
+  private long requireIntact(List<Segment> segments) throws IOException {
+    if (!Files.exists(logDir.resolve(name + ".meta"))) {
       throw damaged("there are entries, but no file " + name + ".meta with term and vote");
     }
-    long first = segments.get(0).first();
-    if (first > snapshot() + 1) {
-      throw damaged("it begins with entry " + first + ", and no snapshot leads up to that");
+    long firstIndex = segments.get(0).firstIndex();
+    if (firstIndex > latestSnapshotIndex() + 1) {
+      throw damaged("it begins with entry " + firstIndex + ", and no snapshot leads up to that");
     }
     Segment last = segments.get(segments.size() - 1);
-    long next = first;
+    long nextIndex = firstIndex;
     for (Segment segment : segments) {
-      if (segment.first() != next) {
-        throw damaged("entry " + next + " is missing before " + segment.file().getFileName());
+      if (segment.firstIndex() != nextIndex) {
+        throw damaged("entry " + nextIndex + " is missing before " + segment.file().getFileName());
       }
-      next += entries(segment, segment.equals(last));
+      nextIndex += checkEntries(segment, segment.equals(last));
     }
-    if (NewestSegment.of(log).isLostFrom(next - 1, term)) {
-      throw damaged("the segment with entry " + next + " was on disk, but is now empty or missing");
+    if (NewestSegment.of(logDir).isLostFrom(nextIndex - 1, lastEntryTerm)) {
+      throw damaged(
+          "the segment with entry " + nextIndex + " was on disk, but is now empty or missing");
     }
     // Delete an empty last segment. Atomix looks for its last entry only in that file, and votes
     // for any candidate if it finds none.
-    if (segments.size() > 1 && last.first() == next) {
+    if (segments.size() > 1 && last.firstIndex() == nextIndex) {
       obsolete.add(last.file());
     }
-    return next - first;
+    return nextIndex - firstIndex;
   }
 
   private List<Segment> segments() throws IOException {
     List<Segment> found = new ArrayList<>();
-    for (Path file : Segments.files(log, name)) {
+    for (Path file : Segments.files(logDir, name)) {
       ByteBuffer bytes = ByteBuffer.wrap(DataDirectory.read(file));
       if (wasNeverSynced(bytes)) {
         obsolete.add(file); // Atomix cannot open such a file.
@@ -152,40 +153,42 @@ final class LogCheck {
       }
       found.add(new Segment(file, descriptor.index()));
     }
-    found.sort(Comparator.comparingLong(Segment::first));
+    found.sort(Comparator.comparingLong(Segment::firstIndex));
     return found;
   }
 
   /* A new segment's descriptor is synced together with its first entry. */
   private static boolean wasNeverSynced(ByteBuffer bytes) {
-    return Segments.used(bytes) == 0
-        || (bytes.limit() >= FIRST_ENTRY + HEAD
-            && Segments.used(bytes.slice(0, FIRST_ENTRY + HEAD)) == 0
-            && TornEntry.isAt(bytes, FIRST_ENTRY, 0));
+    return Segments.usedLength(bytes) == 0
+        || (bytes.limit() >= FIRST_ENTRY_OFFSET + HEADER_BYTES
+            && Segments.usedLength(bytes.slice(0, FIRST_ENTRY_OFFSET + HEADER_BYTES)) == 0
+            && TornEntry.isAt(bytes, FIRST_ENTRY_OFFSET, 0));
   }
 
   /*
    * Verifies and counts a segment's entries. Reads the file again, because all segments together
    * may not fit in memory.
    */
-  private long entries(Segment segment, boolean isLast) throws IOException {
+  private long checkEntries(Segment segment, boolean isLast) throws IOException {
     ByteBuffer bytes = ByteBuffer.wrap(DataDirectory.read(segment.file()));
     long count = 0;
-    int at = FIRST_ENTRY;
-    for (; Segments.hasEntryAt(bytes, at); at += HEAD + bytes.getInt(at)) {
-      RaftLogEntry entry = Segments.entryAt(bytes, at);
-      requireKnown(segment.first() + count++, entry);
-      term = entry.term();
+    int offset = FIRST_ENTRY_OFFSET;
+    for (; Segments.hasEntryAt(bytes, offset); offset += HEADER_BYTES + bytes.getInt(offset)) {
+      RaftLogEntry entry = Segments.entryAt(bytes, offset);
+      requireKnown(segment.firstIndex() + count++, entry);
+      lastEntryTerm = entry.term();
     }
-    int used = Segments.used(bytes);
+    int used = Segments.usedLength(bytes);
     // In an earlier segment, the next one's first index shows whether entries are missing.
-    if (used <= at || bytes.limit() - at < HEAD || (!isLast && bytes.getLong(at) == 0)) {
+    if (used <= offset
+        || bytes.limit() - offset < HEADER_BYTES
+        || (!isLast && bytes.getLong(offset) == 0)) {
       return count;
     }
-    if (!isLast || !TornEntry.isAt(bytes, at, term)) {
-      throw damaged("entry " + (segment.first() + count) + " has a wrong length or checksum");
+    if (!isLast || !TornEntry.isAt(bytes, offset, lastEntryTerm)) {
+      throw damaged("entry " + (segment.firstIndex() + count) + " has a wrong length or checksum");
     }
-    torn = new TornEntry(segment.file(), segment.first() + count, at, used);
+    torn = new TornEntry(segment.file(), segment.firstIndex() + count, offset, used);
     return count;
   }
 
@@ -198,23 +201,25 @@ final class LogCheck {
             problem -> {
               throw new BackendException(
                   "Entry %d of the log in %s %s: install that version again. Nothing was changed."
-                      .formatted(index, log, problem));
+                      .formatted(index, logDir, problem));
             });
   }
 
   /* Returns the index of the latest complete snapshot, or 0. Atomix deletes incomplete ones. */
-  private long snapshot() throws IOException {
+  private long latestSnapshotIndex() throws IOException {
     long latest = 0;
     for (Path file :
         files(
-            log,
-            path -> fileName(path).startsWith(name + "-") && fileName(path).endsWith(SNAPSHOT))) {
+            logDir,
+            path ->
+                fileName(path).startsWith(name + "-")
+                    && fileName(path).endsWith(SNAPSHOT_SUFFIX))) {
       Buffer head =
           HeapBuffer.wrap(
               Arrays.copyOf(DataDirectory.read(file), SnapshotDescriptor.BYTES + Integer.BYTES));
       try (SnapshotDescriptor descriptor = new SnapshotDescriptor(head)) {
         if (descriptor.isLocked()) {
-          String index = fileName(file).substring(name.length() + 1).replace(SNAPSHOT, "");
+          String index = fileName(file).substring(name.length() + 1).replace(SNAPSHOT_SUFFIX, "");
           if (Long.parseLong(index) != descriptor.index() || head.readInt() <= 0) {
             throw damaged(fileName(file) + " has a wrong index or length");
           }
@@ -225,9 +230,9 @@ final class LogCheck {
     return latest;
   }
 
-  private static List<Path> files(Path log, Predicate<Path> which) throws IOException {
-    try (Stream<Path> all = Files.list(log)) {
-      return all.filter(Files::isRegularFile).filter(which).toList();
+  private static List<Path> files(Path logDir, Predicate<Path> predicate) throws IOException {
+    try (Stream<Path> all = Files.list(logDir)) {
+      return all.filter(Files::isRegularFile).filter(predicate).toList();
     }
   }
 
@@ -235,7 +240,7 @@ final class LogCheck {
     return String.valueOf(file.getFileName());
   }
 
-  private BackendException damaged(String how) {
-    return Segments.damaged(log, how);
+  private BackendException damaged(String reason) {
+    return Segments.damaged(logDir, reason);
   }
 }

@@ -31,10 +31,10 @@ final class LogReaders {
   }
 
   /** Drops everything that was read ahead. */
-  void forget() {
+  void discardReadAhead() {
     for (Object reader : (Collection<?>) READERS.get(journal(log))) {
-      SegmentedJournalReader<?> each = (SegmentedJournalReader<?>) reader;
-      each.reset(each.getNextIndex());
+      SegmentedJournalReader<?> journalReader = (SegmentedJournalReader<?>) reader;
+      journalReader.reset(journalReader.getNextIndex());
     }
   }
 
@@ -45,10 +45,10 @@ final class LogReaders {
   }
 
   /** Gives access to a private field of Atomix. */
-  static VarHandle field(Class<?> of, String name, Class<?> type) {
+  static VarHandle field(Class<?> owner, String name, Class<?> type) {
     try {
-      return MethodHandles.privateLookupIn(of, MethodHandles.lookup())
-          .findVarHandle(of, name, type);
+      return MethodHandles.privateLookupIn(owner, MethodHandles.lookup())
+          .findVarHandle(owner, name, type);
     } catch (ReflectiveOperationException e) {
       throw new LinkageError("Atomix 3.1.12 is required: missing field " + name, e);
     }

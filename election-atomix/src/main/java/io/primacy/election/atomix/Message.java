@@ -28,7 +28,7 @@ record Message(long id, @Nullable String subject, int status, byte[] content) {
   private static final int REPLY = 2;
 
   /* Enough for 64 records of the greatest size that the SPI permits, with their names. */
-  private static final int LARGEST_CONTENT = 8 * 1024 * 1024;
+  private static final int MAX_CONTENT_BYTES = 8 * 1024 * 1024;
   // A varint has 7 bits per byte, except that its ninth byte has no continuation bit.
   private static final int LAST_SHIFT = 56;
 
@@ -43,35 +43,35 @@ record Message(long id, @Nullable String subject, int status, byte[] content) {
   /** Reads the greeting, then the address of the other side, which is not used, then messages. */
   static final class Decoder extends ReplayingDecoder<Void> {
 
-    private final int cluster;
-    private boolean greeted;
-    private boolean addressed;
+    private final int clusterHash;
+    private boolean greetingRead;
+    private boolean addressRead;
 
-    Decoder(int cluster) {
-      this.cluster = cluster;
+    Decoder(int clusterHash) {
+      this.clusterHash = clusterHash;
     }
 
     @Override
     protected void decode(ChannelHandlerContext context, ByteBuf in, List<Object> out) {
-      if (!greeted) {
-        if (in.readInt() != cluster) {
+      if (!greetingRead) {
+        if (in.readInt() != clusterHash) {
           throw new CorruptedFrameException("it does not belong to this cluster");
         }
         in.skipBytes(Short.BYTES); // The version of the format; there is only one.
         out.add(new Greeting());
-        greeted = true;
+        greetingRead = true;
         return;
       }
-      if (!addressed) {
+      if (!addressRead) {
         in.skipBytes(in.readUnsignedByte());
         in.skipBytes(Integer.BYTES);
-        addressed = true;
+        addressRead = true;
         checkpoint();
       }
       int type = in.readByte();
-      long id = readNumber(in);
-      long length = readNumber(in);
-      if (length < 0 || length > LARGEST_CONTENT) {
+      long id = readVarLong(in);
+      long length = readVarLong(in);
+      if (length < 0 || length > MAX_CONTENT_BYTES) {
         throw new CorruptedFrameException("it announced a message of " + length + " bytes");
       }
       byte[] content = readBytes(in, (int) length);
@@ -95,7 +95,7 @@ record Message(long id, @Nullable String subject, int status, byte[] content) {
       return bytes;
     }
 
-    private static long readNumber(ByteBuf in) {
+    private static long readVarLong(ByteBuf in) {
       long number = 0;
       for (int shift = 0; shift < LAST_SHIFT; shift += 7) {
         byte next = in.readByte();
@@ -119,28 +119,28 @@ record Message(long id, @Nullable String subject, int status, byte[] content) {
      */
     private static final byte[] ADDRESS = {127, 0, 0, 1};
 
-    private final int cluster;
-    private boolean addressed;
+    private final int clusterHash;
+    private boolean addressWritten;
 
-    Encoder(int cluster) {
-      this.cluster = cluster;
+    Encoder(int clusterHash) {
+      this.clusterHash = clusterHash;
     }
 
     @Override
-    protected void encode(ChannelHandlerContext context, Object any, ByteBuf out) {
-      if (any instanceof Greeting) {
-        out.writeInt(cluster).writeShort(VERSION);
+    protected void encode(ChannelHandlerContext context, Object outbound, ByteBuf out) {
+      if (outbound instanceof Greeting) {
+        out.writeInt(clusterHash).writeShort(VERSION);
         return;
       }
-      Message message = (Message) any;
-      if (!addressed) {
+      Message message = (Message) outbound;
+      if (!addressWritten) {
         out.writeByte(ADDRESS.length).writeBytes(ADDRESS).writeInt(0);
-        addressed = true;
+        addressWritten = true;
       }
       String subject = message.subject();
       out.writeByte(subject == null ? REPLY : REQUEST);
-      writeNumber(out, message.id());
-      writeNumber(out, message.content().length);
+      writeVarLong(out, message.id());
+      writeVarLong(out, message.content().length);
       out.writeBytes(message.content());
       if (subject == null) {
         out.writeByte(message.status());
@@ -150,7 +150,7 @@ record Message(long id, @Nullable String subject, int status, byte[] content) {
       }
     }
 
-    private static void writeNumber(ByteBuf out, long number) {
+    private static void writeVarLong(ByteBuf out, long number) {
       long rest = number;
       for (int shift = 0; shift < LAST_SHIFT && rest >>> 7 != 0; shift += 7) {
         out.writeByte((int) ((rest & 0x7F) | 0x80));

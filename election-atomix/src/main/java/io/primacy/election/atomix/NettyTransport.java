@@ -66,11 +66,13 @@ final class NettyTransport {
   // Connections per peer, so that a long message delays only some subjects.
   private static final int CONNECTIONS_PER_PEER = 2;
   private static final int MAX_FROM_ONE_ADDRESS = 2000;
-  private static final int MAX_UNREAD = 16 * 1024 * 1024; // Bytes that the other side has not read.
-  private static final int CONNECTING_MILLIS = 1000;
-  private static final Duration GREETING = Duration.ofSeconds(5); // Includes the TLS handshake.
+  private static final int MAX_UNREAD_BYTES =
+      16 * 1024 * 1024; // Bytes that the other side has not read.
+  private static final int CONNECT_TIMEOUT_MILLIS = 1000;
+  private static final Duration GREETING_TIMEOUT =
+      Duration.ofSeconds(5); // Includes the TLS handshake.
   // If a DNS lookup takes longer than this, the last known address is used.
-  private static final Duration LOOKUP = Duration.ofSeconds(1);
+  private static final Duration LOOKUP_TIMEOUT = Duration.ofSeconds(1);
   private static final int MAX_LOOKUPS = 16;
 
   /** A subject with no receiver. Every release rejects it at once, which proves the link works. */
@@ -80,8 +82,8 @@ final class NettyTransport {
   private final Address self;
   private final Optional<AtomixTls> tls;
   private final EventLoop loop;
-  private final EventLoopGroup accepting;
-  private final EventLoopGroup serving;
+  private final EventLoopGroup acceptorGroup;
+  private final EventLoopGroup workerGroup;
   private final ExecutorService lookups;
 
   private final Map<String, Receiver> receivers = new ConcurrentHashMap<>();
@@ -90,11 +92,11 @@ final class NettyTransport {
   private final Set<String> unresolved = ConcurrentHashMap.newKeySet();
   // The voters whose port refused the last connection attempt.
   private final Set<Address> closedPorts = ConcurrentHashMap.newKeySet();
-  private final Map<InetAddress, Integer> accepted = new ConcurrentHashMap<>();
+  private final Map<InetAddress, Integer> connectionCounts = new ConcurrentHashMap<>();
   private final Map<Address, String> problems = new ConcurrentHashMap<>(); // TLS problems, by peer.
   private final RefusalLog refusals = new RefusalLog();
-  private final AtomicLong requests = new AtomicLong();
-  private final AtomicReference<@Nullable Channel> listening = new AtomicReference<>();
+  private final AtomicLong lastRequestId = new AtomicLong();
+  private final AtomicReference<@Nullable Channel> serverChannel = new AtomicReference<>();
   private volatile @Nullable VoterIdentity identity; // Only in a voter.
 
   /** Receives the messages for one subject. */
@@ -123,8 +125,8 @@ final class NettyTransport {
     this.self = self;
     this.tls = tls;
     this.loop = loop;
-    this.accepting = new NioEventLoopGroup(1, AtomixThreads.pool("atomix-accepts"));
-    this.serving = new NioEventLoopGroup(0, AtomixThreads.pool("atomix-connections"));
+    this.acceptorGroup = new NioEventLoopGroup(1, AtomixThreads.pool("atomix-accepts"));
+    this.workerGroup = new NioEventLoopGroup(0, AtomixThreads.pool("atomix-connections"));
     this.lookups =
         new ThreadPoolExecutor(
             0,
@@ -143,20 +145,20 @@ final class NettyTransport {
   void listen(String host) throws IOException {
     ChannelFuture bound =
         new ServerBootstrap()
-            .group(accepting, serving)
+            .group(acceptorGroup, workerGroup)
             .channel(NioServerSocketChannel.class)
             .option(ChannelOption.SO_REUSEADDR, true)
             .option(ChannelOption.SO_BACKLOG, 128)
             .childOption(ChannelOption.TCP_NODELAY, true)
             .childOption(ChannelOption.SO_KEEPALIVE, true)
-            .childOption(ChannelOption.WRITE_BUFFER_WATER_MARK, unread())
+            .childOption(ChannelOption.WRITE_BUFFER_WATER_MARK, writeBufferLimits())
             .childHandler(initializer(this::accept))
             .bind(new InetSocketAddress(host, self.port()))
             .awaitUninterruptibly();
     if (!bound.isSuccess()) {
       throw new IOException(bound.cause().toString(), bound.cause());
     }
-    Optional.ofNullable(listening.getAndSet(bound.channel())).ifPresent(Channel::close);
+    Optional.ofNullable(serverChannel.getAndSet(bound.channel())).ifPresent(Channel::close);
   }
 
   /** Enables the identity check for all connections between voters that open from now on. */
@@ -176,33 +178,34 @@ final class NettyTransport {
     receivers.put(subject, receiver);
   }
 
-  void ignore(String subject) {
+  void removeReceiver(String subject) {
     receivers.remove(subject);
   }
 
   /**
    * Sends a request.
    *
-   * @param limit the time for connecting and answering together
+   * @param timeout the time for connecting and answering together
    */
-  CompletableFuture<byte[]> ask(Address to, String subject, byte[] content, Duration limit) {
+  CompletableFuture<byte[]> sendRequest(
+      Address to, String subject, byte[] content, Duration timeout) {
     CompletableFuture<byte[]> answer = new CompletableFuture<>();
     Registration timer =
         loop.schedule(
-            limit,
+            timeout,
             () ->
                 answer.completeExceptionally(
-                    new TimeoutException("no answer from " + to + " within " + limit)));
+                    new TimeoutException("no answer from " + to + " within " + timeout)));
     answer.whenComplete((value, error) -> timer.close());
     if (to.equals(self)) {
-      askHere(subject, content, answer);
+      handleLocally(subject, content, answer);
       return answer;
     }
     connection(to, subject)
         .whenComplete(
             (connection, error) -> {
               if (error == null) {
-                connection.ask(message(subject, content), answer);
+                connection.sendRequest(message(subject, content), answer);
               } else {
                 answer.completeExceptionally(error);
               }
@@ -211,7 +214,7 @@ final class NettyTransport {
   }
 
   /** Sends a message that expects no response. */
-  CompletableFuture<Void> tell(Address to, String subject, byte[] content) {
+  CompletableFuture<Void> sendOneWay(Address to, String subject, byte[] content) {
     if (to.equals(self)) {
       receive(subject, content);
       return CompletableFuture.completedFuture(null);
@@ -225,13 +228,13 @@ final class NettyTransport {
    * Empty if there is none, or if nothing was tried yet. Such a problem lasts until an operator
    * replaces a certificate.
    */
-  Optional<String> problem(Address to) {
+  Optional<String> tlsProblem(Address to) {
     return Optional.ofNullable(problems.get(to));
   }
 
   /** Checks whether another voter's port refuses connections. Always false in a client. */
   CompletableFuture<Boolean> isPortClosed(Address voter) {
-    return ask(voter, PING, new byte[0], LOOKUP.plusMillis(CONNECTING_MILLIS))
+    return sendRequest(voter, PING, new byte[0], LOOKUP_TIMEOUT.plusMillis(CONNECT_TIMEOUT_MILLIS))
         .handle(
             (answer, failure) ->
                 failure instanceof ConnectException && closedPorts.contains(voter));
@@ -243,21 +246,23 @@ final class NettyTransport {
   CompletableFuture<Void> close() {
     CompletableFuture<Void> free = new CompletableFuture<>();
     // The JDK frees the port when the loop ends, not when the channel is closed.
-    accepting.shutdownGracefully(0, 1, TimeUnit.SECONDS).addListener(ended -> free.complete(null));
-    serving.shutdownGracefully(0, 1, TimeUnit.SECONDS);
+    acceptorGroup
+        .shutdownGracefully(0, 1, TimeUnit.SECONDS)
+        .addListener(ended -> free.complete(null));
+    workerGroup.shutdownGracefully(0, 1, TimeUnit.SECONDS);
     lookups.shutdownNow();
     return free;
   }
 
   private Message message(String subject, byte[] content) {
-    return Message.request(requests.incrementAndGet(), subject, content);
+    return Message.request(lastRequestId.incrementAndGet(), subject, content);
   }
 
-  private void askHere(String subject, byte[] content, CompletableFuture<byte[]> answer) {
+  private void handleLocally(String subject, byte[] content, CompletableFuture<byte[]> answer) {
     try {
-      CompletableFuture<byte[]> own = receive(subject, content);
-      if (own != null) {
-        own.whenComplete(
+      CompletableFuture<byte[]> localResponse = receive(subject, content);
+      if (localResponse != null) {
+        localResponse.whenComplete(
             (value, error) -> {
               if (error == null) {
                 answer.complete(value);
@@ -284,7 +289,7 @@ final class NettyTransport {
     if (known != null) {
       return known;
     }
-    if (serving.isShuttingDown()) {
+    if (workerGroup.isShuttingDown()) {
       return CompletableFuture.failedFuture(new ConnectException("this process is shutting down"));
     }
     // Keeps messages in order until they can be sent.
@@ -313,42 +318,42 @@ final class NettyTransport {
 
   private void dial(Route route, InetSocketAddress to, CompletableFuture<Connection> connected) {
     new Bootstrap()
-        .group(serving)
+        .group(workerGroup)
         .channel(NioSocketChannel.class)
         .option(ChannelOption.TCP_NODELAY, true)
         .option(ChannelOption.SO_KEEPALIVE, true)
-        .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, CONNECTING_MILLIS)
-        .option(ChannelOption.WRITE_BUFFER_WATER_MARK, unread())
+        .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, CONNECT_TIMEOUT_MILLIS)
+        .option(ChannelOption.WRITE_BUFFER_WATER_MARK, writeBufferLimits())
         .handler(
             initializer(
                 channel -> {
                   channel.closeFuture().addListener(closed -> routes.remove(route, connected));
-                  begin(channel, route.to(), connected);
+                  initPipeline(channel, route.to(), connected);
                 }))
         .connect(to)
         .addListener(
             attempt -> {
-              notePort(route.to(), attempt.cause());
+              updateClosedPorts(route.to(), attempt.cause());
               if (!attempt.isSuccess()) {
-                note(route.to(), Optional.empty());
+                updateTlsProblem(route.to(), Optional.empty());
                 connected.completeExceptionally(attempt.cause());
               }
             });
   }
 
   /* Tracks only voters, because the ever-changing addresses of clients would accumulate. */
-  private void notePort(Address to, @Nullable Throwable failure) {
-    VoterIdentity own = identity;
+  private void updateClosedPorts(Address to, @Nullable Throwable failure) {
+    VoterIdentity localIdentity = identity;
     boolean isRefused =
         failure instanceof ConnectException && !(failure instanceof ConnectTimeoutException);
-    if (isRefused && own != null && own.isVoter(to)) {
+    if (isRefused && localIdentity != null && localIdentity.isVoter(to)) {
       closedPorts.add(to);
     } else {
       closedPorts.remove(to);
     }
   }
 
-  private void note(Address to, Optional<String> problem) {
+  private void updateTlsProblem(Address to, Optional<String> problem) {
     if (problem.isEmpty()) {
       problems.remove(to);
     } else if (!problem.get().equals(problems.put(to, problem.get()))) {
@@ -367,11 +372,12 @@ final class NettyTransport {
     }
     InetAddress last = lastAddresses.get(host);
     try {
-      CompletableFuture<InetAddress> now =
+      CompletableFuture<InetAddress> resolved =
           CompletableFuture.supplyAsync(() -> lookUp(host), lookups);
       return last == null
-          ? now
-          : now.completeOnTimeout(last, LOOKUP.toMillis(), TimeUnit.MILLISECONDS)
+          ? resolved
+          : resolved
+              .completeOnTimeout(last, LOOKUP_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
               .exceptionally(error -> last);
     } catch (RejectedExecutionException | OutOfMemoryError noThread) {
       return last == null
@@ -383,10 +389,10 @@ final class NettyTransport {
 
   private InetAddress lookUp(String host) {
     try {
-      InetAddress now = InetAddress.getByName(host);
-      lastAddresses.put(host, now);
+      InetAddress resolved = InetAddress.getByName(host);
+      lastAddresses.put(host, resolved);
       unresolved.remove(host);
-      return now;
+      return resolved;
     } catch (UnknownHostException e) {
       unresolved.add(host);
       throw new CompletionException(e);
@@ -397,15 +403,16 @@ final class NettyTransport {
     InetAddress from = channel.remoteAddress().getAddress();
     channel
         .closeFuture()
-        .addListener(closed -> accepted.computeIfPresent(from, (same, n) -> n == 1 ? null : n - 1));
-    if (accepted.merge(from, 1, Integer::sum) > MAX_FROM_ONE_ADDRESS) {
+        .addListener(
+            closed -> connectionCounts.computeIfPresent(from, (same, n) -> n == 1 ? null : n - 1));
+    if (connectionCounts.merge(from, 1, Integer::sum) > MAX_FROM_ONE_ADDRESS) {
       refuse(channel, "it has " + MAX_FROM_ONE_ADDRESS + " connections already");
       return;
     }
-    begin(channel, null, null);
+    initPipeline(channel, null, null);
   }
 
-  private void begin(
+  private void initPipeline(
       SocketChannel channel,
       @Nullable Address to,
       @Nullable CompletableFuture<Connection> connected) {
@@ -414,7 +421,9 @@ final class NettyTransport {
       channel
           .pipeline()
           .addLast(
-              connected == null ? tls.get().accepting(buffers) : tls.get().connecting(buffers));
+              connected == null
+                  ? tls.get().newServerHandler(buffers)
+                  : tls.get().newClientHandler(buffers));
     }
     channel
         .pipeline()
@@ -424,11 +433,11 @@ final class NettyTransport {
             new Connection(channel, to, connected));
   }
 
-  private void refuse(Channel channel, String why) {
+  private void refuse(Channel channel, String reason) {
     SocketAddress other = channel.remoteAddress();
     channel.close();
     if (other instanceof InetSocketAddress from) {
-      refusals.report("Refused a connection", from.getAddress(), self.port(), why);
+      refusals.report("Refused a connection", from.getAddress(), self.port(), reason);
     }
   }
 
@@ -441,8 +450,8 @@ final class NettyTransport {
     };
   }
 
-  private static WriteBufferWaterMark unread() {
-    return new WriteBufferWaterMark(MAX_UNREAD / 2, MAX_UNREAD);
+  private static WriteBufferWaterMark writeBufferLimits() {
+    return new WriteBufferWaterMark(MAX_UNREAD_BYTES / 2, MAX_UNREAD_BYTES);
   }
 
   /** Thrown for a subject that has no receiver. */
@@ -465,7 +474,7 @@ final class NettyTransport {
     private boolean greeted;
     private boolean isPinging;
     private long messagesRead;
-    private @Nullable Introduction introduced;
+    private @Nullable Introduction peerIntroduction;
     private String peer = "";
 
     /**
@@ -482,7 +491,7 @@ final class NettyTransport {
       this.connected = connected;
     }
 
-    void ask(Message request, CompletableFuture<byte[]> answer) {
+    void sendRequest(Message request, CompletableFuture<byte[]> answer) {
       unanswered.put(request.id(), answer);
       answer.whenComplete(
           (value, error) -> {
@@ -508,11 +517,11 @@ final class NettyTransport {
     private void ping() {
       if (!isPinging) {
         isPinging = true;
-        askOrClose(PING, new byte[0]);
+        requestOrCloseIfSilent(PING, new byte[0]);
       }
     }
 
-    private CompletableFuture<byte[]> askOrClose(String subject, byte[] content) {
+    private CompletableFuture<byte[]> requestOrCloseIfSilent(String subject, byte[] content) {
       long before = messagesRead;
       channel
           .eventLoop()
@@ -523,29 +532,29 @@ final class NettyTransport {
                   channel.close();
                 }
               },
-              GREETING.toMillis(),
+              GREETING_TIMEOUT.toMillis(),
               TimeUnit.MILLISECONDS);
       CompletableFuture<byte[]> answer = new CompletableFuture<>();
-      ask(message(subject, content), answer);
+      sendRequest(message(subject, content), answer);
       return answer;
     }
 
     /** Completes the future, after verifying the peer's identity if both sides are voters. */
     private void introduce(CompletableFuture<Connection> usable) {
-      VoterIdentity own = identity;
+      VoterIdentity localIdentity = identity;
       Address voter = to;
-      if (own == null || voter == null || !own.isVoter(voter)) {
+      if (localIdentity == null || voter == null || !localIdentity.isVoter(voter)) {
         usable.complete(this);
         return;
       }
-      askOrClose(VoterIdentity.SUBJECT, own.introduction())
+      requestOrCloseIfSilent(VoterIdentity.SUBJECT, localIdentity.introduction())
           .thenApply(Introduction::parse)
           .whenComplete(
               (answer, error) -> {
-                introduced = answer;
+                peerIntroduction = answer;
                 Optional<String> problem =
                     error == null || error.getCause() instanceof NoHandlerException
-                        ? own.check(voter, answer)
+                        ? localIdentity.check(voter, answer)
                         : Optional.of(error.toString());
                 if (problem.isEmpty()) {
                   usable.complete(this);
@@ -557,18 +566,20 @@ final class NettyTransport {
     }
 
     private @Nullable CompletableFuture<byte[]> handle(String subject, byte[] content) {
-      VoterIdentity own = identity;
-      if (own == null || !subject.equals(VoterIdentity.SUBJECT)) {
+      VoterIdentity localIdentity = identity;
+      if (localIdentity == null || !subject.equals(VoterIdentity.SUBJECT)) {
         return receive(subject, content);
       }
-      introduced = Introduction.parse(content);
-      return CompletableFuture.completedFuture(own.introduction());
+      peerIntroduction = Introduction.parse(content);
+      return CompletableFuture.completedFuture(localIdentity.introduction());
     }
 
     /* Checked for each message, because a new voter learns its cluster after it has connected. */
     private boolean isOfAnotherCluster() {
-      VoterIdentity own = identity;
-      return own != null && introduced != null && own.isOfAnotherCluster(introduced);
+      VoterIdentity localIdentity = identity;
+      return localIdentity != null
+          && peerIntroduction != null
+          && localIdentity.isOfAnotherCluster(peerIntroduction);
     }
 
     ChannelFuture send(Message message) {
@@ -589,21 +600,21 @@ final class NettyTransport {
           .schedule(
               () -> {
                 if (!greeted && channel.isOpen()) {
-                  refuse(channel, "no greeting within " + GREETING.toSeconds() + " s");
+                  refuse(channel, "no greeting within " + GREETING_TIMEOUT.toSeconds() + " s");
                 }
               },
-              GREETING.toMillis(),
+              GREETING_TIMEOUT.toMillis(),
               TimeUnit.MILLISECONDS);
     }
 
     @Override
-    protected void channelRead0(ChannelHandlerContext context, Object any) {
-      if (any instanceof Message message) {
+    protected void channelRead0(ChannelHandlerContext context, Object inbound) {
+      if (inbound instanceof Message message) {
         messagesRead++;
         if (isOfAnotherCluster()) {
           channel.close();
         } else if (message.subject() == null) {
-          answered(message);
+          handleReply(message);
         } else {
           serve(message, message.subject());
         }
@@ -613,14 +624,14 @@ final class NettyTransport {
       if (connected == null) {
         context.writeAndFlush(new Message.Greeting());
       } else {
-        note(Optional.empty());
+        updateTlsProblem(Optional.empty());
         introduce(connected);
       }
     }
 
-    private void note(Optional<String> problem) {
+    private void updateTlsProblem(Optional<String> problem) {
       if (to != null) {
-        NettyTransport.this.note(to, problem);
+        NettyTransport.this.updateTlsProblem(to, problem);
       }
     }
 
@@ -628,8 +639,9 @@ final class NettyTransport {
     public void channelInactive(ChannelHandlerContext context) {
       ConnectException ended = new ConnectException("the connection with " + peer + " ended");
       if (connected != null && !connected.isDone()) {
-        if (to != null && problem(to).isEmpty()) { // Prefer a reason that the peer has given.
-          tls.flatMap(AtomixTls::whyClosed).ifPresent(why -> note(Optional.of(why)));
+        if (to != null && tlsProblem(to).isEmpty()) { // Prefer a reason that the peer has given.
+          tls.flatMap(AtomixTls::describeSilentClose)
+              .ifPresent(reason -> updateTlsProblem(Optional.of(reason)));
         }
         connected.completeExceptionally(ended);
       }
@@ -640,9 +652,11 @@ final class NettyTransport {
     public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
       Throwable root = cause.getCause() == null ? cause : cause.getCause();
       Optional<String> problem =
-          connected == null ? AtomixTls.reason(root) : tls.flatMap(used -> used.whyRefused(root));
+          connected == null
+              ? AtomixTls.describeFailure(root)
+              : tls.flatMap(used -> used.describeRefusal(root));
       if (connected != null && !connected.isDone()) {
-        problem.ifPresent(why -> note(problem));
+        problem.ifPresent(reason -> updateTlsProblem(problem));
         connected.completeExceptionally(root);
       }
       if (cause instanceof IOException || (connected != null && problem.isPresent())) {
@@ -654,7 +668,7 @@ final class NettyTransport {
       }
     }
 
-    private void answered(Message reply) {
+    private void handleReply(Message reply) {
       CompletableFuture<byte[]> answer = unanswered.get(reply.id());
       if (answer == null) {
         return; // The request has timed out.

@@ -41,7 +41,7 @@ import org.jspecify.annotations.Nullable;
 final class Network implements AutoCloseable {
 
   private static final Logger LOG = System.getLogger(Network.class.getName());
-  private static final Duration LONGEST_CLOSING = Duration.ofSeconds(2);
+  private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(2);
 
   private final NettyTransport connections;
   private final StaticMembership membership;
@@ -120,15 +120,21 @@ final class Network implements AutoCloseable {
   }
 
   /** Sends one of Primacy's own requests to another voter. */
-  CompletableFuture<byte[]> ask(MemberId whom, String subject, byte[] question) {
+  CompletableFuture<byte[]> ask(MemberId recipient, String subject, byte[] payload) {
     return messenger()
-        .send(subject, question, Function.identity(), Function.identity(), whom, null);
+        .send(subject, payload, Function.identity(), Function.identity(), recipient, null);
   }
 
   /** Like {@link #ask(MemberId, String, byte[])}, but for a request without content. */
-  CompletableFuture<byte[]> ask(MemberId whom, String subject, Duration limit) {
+  CompletableFuture<byte[]> ask(MemberId recipient, String subject, Duration requestTimeout) {
     return messenger()
-        .send(subject, new byte[0], Function.identity(), Function.identity(), whom, limit);
+        .send(
+            subject,
+            new byte[0],
+            Function.identity(),
+            Function.identity(),
+            recipient,
+            requestTimeout);
   }
 
   /**
@@ -141,7 +147,7 @@ final class Network implements AutoCloseable {
     connections.identify(
         new VoterIdentity(
             membership.getLocalMember().id().id(),
-            others().collect(Collectors.toMap(Member::address, voter -> voter.id().id())),
+            otherVoters().collect(Collectors.toMap(Member::address, voter -> voter.id().id())),
             cluster));
   }
 
@@ -150,8 +156,8 @@ final class Network implements AutoCloseable {
    * reasons; empty if there are none.
    */
   String problems() {
-    return others()
-        .flatMap(voter -> problem(voter.id()).map(why -> voter.id() + ": " + why).stream())
+    return otherVoters()
+        .flatMap(voter -> problem(voter.id()).map(reason -> voter.id() + ": " + reason).stream())
         .sorted()
         .collect(Collectors.joining("; "));
   }
@@ -160,33 +166,33 @@ final class Network implements AutoCloseable {
    * Returns whether TLS prevents connections to all other voters, which lasts until an operator
    * acts.
    */
-  boolean isRefused() {
-    return others().findAny().isPresent()
-        && others().allMatch(voter -> connections.problem(voter.address()).isPresent());
+  boolean isBlockedByTls() {
+    return otherVoters().findAny().isPresent()
+        && otherVoters().allMatch(voter -> connections.tlsProblem(voter.address()).isPresent());
   }
 
   /** Describes why connections to a voter are refused, as a clause about that voter. */
   Optional<String> problem(MemberId voter) {
     Address at = requireNonNull(membership.getMember(voter)).address();
-    return connections.problem(at).or(() -> connections.mismatch(at));
+    return connections.tlsProblem(at).or(() -> connections.mismatch(at));
   }
 
   /** See {@link StoppedVoters#haveTooManyStopped}. */
   CompletionStage<Boolean> haveTooManyStopped() {
     return StoppedVoters.areTooMany(
-        others().map(voter -> connections.isPortClosed(voter.address())).toList(),
+        otherVoters().map(voter -> connections.isPortClosed(voter.address())).toList(),
         membership.voters.size());
   }
 
-  private Stream<Member> others() {
-    return membership.others().stream().map(membership.voters::get);
+  private Stream<Member> otherVoters() {
+    return membership.otherVoters().stream().map(membership.voters::get);
   }
 
   /** Stops listening and closes all connections. */
   @Override
   public void close() {
     try {
-      connections.close().get(LONGEST_CLOSING.toMillis(), TimeUnit.MILLISECONDS);
+      connections.close().get(CLOSE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     } catch (ExecutionException | TimeoutException e) {
@@ -223,20 +229,23 @@ final class Network implements AutoCloseable {
         Function<M, byte[]> encoder,
         Function<byte[], R> decoder,
         MemberId to,
-        @Nullable Duration given) {
+        @Nullable Duration timeoutOverride) {
       Member member = membership.getMember(to);
       if (member == null) {
         return unknown(to);
       }
       try {
         byte[] content = encoder.apply(message);
-        Duration limit = given == null ? timeout : given;
-        return tap.asking(
+        Duration requestTimeout = timeoutOverride == null ? timeout : timeoutOverride;
+        return tap.onRequest(
             to,
             subject,
             message,
-            limit,
-            () -> connections.ask(member.address(), subject, content, limit).thenApply(decoder));
+            requestTimeout,
+            () ->
+                connections
+                    .sendRequest(member.address(), subject, content, requestTimeout)
+                    .thenApply(decoder));
       } catch (RuntimeException e) {
         return CompletableFuture.failedFuture(e);
       }
@@ -250,7 +259,7 @@ final class Network implements AutoCloseable {
         return unknown(to);
       }
       try {
-        return connections.tell(member.address(), subject, encoder.apply(message));
+        return connections.sendOneWay(member.address(), subject, encoder.apply(message));
       } catch (RuntimeException e) {
         return CompletableFuture.failedFuture(e);
       }
@@ -270,7 +279,7 @@ final class Network implements AutoCloseable {
                 .apply(request)
                 .thenApply(
                     answer -> {
-                      tap.answering(request, answer);
+                      tap.onResponse(request, answer);
                       return encoder.apply(answer);
                     });
           });
@@ -291,7 +300,7 @@ final class Network implements AutoCloseable {
 
     @Override
     public void unsubscribe(String subject) {
-      connections.ignore(subject);
+      connections.removeReceiver(subject);
     }
 
     @Override
@@ -376,7 +385,7 @@ final class Network implements AutoCloseable {
           Member.member(MemberId.from(name + AT + at.where()), address(at)), voters);
     }
 
-    List<MemberId> others() {
+    List<MemberId> otherVoters() {
       return voters.keySet().stream().filter(id -> !id.equals(self.id())).toList();
     }
 

@@ -21,32 +21,32 @@ record NewestSegment(long index, long term) {
   private static final Pattern FORMAT = Pattern.compile("(\\d{1,18}) (\\d{1,18})\n");
 
   /** Reads the marker. Without a file, returns index 0, which never counts as lost. */
-  static NewestSegment of(Path log) throws IOException {
-    Path file = log.resolve(FILE);
+  static NewestSegment of(Path logDir) throws IOException {
+    Path file = logDir.resolve(FILE);
     if (!Files.exists(file)) {
       return new NewestSegment(0, 0);
     }
     Matcher text = FORMAT.matcher(new String(DataDirectory.read(file), StandardCharsets.UTF_8));
     if (!text.matches()) {
-      throw Segments.damaged(log, FILE + " does not hold an index and a term");
+      throw Segments.damaged(logDir, FILE + " does not hold an index and a term");
     }
     return new NewestSegment(Long.parseLong(text.group(1)), Long.parseLong(text.group(2)));
   }
 
   /** Deletes the marker. Must be called before its entry is deliberately removed from the log. */
-  static void forget(Path log) throws IOException {
-    if (Files.deleteIfExists(log.resolve(FILE))) {
-      Segments.syncNames(log);
+  static void delete(Path logDir) throws IOException {
+    if (Files.deleteIfExists(logDir.resolve(FILE))) {
+      Segments.syncDirectory(logDir);
     }
   }
 
   /** Writes the marker. Its log entry and the segment's directory entry must already be synced. */
-  void store(Path log) throws IOException {
+  void store(Path logDir) throws IOException {
     if (index == 1) {
-      forget(log); // The loss of the only segment is noticed anyway.
-    } else if (!of(log).equals(this)) {
+      delete(logDir); // The loss of the only segment is noticed anyway.
+    } else if (!of(logDir).equals(this)) {
       DataDirectory.replace(
-          log, FILE, (index + " " + term + "\n").getBytes(StandardCharsets.UTF_8));
+          logDir, FILE, (index + " " + term + "\n").getBytes(StandardCharsets.UTF_8));
     }
   }
 

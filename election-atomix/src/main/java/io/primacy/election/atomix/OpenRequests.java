@@ -23,7 +23,7 @@ import java.util.function.Supplier;
 final class OpenRequests {
 
   private final Set<Request<?>> open = ConcurrentHashMap.newKeySet();
-  private boolean leads; // Confined to the Raft thread.
+  private boolean isLeader; // Confined to the Raft thread.
 
   private record Request<R extends RaftResponse>(
       CompletableFuture<R> answer, Supplier<RaftResponse.Builder<?, R>> response) {
@@ -63,10 +63,10 @@ final class OpenRequests {
   void watch(RaftContext raft) {
     raft.addRoleChangeListener(
         role -> {
-          if (leads) {
+          if (isLeader) {
             failSoon(List.copyOf(open), raft);
           }
-          leads = role == Role.LEADER;
+          isLeader = role == Role.LEADER;
         });
   }
 

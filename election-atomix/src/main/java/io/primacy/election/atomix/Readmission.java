@@ -52,15 +52,15 @@ final class Readmission {
 
   // Only the loop changes the next four fields.
   private final Map<MemberId, LogPosition> answers = new ConcurrentHashMap<>();
-  private final Map<MemberId, CompletableFuture<?>> lastQuestions = new HashMap<>();
-  private final ReconnectPause pause = new ReconnectPause(Duration.ofMillis(100));
-  private int earlyQuestions; // How many more times queryEarly may skip the current backoff.
+  private final Map<MemberId, CompletableFuture<?>> lastQueries = new HashMap<>();
+  private final ReconnectPause backoff = new ReconnectPause(Duration.ofMillis(100));
+  private int earlyQueriesLeft; // How many more times queryEarly may skip the current backoff.
 
-  private volatile boolean asking;
+  private volatile boolean awaitingPositions;
   private volatile boolean closed;
   // The log index that this voter must reach before it votes; 0 once it has caught up.
-  private volatile long index;
-  private long remembered; // Guarded by this. The highest stored term.
+  private volatile long requiredIndex;
+  private long storedTerm; // Guarded by this. The highest stored term.
 
   /** The term and the last entry of a voter. */
   record LogPosition(long term, long index) {
@@ -70,7 +70,7 @@ final class Readmission {
       return new LogPosition(Long.parseLong(parts[0]), Long.parseLong(parts[1]));
     }
 
-    LogPosition and(LogPosition other) {
+    LogPosition max(LogPosition other) {
       return new LogPosition(Math.max(term, other.term), Math.max(index, other.index));
     }
 
@@ -93,7 +93,7 @@ final class Readmission {
         () -> {
           // Set the term before any request arrives, so that this voter cannot give a deposed
           // leader a majority.
-          raft.getThreadContext().execute(() -> raft.setTerm(rememberedTerm()));
+          raft.getThreadContext().execute(() -> raft.setTerm(storedTerm()));
           takePart.run();
           awaitEntries(raft);
         };
@@ -103,17 +103,17 @@ final class Readmission {
             SUBJECT,
             bytes -> bytes,
             question -> {
-              loop.execute(() -> askEarly(admit));
-              return reached(raft);
+              loop.execute(() -> queryEarly(admit));
+              return localPosition(raft);
             },
             Readmission::bytes);
     // An earlier release deletes the file after catching up. An empty file marks a new directory.
-    String until = file.read().orElse("0 0");
-    if (until.isEmpty()) {
-      asking = true;
-      loop.execute(() -> askRegularly(admit));
+    String storedPosition = file.read().orElse("0 0");
+    if (storedPosition.isEmpty()) {
+      awaitingPositions = true;
+      loop.execute(() -> queryPeriodically(admit));
     } else {
-      requireCatchUp(LogPosition.parse(until).and(new LogPosition(raft.getTerm(), 0)));
+      requireCatchUp(LogPosition.parse(storedPosition).max(new LogPosition(raft.getTerm(), 0)));
       admit.run();
     }
   }
@@ -127,52 +127,52 @@ final class Readmission {
    * Stores a term before this voter uses it. After a restart, the voter votes only in later terms
    * and follows no leader of an earlier one.
    */
-  synchronized void remember(long term) throws IOException {
-    if (term > remembered) {
-      file.write(new LogPosition(term, index).toString());
-      remembered = term;
+  synchronized void storeTerm(long term) throws IOException {
+    if (term > storedTerm) {
+      file.write(new LogPosition(term, requiredIndex).toString());
+      storedTerm = term;
     }
   }
 
-  private synchronized long rememberedTerm() {
-    return remembered;
+  private synchronized long storedTerm() {
+    return storedTerm;
   }
 
   /** Returns whether this voter still waits for other voters' log positions, and so is inactive. */
-  boolean isAsking() {
-    return asking;
+  boolean isAwaitingPositions() {
+    return awaitingPositions;
   }
 
   /** Returns whether this voter has all entries that it may have acknowledged. */
   boolean mayVote(RaftContext raft) {
-    if (asking) {
+    if (awaitingPositions) {
       return false;
     }
-    if (index > 0 && raft.getLogWriter().getLastIndex() >= index) {
+    if (requiredIndex > 0 && raft.getLogWriter().getLastIndex() >= requiredIndex) {
       // The entries must be on disk before the term file says that this voter has caught up.
       raft.getLogWriter().flush();
       markCaughtUp();
     }
-    return index == 0;
+    return requiredIndex == 0;
   }
 
   private synchronized void markCaughtUp() {
     try {
-      file.write(new LogPosition(remembered, 0).toString());
-      index = 0;
+      file.write(new LogPosition(storedTerm, 0).toString());
+      requiredIndex = 0;
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
   }
 
   /** Describes why this voter does not vote yet, as a sentence; empty if it may vote. */
-  String describeVoters() {
-    if (asking) {
+  String notVotingReason() {
+    if (awaitingPositions) {
       return "this voter's directory is new, so it waits until each of the others reports its last"
           + " log entry; missing: "
           + missing();
     }
-    return index > 0 ? VoterSurvey.Report.REFILLING : "";
+    return requiredIndex > 0 ? VoterSurvey.Report.REFILLING : "";
   }
 
   void close() {
@@ -182,22 +182,25 @@ final class Readmission {
 
   private List<MemberId> missing() {
     Set<MemberId> answered = Map.copyOf(answers).keySet();
-    return network.membership().others().stream().filter(id -> !answered.contains(id)).toList();
+    return network.membership().otherVoters().stream()
+        .filter(id -> !answered.contains(id))
+        .toList();
   }
 
-  private void askRegularly(Runnable admit) {
-    if (closed || !asking) {
+  private void queryPeriodically(Runnable admit) {
+    if (closed || !awaitingPositions) {
       return;
     }
-    Duration length = pause.begin(System.nanoTime(), false); // A new voter has no lease.
-    loop.schedule(length, () -> askRegularly(admit));
-    int others = network.membership().others().size();
-    earlyQuestions = others;
+    Duration length = backoff.begin(System.nanoTime(), false); // A new voter has no lease.
+    loop.schedule(length, () -> queryPeriodically(admit));
+    int others = network.membership().otherVoters().size();
+    earlyQueriesLeft = others;
     // If the voters that answered are a majority (three of five), the store works without this one.
     if (answers.size() > (others + 1) / 2 && usable.complete(null)) {
-      LOG.log(Level.WARNING, "This process uses the store, but does not vote: " + describeVoters());
+      LOG.log(
+          Level.WARNING, "This process uses the store, but does not vote: " + notVotingReason());
     }
-    missing().forEach(other -> lastQuestions.put(other, ask(other, admit)));
+    missing().forEach(other -> lastQueries.put(other, queryPosition(other, admit)));
     admitIfAllAnswered(admit);
   }
 
@@ -206,17 +209,18 @@ final class Readmission {
    * backoff. A pending query must end first, or two new voters would use up their early queries on
    * each other.
    */
-  private void askEarly(Runnable admit) {
-    if (asking && earlyQuestions > 0) {
-      earlyQuestions--;
-      lastQuestions.replaceAll((other, last) -> last.thenCompose(ended -> ask(other, admit)));
+  private void queryEarly(Runnable admit) {
+    if (awaitingPositions && earlyQueriesLeft > 0) {
+      earlyQueriesLeft--;
+      lastQueries.replaceAll(
+          (other, last) -> last.thenCompose(ended -> queryPosition(other, admit)));
     }
   }
 
   /*
    * Requests a voter's log position. Completes normally and on the loop, with or without an answer.
    */
-  private CompletableFuture<?> ask(MemberId other, Runnable admit) {
+  private CompletableFuture<?> queryPosition(MemberId other, Runnable admit) {
     if (closed || answers.containsKey(other)) {
       return CompletableFuture.completedFuture(null);
     }
@@ -225,11 +229,11 @@ final class Readmission {
         .ask(other, SUBJECT, new byte[0])
         .thenApply(bytes -> LogPosition.parse(new String(bytes, StandardCharsets.UTF_8)))
         .whenComplete(
-            (reached, error) ->
+            (position, error) ->
                 loop.execute(
                     () -> {
                       if (error == null) {
-                        answers.put(other, reached);
+                        answers.put(other, position);
                         admitIfAllAnswered(admit);
                       }
                       ended.complete(null);
@@ -238,16 +242,16 @@ final class Readmission {
   }
 
   private void admitIfAllAnswered(Runnable admit) {
-    if (!closed && asking && missing().isEmpty()) {
-      requireCatchUp(answers.values().stream().reduce(new LogPosition(0, 0), LogPosition::and));
-      asking = false;
+    if (!closed && awaitingPositions && missing().isEmpty()) {
+      requireCatchUp(answers.values().stream().reduce(new LogPosition(0, 0), LogPosition::max));
+      awaitingPositions = false;
       admit.run();
     }
   }
 
   /* Polls until the log has caught up. Checks on the voter's thread, which writes the log. */
   private void awaitEntries(RaftContext raft) {
-    if (index == 0) {
+    if (requiredIndex == 0) {
       usable.complete(null);
     } else if (!closed) {
       CompletableFuture.supplyAsync(() -> mayVote(raft), raft.getThreadContext())
@@ -255,32 +259,32 @@ final class Readmission {
     }
   }
 
-  private synchronized void requireCatchUp(LogPosition reached) {
-    voteGuard.exclude(reached.term());
-    index = reached.index();
+  private synchronized void requireCatchUp(LogPosition position) {
+    voteGuard.forbidTermsUpTo(position.term());
+    requiredIndex = position.index();
     try {
-      file.write(reached.toString());
+      file.write(position.toString());
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
-    remembered = reached.term();
-    if (index > 0) {
+    storedTerm = position.term();
+    if (requiredIndex > 0) {
       LOG.log(
           Level.WARNING,
           "This voter''s directory was empty while the others had records; it votes when it has"
               + " caught up with entry {0}",
-          Long.toString(index));
+          Long.toString(requiredIndex));
     }
   }
 
-  private static CompletableFuture<LogPosition> reached(RaftContext raft) {
+  private static CompletableFuture<LogPosition> localPosition(RaftContext raft) {
     return CompletableFuture.supplyAsync(
         () -> new LogPosition(raft.getTerm(), raft.getLogWriter().getLastIndex()),
         raft.getThreadContext());
   }
 
-  private static byte[] bytes(LogPosition reached) {
-    return reached.toString().getBytes(StandardCharsets.UTF_8);
+  private static byte[] bytes(LogPosition position) {
+    return position.toString().getBytes(StandardCharsets.UTF_8);
   }
 
   /**
@@ -293,7 +297,7 @@ final class Readmission {
 
     private static final int SIZE = 80;
     private static final String CHECKSUM = " crc32c=";
-    private static final Pattern EARLIER = Pattern.compile("(\\d+ \\d+)?");
+    private static final Pattern LEGACY_FORMAT = Pattern.compile("(\\d+ \\d+)?");
 
     private final Path directory;
 
@@ -317,7 +321,7 @@ final class Readmission {
         String text = new String(DataDirectory.read(file), StandardCharsets.ISO_8859_1);
         int end = text.indexOf(CHECKSUM);
         String content = end < 0 ? text : text.substring(0, end);
-        boolean isOfEarlierVersion = end < 0 && EARLIER.matcher(text).matches();
+        boolean isOfEarlierVersion = end < 0 && LEGACY_FORMAT.matcher(text).matches();
         if (!isOfEarlierVersion && !text.stripTrailing().equals(content + checksum(content))) {
           throw new BackendException(
               "The file "

@@ -40,33 +40,35 @@ import org.jspecify.annotations.Nullable;
 final class RecordMap implements VoterClient.Listener {
 
   private static final Serializer SERIALIZER = KnownTypes.MAP;
-  private static final int POLLED_AT_ONCE = 64;
+  private static final int POLL_BATCH_SIZE = 64;
 
   private final VoterClient client;
   private final EventLoop loop;
-  private final Duration poll;
+  private final Duration pollInterval;
   private final Watchers watchers = new Watchers();
 
   // All fields below are confined to the loop.
   // The log index of the newest response, by path.
-  private final Map<String, Long> newest = new HashMap<>();
-  private final Map<String, Long> polled = new HashMap<>(); // The versions found by polling.
+  private final Map<String, Long> newestIndexes = new HashMap<>();
+  private final Map<String, Long> polledVersions =
+      new HashMap<>(); // The versions found by polling.
   private final UnreadEvents unread;
-  private Iterator<String> next = List.<String>of().iterator();
+  private Iterator<String> pathsToPoll = List.<String>of().iterator();
 
   /**
-   * @param poll how often to look for changes of watched records, because a hint can be lost
+   * @param pollInterval how often to look for changes of watched records, because a hint can be
+   *     lost
    */
-  RecordMap(VoterClient client, EventLoop loop, Duration poll) {
+  RecordMap(VoterClient client, EventLoop loop, Duration pollInterval) {
     this.client = client;
     this.loop = loop;
-    this.poll = poll;
+    this.pollInterval = pollInterval;
     this.unread = new UnreadEvents(client.time());
   }
 
   void start() {
     client.start(this);
-    loop.schedule(poll, this::poll);
+    loop.schedule(pollInterval, this::poll);
   }
 
   CompletableFuture<Optional<StoredRecord>> read(String path) {
@@ -83,7 +85,7 @@ final class RecordMap implements VoterClient.Listener {
     return client.queryUnlessKnown(
         () -> known.get().map(Optional::of),
         MapOperations.readOperation(path),
-        (index, answer) -> isNewest(path, index),
+        (index, answer) -> recordIfNewest(path, index),
         RecordMap::readResult);
   }
 
@@ -99,8 +101,8 @@ final class RecordMap implements VoterClient.Listener {
         unread
             .take(path)
             .filter(record -> client.hasAllEvents())
-            .filter(record -> record.version() > newest.getOrDefault(path, 0L));
-    found.ifPresent(record -> newest.put(path, record.version()));
+            .filter(record -> record.version() > newestIndexes.getOrDefault(path, 0L));
+    found.ifPresent(record -> newestIndexes.put(path, record.version()));
     return found;
   }
 
@@ -120,7 +122,7 @@ final class RecordMap implements VoterClient.Listener {
         MapOperations.writeOperation(path, expected, value),
         answer -> {
           MapEntryUpdateResult<String, byte[]> result = SERIALIZER.decode(requireNonNull(answer));
-          boolean isNewest = isNewest(path, result.version());
+          boolean isNewest = recordIfNewest(path, result.version());
           return switch (result.status()) {
             case OK -> new WriteOutcome.Committed(result.version());
             case PRECONDITION_FAILED ->
@@ -138,8 +140,8 @@ final class RecordMap implements VoterClient.Listener {
   }
 
   /** Records a response's log index, and returns false if a newer response was already seen. */
-  private boolean isNewest(String path, long index) {
-    return newest.merge(path, index, Math::max) <= index;
+  private boolean recordIfNewest(String path, long index) {
+    return newestIndexes.merge(path, index, Math::max) <= index;
   }
 
   Registration watch(String path, Hint hint) {
@@ -147,35 +149,35 @@ final class RecordMap implements VoterClient.Listener {
   }
 
   @Override
-  public void changed(byte[] event) {
+  public void onChange(byte[] event) {
     Object[] arguments = SERIALIZER.decode(event);
     AtomicMapEvent<?, ?> change = (AtomicMapEvent<?, ?>) arguments[0];
-    Versioned<?> now = change.newValue();
+    Versioned<?> newEntry = change.newValue();
     String path = (String) change.key();
-    if (now != null && watchers.has(path) && client.isLatestEvent(now.version())) {
-      unread.put(path, new StoredRecord(now.version(), (byte[]) now.value()));
+    if (newEntry != null && watchers.has(path) && client.isLatestEvent(newEntry.version())) {
+      unread.put(path, new StoredRecord(newEntry.version(), (byte[]) newEntry.value()));
     } else {
       unread.remove(path);
     }
-    watchers.hint(path, now == null ? Hint.UNKNOWN : now.version());
+    watchers.hint(path, newEntry == null ? Hint.UNKNOWN : newEntry.version());
   }
 
   @Override
-  public void anythingChanged() {
+  public void onEventsLost() {
     unread.clear();
     watchers.hintAll();
   }
 
   private void poll() {
     unread.removeExpired();
-    if (!next.hasNext()) {
+    if (!pathsToPoll.hasNext()) {
       List<String> watched = watchers.paths();
-      polled.keySet().retainAll(watched);
-      next = watched.iterator();
+      polledVersions.keySet().retainAll(watched);
+      pathsToPoll = watched.iterator();
     }
     List<String> paths = new ArrayList<>();
-    while (next.hasNext() && paths.size() < POLLED_AT_ONCE) {
-      paths.add(next.next());
+    while (pathsToPoll.hasNext() && paths.size() < POLL_BATCH_SIZE) {
+      paths.add(pathsToPoll.next());
     }
     // Query even if nothing is watched, because the answer's index lets the voters discard old
     // events.
@@ -187,7 +189,7 @@ final class RecordMap implements VoterClient.Listener {
               return true;
             },
             value -> paths)
-        .whenComplete((answer, error) -> loop.schedule(poll, this::poll));
+        .whenComplete((answer, error) -> loop.schedule(pollInterval, this::poll));
   }
 
   private void hintChanged(List<String> paths, byte @Nullable [] answer) {
@@ -195,7 +197,7 @@ final class RecordMap implements VoterClient.Listener {
     for (String path : paths) {
       Versioned<byte[]> entry = entries.get(path);
       long version = entry == null ? Hint.UNKNOWN : entry.version();
-      Long before = polled.put(path, version);
+      Long before = polledVersions.put(path, version);
       if (before == null || before != version) {
         watchers.hint(path, version);
       }

@@ -60,7 +60,7 @@ final class SnapshotCheck {
         int length = reader.readInt();
         if (length > 0) {
           SnapshotReader map = new SnapshotReader(reader.buffer().slice(length), snapshot);
-          readHead(map);
+          readHeader(map);
           readSessions(map);
           readMap(map, serializer);
           reader.skip(length);
@@ -70,7 +70,7 @@ final class SnapshotCheck {
   }
 
   /* Skips the map's id, type, name and configuration, then the first three again. */
-  private static void readHead(SnapshotReader map) {
+  private static void readHeader(SnapshotReader map) {
     map.readLong();
     map.readString();
     map.readString();

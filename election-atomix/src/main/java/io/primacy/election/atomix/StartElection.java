@@ -47,9 +47,9 @@ final class StartElection {
         && raft.getTerm() == termWhenAsked
         && raft.getLeader() == null
         && raft.getRaftRole() instanceof FollowerRole follower
-        && stagger.take(System.nanoTime(), raft.getElectionTimeout())) {
+        && stagger.tryAcquire(System.nanoTime(), raft.getElectionTimeout())) {
       // Adopt the highest term, because voters in a later term would reject the pre-vote.
-      reports.forEach(report -> raft.setTerm(end(report).term()));
+      reports.forEach(report -> raft.setTerm(logPosition(report).term()));
       EarlyElection.begin(raft, follower);
     }
   }
@@ -65,7 +65,7 @@ final class StartElection {
     return reports.stream()
         .filter(StartElection::mayStand)
         .min(
-            Comparator.<Report>comparingLong(report -> -end(report).index())
+            Comparator.<Report>comparingLong(report -> -logPosition(report).index())
                 .thenComparing(report -> report.status().name()))
         .map(report -> report.status().name());
   }
@@ -81,7 +81,7 @@ final class StartElection {
     return report.status().detail().equals(Report.REFILLING);
   }
 
-  private static LogPosition end(Report report) {
+  private static LogPosition logPosition(Report report) {
     return report.reached().orElseThrow();
   }
 }

@@ -11,15 +11,15 @@ interface Tap {
   Tap NONE = new Tap() {};
 
   /** Intercepts an outgoing request. {@code send} sends it, and fails after the timeout. */
-  default <R> CompletableFuture<R> asking(
-      MemberId whom,
+  default <R> CompletableFuture<R> onRequest(
+      MemberId recipient,
       String subject,
       Object request,
-      Duration limit,
+      Duration timeout,
       Supplier<CompletableFuture<R>> send) {
     return send.get();
   }
 
   /** Called before a response is sent. */
-  default void answering(Object request, Object answer) {}
+  default void onResponse(Object request, Object response) {}
 }

@@ -1,6 +1,6 @@
 package io.primacy.election.atomix;
 
-import static io.primacy.election.atomix.Segments.HEAD;
+import static io.primacy.election.atomix.Segments.HEADER_BYTES;
 
 import java.io.IOException;
 import java.lang.System.Logger;
@@ -23,7 +23,7 @@ import java.util.zip.CRC32;
 record TornEntry(Path file, long index, int from, int to) {
 
   private static final Logger LOG = System.getLogger(TornEntry.class.getName());
-  private static final int SECTOR = 512;
+  private static final int SECTOR_BYTES = 512;
 
   /**
    * Returns whether an unreadable entry is torn rather than damaged. A torn entry was written over
@@ -31,44 +31,48 @@ record TornEntry(Path file, long index, int from, int to) {
    *
    * @param term the term of the preceding entry
    */
-  static boolean isAt(ByteBuffer segment, int at, long term) {
-    int length = segment.getInt(at);
+  static boolean isAt(ByteBuffer segment, int offset, long term) {
+    int length = segment.getInt(offset);
     if (length < 0
-        || length > Math.min(AtomixSettings.LARGEST_ENTRY, segment.limit() - at - HEAD)) {
+        || length
+            > Math.min(AtomixSettings.MAX_ENTRY_BYTES, segment.limit() - offset - HEADER_BYTES)) {
       return false;
     }
-    int used = Segments.used(segment);
+    int used = Segments.usedLength(segment);
     OptionalInt next =
-        IntStream.range(at + 1, used).filter(i -> Segments.hasEntryAt(segment, i)).findFirst();
+        IntStream.range(offset + 1, used).filter(i -> Segments.hasEntryAt(segment, i)).findFirst();
     if (next.isPresent()) {
       // Earlier releases erased only the first 160 kB of the entries that a new leader replaced, so
       // an entry of an older term after a zeroed header is only a leftover.
-      return segment.getLong(at) == 0 && Segments.entryAt(segment, next.getAsInt()).term() < term;
+      return segment.getLong(offset) == 0
+          && Segments.entryAt(segment, next.getAsInt()).term() < term;
     }
-    int end = at + HEAD + length;
-    int second = nextSector(at);
-    if (used > end && isZeroToNextSector(segment, at)) {
+    int end = offset + HEADER_BYTES + length;
+    int secondSector = nextSector(offset);
+    if (used > end && isZeroToNextSector(segment, offset)) {
       return true; // The sector with the entry's length was never written.
     }
-    return IntStream.iterate(second, i -> i < end, TornEntry::nextSector)
+    return IntStream.iterate(secondSector, i -> i < end, TornEntry::nextSector)
             .anyMatch(i -> isZeroToNextSector(segment, i))
-        && !isWholeButForLength(segment, at);
+        && !isWholeButForLength(segment, offset);
   }
 
-  private static int nextSector(int at) {
-    return (at / SECTOR + 1) * SECTOR;
+  private static int nextSector(int offset) {
+    return (offset / SECTOR_BYTES + 1) * SECTOR_BYTES;
   }
 
-  private static boolean isZeroToNextSector(ByteBuffer segment, int at) {
-    return Segments.used(segment.slice(at, Math.min(nextSector(at), segment.limit()) - at)) == 0;
+  private static boolean isZeroToNextSector(ByteBuffer segment, int offset) {
+    return Segments.usedLength(
+            segment.slice(offset, Math.min(nextSector(offset), segment.limit()) - offset))
+        == 0;
   }
 
   /** Returns whether the checksum matches at some length, so that only the length is damaged. */
-  private static boolean isWholeButForLength(ByteBuffer segment, int at) {
-    int checksum = segment.getInt(at + Integer.BYTES);
-    int end = Math.min(segment.limit(), at + HEAD + AtomixSettings.LARGEST_ENTRY);
+  private static boolean isWholeButForLength(ByteBuffer segment, int offset) {
+    int checksum = segment.getInt(offset + Integer.BYTES);
+    int end = Math.min(segment.limit(), offset + HEADER_BYTES + AtomixSettings.MAX_ENTRY_BYTES);
     CRC32 crc = new CRC32();
-    for (int i = at + HEAD; i < end && checksum != 0; i++) {
+    for (int i = offset + HEADER_BYTES; i < end && checksum != 0; i++) {
       crc.update(segment.get(i));
       if ((int) crc.getValue() == checksum) {
         return true;

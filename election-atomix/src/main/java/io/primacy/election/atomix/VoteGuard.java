@@ -22,7 +22,7 @@ final class VoteGuard {
   }
 
   /** Forbids voting in all terms up to this one. */
-  synchronized void exclude(long upTo) {
+  synchronized void forbidTermsUpTo(long upTo) {
     floor = Math.max(floor, upTo);
   }
 
@@ -30,28 +30,28 @@ final class VoteGuard {
    * Reserves the vote in a term for a candidate. Returns false if another candidate already has it,
    * or may have it.
    */
-  synchronized boolean take(long wanted, MemberId who) {
-    if (wanted <= floor || wanted < term) {
+  synchronized boolean tryReserve(long voteTerm, MemberId member) {
+    if (voteTerm <= floor || voteTerm < term) {
       return false;
     }
-    if (wanted > term || candidate == null) {
-      term = wanted;
-      candidate = who;
+    if (voteTerm > term || candidate == null) {
+      term = voteTerm;
+      candidate = member;
     }
-    return who.equals(candidate);
+    return member.equals(candidate);
   }
 
   /** Assigns a term's vote to that term's leader, unless the vote is already reserved. */
-  synchronized void leads(long of, MemberId who) {
-    if (of > term || (of == term && candidate == null)) {
-      term = of;
-      candidate = who;
+  synchronized void recordLeader(long voteTerm, MemberId member) {
+    if (voteTerm > term || (voteTerm == term && candidate == null)) {
+      term = voteTerm;
+      candidate = member;
     }
   }
 
   /** Releases the vote because the candidate did not get it. */
-  synchronized void release(long of, MemberId who) {
-    if (of == term && who.equals(candidate)) {
+  synchronized void release(long voteTerm, MemberId member) {
+    if (voteTerm == term && member.equals(candidate)) {
       candidate = null;
     }
   }

@@ -62,8 +62,10 @@ final class VoterIdentity {
   }
 
   boolean isOfAnotherCluster(Introduction peer) {
-    String own = cluster.get();
-    return !own.isEmpty() && !peer.cluster().isEmpty() && !own.equals(peer.cluster());
+    String localCluster = cluster.get();
+    return !localCluster.isEmpty()
+        && !peer.cluster().isEmpty()
+        && !localCluster.equals(peer.cluster());
   }
 
   /**

@@ -39,10 +39,10 @@ final class VoterSurvey {
     /**
      * Encodes an answer. Later releases can add lines.
      *
-     * @param obstacle why the voter is not up to date; empty if it is
+     * @param notReadyReason why the voter is not up to date; empty if it is
      */
-    static byte[] encode(String voter, String node, LogPosition reached, String obstacle) {
-      return String.join("\n", voter, node, reached.toString(), obstacle.replace('\n', ' '))
+    static byte[] encode(String voter, String node, LogPosition reached, String notReadyReason) {
+      return String.join("\n", voter, node, reached.toString(), notReadyReason.replace('\n', ' '))
           .getBytes(StandardCharsets.UTF_8);
     }
 
@@ -61,8 +61,8 @@ final class VoterSurvey {
       return new Report(new VoterStatus(voter.id(), State.UNKNOWN, ""), Optional.of(reached));
     }
 
-    private static Report unreachable(MemberId voter, String why) {
-      return new Report(new VoterStatus(voter.id(), State.UNREACHABLE, why), Optional.empty());
+    private static Report unreachable(MemberId voter, String reason) {
+      return new Report(new VoterStatus(voter.id(), State.UNREACHABLE, reason), Optional.empty());
     }
   }
 
@@ -76,15 +76,16 @@ final class VoterSurvey {
   /** Returns each voter's status. Never fails, and takes less than the call timeout in total. */
   CompletableFuture<List<VoterStatus>> run() {
     return reports()
-        .thenCompose(reports -> all(reports.stream().map(each -> judge(each, reports)).toList()));
+        .thenCompose(
+            reports -> all(reports.stream().map(each -> resolveStatus(each, reports)).toList()));
   }
 
   /** Collects each voter's report about itself. Never fails. */
   CompletableFuture<List<Report>> reports() {
-    return all(voters.stream().map(this::report).toList());
+    return all(voters.stream().map(this::requestReport).toList());
   }
 
-  private CompletableFuture<Report> report(MemberId voter) {
+  private CompletableFuture<Report> requestReport(MemberId voter) {
     return network
         .ask(voter, SUBJECT, callTimeout.dividedBy(2))
         .thenApply(answer -> Report.decode(voter, answer))
@@ -97,7 +98,7 @@ final class VoterSurvey {
   }
 
   /* An earlier release reports only its log position, so derive its status from the other logs. */
-  private CompletableFuture<VoterStatus> judge(Report report, List<Report> all) {
+  private CompletableFuture<VoterStatus> resolveStatus(Report report, List<Report> all) {
     if (report.status().state() != State.UNKNOWN) {
       return CompletableFuture.completedFuture(report.status());
     }
@@ -114,16 +115,18 @@ final class VoterSurvey {
     CompletableFuture<LogPosition> end =
         report.reached().equals(Optional.of(newest))
             ? CompletableFuture.completedFuture(newest)
-            : reachedSoon(MemberId.from(name));
+            : queryPositionAfterDelay(MemberId.from(name));
     return end.handle(
-        (now, failure) ->
-            failure == null && now.term() >= newest.term() && now.index() >= newest.index()
+        (position, failure) ->
+            failure == null
+                    && position.term() >= newest.term()
+                    && position.index() >= newest.index()
                 ? new VoterStatus(name, State.UP_TO_DATE, "")
                 : new VoterStatus(name, State.NOT_READY, "its log is behind"));
   }
 
   /* Queries again after a short delay, because the newest entries may still be in transit. */
-  private CompletableFuture<LogPosition> reachedSoon(MemberId voter) {
+  private CompletableFuture<LogPosition> queryPositionAfterDelay(MemberId voter) {
     CompletableFuture<MemberId> later = new CompletableFuture<>();
     loop.schedule(callTimeout.dividedBy(16), () -> later.complete(voter));
     return later.thenCompose(this::reached);

@@ -31,10 +31,10 @@ final class CertificateWatchTest {
             Certificates.PASSWORD);
     CertificateWatch watch =
         new CertificateWatch(AtomixTls.of(TestVoters.checked(settings)).orElseThrow());
-    assertThat(watch.obstacle().join().orElseThrow()).contains("CN=w expired on");
+    assertThat(watch.checkExpiry().join().orElseThrow()).contains("CN=w expired on");
 
     certificates.issued("w", "CN=w");
 
-    assertThat(watch.obstacle().join()).isEmpty();
+    assertThat(watch.checkExpiry().join()).isEmpty();
   }
 }

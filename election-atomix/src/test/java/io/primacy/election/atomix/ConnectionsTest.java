@@ -73,12 +73,12 @@ final class ConnectionsTest {
         byte[] content = new byte[length];
         Arrays.fill(content, (byte) length);
 
-        assertArrayEquals(content, connections.ask(other, "echo", content, LONG).join());
+        assertArrayEquals(content, connections.sendRequest(other, "echo", content, LONG).join());
         assertArrayEquals(content, library.sendAndReceive(own, "echo", content, LONG).join());
       }
       assertThrows(
           CompletionException.class,
-          () -> connections.ask(other, "nothing", new byte[0], LONG).join());
+          () -> connections.sendRequest(other, "nothing", new byte[0], LONG).join());
       assertInstanceOf(
           MessagingException.NoRemoteHandler.class,
           assertThrows(
@@ -102,11 +102,11 @@ final class ConnectionsTest {
       connections.receive("echo", CompletableFuture::completedFuture);
 
       shortage.begin();
-      assertThatThrownBy(() -> connections.ask(byName, "echo", content, LONG).join())
+      assertThatThrownBy(() -> connections.sendRequest(byName, "echo", content, LONG).join())
           .hasCauseInstanceOf(UnknownHostException.class);
       shortage.end();
 
-      assertArrayEquals(content, connections.ask(byName, "echo", content, LONG).join());
+      assertArrayEquals(content, connections.sendRequest(byName, "echo", content, LONG).join());
     } finally {
       connections.close();
     }

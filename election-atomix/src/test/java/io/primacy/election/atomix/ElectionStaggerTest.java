@@ -21,34 +21,34 @@ final class ElectionStaggerTest {
 
   @Test
   void oneBeginsAtOnceAndTheNextWaitsForIt() {
-    assertEquals(Duration.ZERO, stagger(N1).after(W, TIMEOUT));
-    assertEquals(Duration.ofMillis(200), stagger(N2).after(W, TIMEOUT));
+    assertEquals(Duration.ZERO, stagger(N1).delayAfterDeathOf(W, TIMEOUT));
+    assertEquals(Duration.ofMillis(200), stagger(N2).delayAfterDeathOf(W, TIMEOUT));
   }
 
   @Test
   void noCandidateWaitsForADeadOne() {
-    assertEquals(Duration.ZERO, stagger(N2).after(N1, TIMEOUT));
-    assertEquals(Duration.ofMillis(200), stagger(W).after(N1, TIMEOUT));
+    assertEquals(Duration.ZERO, stagger(N2).delayAfterDeathOf(N1, TIMEOUT));
+    assertEquals(Duration.ofMillis(200), stagger(W).delayAfterDeathOf(N1, TIMEOUT));
   }
 
   @Test
   void noneBeginsMoreOftenThanSilenceCouldMakeIt() {
     ElectionStagger stagger = stagger(N1);
 
-    assertTrue(stagger.take(NOW, TIMEOUT));
-    assertFalse(stagger.take(NOW, TIMEOUT));
-    assertFalse(stagger.take(NOW + TIMEOUT.toNanos() - 1, TIMEOUT));
-    assertTrue(stagger.take(NOW + TIMEOUT.toNanos(), TIMEOUT));
+    assertTrue(stagger.tryAcquire(NOW, TIMEOUT));
+    assertFalse(stagger.tryAcquire(NOW, TIMEOUT));
+    assertFalse(stagger.tryAcquire(NOW + TIMEOUT.toNanos() - 1, TIMEOUT));
+    assertTrue(stagger.tryAcquire(NOW + TIMEOUT.toNanos(), TIMEOUT));
   }
 
   @Test
   void aVoterWaitsOneTimeoutIfAnotherAskedForVotesFirst() {
     ElectionStagger stagger = stagger(N2);
 
-    stagger.leave(NOW, TIMEOUT);
+    stagger.holdBack(NOW, TIMEOUT);
 
-    assertFalse(stagger.take(NOW + TIMEOUT.toNanos() - 1, TIMEOUT));
-    assertTrue(stagger.take(NOW + TIMEOUT.toNanos(), TIMEOUT));
+    assertFalse(stagger.tryAcquire(NOW + TIMEOUT.toNanos() - 1, TIMEOUT));
+    assertTrue(stagger.tryAcquire(NOW + TIMEOUT.toNanos(), TIMEOUT));
   }
 
   private static ElectionStagger stagger(MemberId self) {
@@ -61,11 +61,11 @@ final class ElectionStaggerTest {
     Duration timeout = Duration.ofSeconds(1);
     ElectionStagger stagger = new ElectionStagger(self, List.of(self), 0);
 
-    stagger.leave(1, timeout);
+    stagger.holdBack(1, timeout);
     stagger.leaderKnown(2);
-    assertTrue(stagger.take(3, timeout));
+    assertTrue(stagger.tryAcquire(3, timeout));
 
     stagger.leaderKnown(4);
-    assertFalse(stagger.take(5, timeout));
+    assertFalse(stagger.tryAcquire(5, timeout));
   }
 }

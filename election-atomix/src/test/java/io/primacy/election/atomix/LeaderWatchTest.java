@@ -125,7 +125,7 @@ final class LeaderWatchTest {
             () ->
                 voters.ids().stream()
                     .filter(id -> !id.equals(leader))
-                    .allMatch(id -> voters.voter(id).voter().watch().isHeld()));
+                    .allMatch(id -> voters.voter(id).voter().watch().isLongPollOpen()));
     TimeUnit.MILLISECONDS.sleep(heartbeats.toMillis());
     assertEquals(leader, voters.awaitLeader());
     // A voter that was asked for its vote in the meantime would leave the next election to others.
@@ -133,7 +133,12 @@ final class LeaderWatchTest {
         .ids()
         .forEach(
             id ->
-                voters.voter(id).voter().watch().stagger().leave(System.nanoTime(), Duration.ZERO));
+                voters
+                    .voter(id)
+                    .voter()
+                    .watch()
+                    .stagger()
+                    .holdBack(System.nanoTime(), Duration.ZERO));
     return leader;
   }
 
@@ -146,7 +151,7 @@ final class LeaderWatchTest {
   private static int begun(TestVoters voters) {
     return voters.ids().stream()
         .filter(voters::isStarted)
-        .mapToInt(id -> voters.voter(id).voter().watch().begun())
+        .mapToInt(id -> voters.voter(id).voter().watch().electionsStarted())
         .sum();
   }
 

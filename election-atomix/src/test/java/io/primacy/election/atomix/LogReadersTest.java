@@ -52,7 +52,7 @@ final class LogReadersTest {
 
   @Test
   void aReaderThatForgotShowsTheNewOne() {
-    new LogReaders(log).forget();
+    new LogReaders(log).discardReadAhead();
 
     assertEquals(2, termOfTheThird());
   }

@@ -107,7 +107,7 @@ final class ReplacedLogTest {
   @Test
   void theEmptyLogOfAnEarlierReleaseNeedsReadmission() {
     asEarlierRelease(stock -> stock.reset(SNAPSHOT));
-    LogCheck.requireWhole(log, AtomixVoter.GROUP); // A start that dies after the check.
+    LogCheck.requireIntact(log, AtomixVoter.GROUP); // A start that dies after the check.
 
     assertThat(voters.start("n1").voter().mayVote()).isFalse();
   }
@@ -209,7 +209,7 @@ final class ReplacedLogTest {
     writer().reset(SNAPSHOT);
     append();
     writer().reset(SNAPSHOT);
-    new LogReaders(voters.raft("n1").getLog()).forget(); // As after every replacement.
+    new LogReaders(voters.raft("n1").getLog()).discardReadAhead(); // As after every replacement.
 
     assertThat(append()).isEqualTo(SNAPSHOT);
     bytesToQueue(SNAPSHOT);

@@ -144,12 +144,12 @@ final class SafeMessagesTest {
   @Test
   void aVoterThatAsksForVotesIsNotOvertaken() {
     ElectionStagger stagger = voters.voter("n1").voter().watch().stagger();
-    await("a turn").until(() -> stagger.take(System.nanoTime(), Duration.ZERO));
+    await("a turn").until(() -> stagger.tryAcquire(System.nanoTime(), Duration.ZERO));
     voter.setElectionTimeout(Duration.ofHours(1));
 
     assertTrue(poll(N2));
 
-    assertFalse(stagger.take(System.nanoTime(), Duration.ZERO));
+    assertFalse(stagger.tryAcquire(System.nanoTime(), Duration.ZERO));
   }
 
   /* The first is committed when the last is there already, and only the last is replaced. */

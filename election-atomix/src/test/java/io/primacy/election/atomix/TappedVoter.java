@@ -116,16 +116,16 @@ final class TappedVoter implements ObservedVoter, Tap {
                     file -> Long.parseLong(file.getFileName().toString().replaceAll("\\D", ""))));
     ByteBuffer segment =
         ByteBuffer.wrap(last.isEmpty() ? new byte[0] : Files.readAllBytes(last.get()));
-    int end = Segments.FIRST_ENTRY;
+    int end = Segments.FIRST_ENTRY_OFFSET;
     while (Segments.hasEntryAt(segment, end)) {
-      end += Segments.HEAD + segment.getInt(end);
+      end += Segments.HEADER_BYTES + segment.getInt(end);
     }
     byte[] content = write.content();
     CRC32 checksum = new CRC32();
     checksum.update(content);
-    ByteBuffer entry = ByteBuffer.allocate(Segments.HEAD + content.length);
+    ByteBuffer entry = ByteBuffer.allocate(Segments.HEADER_BYTES + content.length);
     entry.putInt(content.length).putInt((int) checksum.getValue()).put(content);
-    int used = Segments.used(segment);
+    int used = Segments.usedLength(segment);
     if (used > 0 && used <= end && end + entry.limit() <= segment.limit()) {
       write.write(last.get(), end, entry.array());
     }
@@ -133,7 +133,7 @@ final class TappedVoter implements ObservedVoter, Tap {
 
   /* A lost request or answer times out, as on a connection that is then replaced. */
   @Override
-  public <R> CompletableFuture<R> asking(
+  public <R> CompletableFuture<R> onRequest(
       MemberId whom,
       String subject,
       Object request,
@@ -175,7 +175,7 @@ final class TappedVoter implements ObservedVoter, Tap {
   }
 
   @Override
-  public void answering(Object request, Object answer) {
+  public void onResponse(Object request, Object answer) {
     if (request instanceof VoteRequest vote && ((VoteResponse) answer).voted()) {
       probe.votes(vote.term(), vote.candidate().id(), raft().getLogWriter().getLastIndex());
     } else if (request instanceof AppendRequest append

@@ -147,14 +147,14 @@ final class TlsTest {
   @Test
   void votersWithKeysOrOnThisMachineOnlyAreNotExposed() {
     Map<String, String> settings = new HashMap<>(Map.of("members", "w=10.0.0.1:7800"));
-    assertEquals(1, AtomixSettings.exposed(TestVoters.checked(settings), "client").size());
+    assertEquals(1, AtomixSettings.exposedVoters(TestVoters.checked(settings), "client").size());
 
     settings.put("bind", "127.0.0.1");
-    assertEquals(List.of(), AtomixSettings.exposed(TestVoters.checked(settings), "w"));
+    assertEquals(List.of(), AtomixSettings.exposedVoters(TestVoters.checked(settings), "w"));
 
     settings.put("bind", "10.0.0.1");
     settings.putAll(withKeys("keys.p12"));
-    assertEquals(List.of(), AtomixSettings.exposed(TestVoters.checked(settings), "w"));
+    assertEquals(List.of(), AtomixSettings.exposedVoters(TestVoters.checked(settings), "w"));
   }
 
   @Test

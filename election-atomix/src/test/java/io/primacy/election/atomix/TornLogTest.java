@@ -62,7 +62,7 @@ final class TornLogTest {
     for (int written = SECTOR; written < end; written += SECTOR) {
       Files.write(file, upTo(written));
 
-      LogCheck.requireWhole(directory, AtomixVoter.GROUP);
+      LogCheck.requireIntact(directory, AtomixVoter.GROUP);
 
       assertArrayEquals(upTo(last), Files.readAllBytes(file));
     }
@@ -97,7 +97,7 @@ final class TornLogTest {
     for (int lost = 0; lost < end; lost += SECTOR) {
       Files.write(file, without(lost));
 
-      LogCheck.requireWhole(directory, AtomixVoter.GROUP);
+      LogCheck.requireIntact(directory, AtomixVoter.GROUP);
 
       assertArrayEquals(upTo(last), Files.readAllBytes(file));
     }
@@ -117,7 +117,7 @@ final class TornLogTest {
     appendInTerm(1);
     Files.write(file, ByteBuffer.wrap(whole).putLong(last, 0).array());
 
-    LogCheck.requireWhole(directory, AtomixVoter.GROUP);
+    LogCheck.requireIntact(directory, AtomixVoter.GROUP);
 
     assertArrayEquals(upTo(last), Files.readAllBytes(file));
   }
@@ -127,7 +127,7 @@ final class TornLogTest {
     Path next = directory.resolve("election-2.log");
     Files.write(next, ByteBuffer.wrap(whole.clone()).put(new byte[SECTOR]).array());
 
-    LogCheck.requireWhole(directory, AtomixVoter.GROUP);
+    LogCheck.requireIntact(directory, AtomixVoter.GROUP);
 
     assertThat(next).doesNotExist();
     assertThat(file).hasBinaryContent(whole);
@@ -153,7 +153,7 @@ final class TornLogTest {
   private void requireRefusal(byte[] damaged) throws IOException {
     Files.write(file, damaged);
 
-    assertThatThrownBy(() -> LogCheck.requireWhole(directory, AtomixVoter.GROUP))
+    assertThatThrownBy(() -> LogCheck.requireIntact(directory, AtomixVoter.GROUP))
         .hasMessageContaining("is damaged");
     assertArrayEquals(damaged, Files.readAllBytes(file));
   }

@@ -102,7 +102,7 @@ final class TwoMapsTest {
               AtomixVoter.GROUP,
               Serializer.using(RaftNamespaces.RAFT_PROTOCOL),
               network.messenger());
-      this.voter = network.membership().others().get(0);
+      this.voter = network.membership().otherVoters().get(0);
       this.session =
           voters
               .openSession(

@@ -169,7 +169,7 @@ final class UnknownCommandTest {
             .withDirectory(directory.toFile())
             .withStorageLevel(StorageLevel.DISK)
             .withMaxSegmentSize(SEGMENT_SIZE)
-            .withMaxEntrySize(AtomixSettings.LARGEST_ENTRY)
+            .withMaxEntrySize(AtomixSettings.MAX_ENTRY_BYTES)
             .withNamespace(RaftNamespaces.RAFT_STORAGE)
             .build();
     try (RaftLog log = storage.openLog()) {

@@ -16,34 +16,34 @@ final class VoteGuardTest {
 
   @Test
   void oneCandidateInATerm() {
-    assertTrue(voteGuard.take(5, A));
-    assertTrue(voteGuard.take(5, A));
-    assertFalse(voteGuard.take(5, B));
-    assertTrue(voteGuard.take(6, B));
-    assertFalse(voteGuard.take(5, A));
+    assertTrue(voteGuard.tryReserve(5, A));
+    assertTrue(voteGuard.tryReserve(5, A));
+    assertFalse(voteGuard.tryReserve(5, B));
+    assertTrue(voteGuard.tryReserve(6, B));
+    assertFalse(voteGuard.tryReserve(5, A));
   }
 
   @Test
   void nobodyInATermThatAnEarlierRunMayHaveVotedIn() {
-    assertFalse(voteGuard.take(4, A));
-    voteGuard.exclude(8);
-    assertFalse(voteGuard.take(8, A));
-    assertTrue(voteGuard.take(9, A));
+    assertFalse(voteGuard.tryReserve(4, A));
+    voteGuard.forbidTermsUpTo(8);
+    assertFalse(voteGuard.tryReserve(8, A));
+    assertTrue(voteGuard.tryReserve(9, A));
   }
 
   @Test
   void nobodyElseInATermThatHasALeader() {
-    voteGuard.leads(7, A);
-    assertFalse(voteGuard.take(7, B));
-    assertTrue(voteGuard.take(7, A));
+    voteGuard.recordLeader(7, A);
+    assertFalse(voteGuard.tryReserve(7, B));
+    assertTrue(voteGuard.tryReserve(7, A));
   }
 
   @Test
   void anotherWhenTheFirstWasNotVotedFor() {
-    assertTrue(voteGuard.take(5, A));
+    assertTrue(voteGuard.tryReserve(5, A));
     voteGuard.release(5, A);
-    assertTrue(voteGuard.take(5, B));
+    assertTrue(voteGuard.tryReserve(5, B));
     voteGuard.release(5, A);
-    assertFalse(voteGuard.take(5, A));
+    assertFalse(voteGuard.tryReserve(5, A));
   }
 }
