@@ -34,33 +34,33 @@ import java.util.function.Consumer;
  */
 public final class DeadSessionClosing implements RecordUpdate.Change<SessionRecord> {
 
-  private final String name;
-  private final String run;
+  private final String nodeName;
+  private final String runId;
   private final Safety safety;
   private boolean foundOpen;
   private long lastVersion; // The version at the last conflict; 0 before the first.
-  private int changes;
+  private int versionChanges;
 
-  DeadSessionClosing(String name, String run, Safety safety) {
-    this.name = name;
-    this.run = run;
+  DeadSessionClosing(String nodeName, String runId, Safety safety) {
+    this.nodeName = nodeName;
+    this.runId = runId;
     this.safety = safety;
   }
 
   public static void start(
       String node,
-      String run,
+      String runId,
       CoreContext context,
-      Consumer<ReapOutcome> done,
-      Consumer<ElectionException> failed) {
-    DeadSessionClosing closing = new DeadSessionClosing(node, run, context.safety());
+      Consumer<ReapOutcome> onSuccess,
+      Consumer<ElectionException> onFailure) {
+    DeadSessionClosing closing = new DeadSessionClosing(node, runId, context.safety());
     RecordUpdate.start(
         new RecordKey(RecordKinds.SESSIONS, node),
         SessionRecord.FORMAT,
         context,
         closing,
-        found -> done.accept(closing.outcome(found)),
-        failed);
+        found -> onSuccess.accept(closing.outcome(found)),
+        onFailure);
   }
 
   @Override
@@ -77,27 +77,27 @@ public final class DeadSessionClosing implements RecordUpdate.Change<SessionReco
     }
     boolean changed = lastVersion != 0 && found.version() != lastVersion;
     lastVersion = found.version();
-    changes += changed ? 1 : 0;
-    if (safety.isAliveAfter(changes)) {
+    versionChanges += changed ? 1 : 0;
+    if (safety.isAliveAfter(versionChanges)) {
       throw new ElectionException(
           "The session of "
-              + name
+              + nodeName
               + " was not closed: it was renewed "
-              + changes
+              + versionChanges
               + " times during this call, so its process is running. Call this only after the"
               + " operating system has reported that the process has ended.");
     }
   }
 
   private boolean isOpenSessionOfDeadProcess(SessionRecord session) {
-    return session.open() && safety.isOfDeadProcess(session, run);
+    return session.open() && safety.isOfDeadProcess(session, runId);
   }
 
   ReapOutcome outcome(Found<SessionRecord> found) {
     if (found.content().filter(SessionRecord::open).isPresent()) {
       return ReapOutcome.ANOTHER_RUN;
     }
-    boolean sameRun = found.content().filter(session -> session.run().equals(run)).isPresent();
+    boolean sameRun = found.content().filter(session -> session.run().equals(runId)).isPresent();
     return foundOpen && sameRun ? ReapOutcome.CLOSED : ReapOutcome.NOT_OPEN;
   }
 }

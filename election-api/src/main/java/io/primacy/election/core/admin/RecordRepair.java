@@ -57,9 +57,9 @@ final class RecordRepair {
   private final Duration longestLease;
   private final Actor by;
   private final CoreContext context;
-  private final Runnable done;
-  private final Consumer<ElectionException> failed;
-  private long limit;
+  private final Runnable onSuccess;
+  private final Consumer<ElectionException> onFailure;
+  private long deadlineNanos;
   private boolean mayBeReplaced; // Set after a write with an unknown outcome.
 
   /**
@@ -73,19 +73,19 @@ final class RecordRepair {
       Duration longestLease,
       Actor by,
       CoreContext context,
-      Runnable done,
-      Consumer<ElectionException> failed) {
+      Runnable onSuccess,
+      Consumer<ElectionException> onFailure) {
     this.key = key;
     this.version = version;
     this.longestLease = longestLease;
     this.by = by;
     this.context = context;
-    this.done = done;
-    this.failed = failed;
+    this.onSuccess = onSuccess;
+    this.onFailure = onFailure;
   }
 
   void start() {
-    startLimit();
+    resetDeadline();
     read();
   }
 
@@ -111,7 +111,8 @@ final class RecordRepair {
 
   private void replaceAfterLease(Optional<StoredRecord> found) {
     if (found.isEmpty()) {
-      failed.accept(new ElectionException("There is no record " + key + ". Nothing was changed."));
+      onFailure.accept(
+          new ElectionException("There is no record " + key + ". Nothing was changed."));
       return;
     }
     if (found.get().version() != version) {
@@ -120,19 +121,19 @@ final class RecordRepair {
     }
     byte[] damaged = found.get().value();
     if (isUsable(damaged)) {
-      failed.accept(
+      onFailure.accept(
           new ElectionException("The record " + key + " can be read. Nothing was changed."));
       return;
     }
     String text = new String(damaged, StandardCharsets.ISO_8859_1);
     // "reborn" is the lease that candidates must wait for after a record was recreated.
-    long recorded = largest(text, "lease|reborn", Timing.LONGEST_LEASE.toMillis());
-    long lease = Math.max(longestLease.toMillis(), recorded);
+    long recordedLeaseMillis = largestValue(text, "lease|reborn", Timing.LONGEST_LEASE.toMillis());
+    long lease = Math.max(longestLease.toMillis(), recordedLeaseMillis);
     byte[] replacement = replacement(text, lease);
     context
         .timer(
             () -> {
-              startLimit();
+              resetDeadline();
               write(replacement);
             })
         .set(context.expiresAt(context.now(), lease));
@@ -144,25 +145,26 @@ final class RecordRepair {
       // or lost its lease. Lock tokens derive from the record's version, so they keep rising.
       return LockRecord.EMPTY.encode();
     }
-    long most = Line.LARGEST_COUNT / 2;
+    long max = Line.LARGEST_COUNT / 2;
     long wallMillis = context.time().wallMillis();
     if (key.kind().equals(RecordKinds.SESSIONS)) {
-      long last = Math.max(version, largest(text, "incarnation", most));
-      return new SessionRecord(last, last + 1, SessionRecord.NO_RUN, 0, leaseMillis, false)
+      long highestUsed = Math.max(version, largestValue(text, "incarnation", max));
+      return new SessionRecord(
+              highestUsed, highestUsed + 1, SessionRecord.NO_RUN, 0, leaseMillis, false)
           .withNote(SessionRecord.AT, Long.toString(wallMillis))
           .withNote("repaired-by", by.name())
           .withNote("reason", by.reason())
           .encode();
     }
-    long last = Math.max(version, largest(text, "epoch|token", most));
+    long highestUsed = Math.max(version, largestValue(text, "epoch|token", max));
     Cause cause = new Cause(Cause.REPAIR, Optional.of(by), wallMillis);
     return ElectionRecord.EMPTY
         .with(
             draft -> {
-              draft.epoch = last;
+              draft.epoch = highestUsed;
               draft.recreationWaitMillis = leaseMillis;
               draft.transitions =
-                  List.of(new Transition(last, Optional.empty(), Optional.empty(), cause));
+                  List.of(new Transition(highestUsed, Optional.empty(), Optional.empty(), cause));
             })
         .encode();
   }
@@ -171,12 +173,13 @@ final class RecordRepair {
    * Returns the largest value, ignoring any above {@code max}, among the {@code name=value} pairs
    * whose name matches the pattern; 0 if there is none.
    */
-  private static long largest(String text, String names, long most) {
-    Matcher numbers = Pattern.compile("\\b(?:" + names + ")=(\\d{1,18})(?!\\d)").matcher(text);
+  private static long largestValue(String text, String namePattern, long max) {
+    Matcher numbers =
+        Pattern.compile("\\b(?:" + namePattern + ")=(\\d{1,18})(?!\\d)").matcher(text);
     long largest = 0;
     while (numbers.find()) {
       long number = Long.parseLong(numbers.group(1));
-      largest = number <= most ? Math.max(largest, number) : largest;
+      largest = number <= max ? Math.max(largest, number) : largest;
     }
     return largest;
   }
@@ -191,7 +194,7 @@ final class RecordRepair {
             false,
             outcome -> {
               if (outcome instanceof WriteOutcome.Committed) {
-                done.run();
+                onSuccess.run();
               } else if (outcome instanceof WriteOutcome.Conflict conflict) {
                 // An earlier attempt with an unknown outcome may have succeeded.
                 boolean replaced =
@@ -200,7 +203,7 @@ final class RecordRepair {
                         .filter(found -> Arrays.equals(found.value(), replacement))
                         .isPresent();
                 if (replaced) {
-                  done.run();
+                  onSuccess.run();
                 } else {
                   failAsChanged();
                 }
@@ -217,36 +220,36 @@ final class RecordRepair {
             });
   }
 
-  private void failAsRefused(String why) {
-    failed.accept(
+  private void failAsRefused(String reason) {
+    onFailure.accept(
         new ElectionException(
             "The store refuses to replace "
                 + key
                 + ": "
-                + RecordUpdate.withoutFullStop(why)
+                + RecordUpdate.withoutFullStop(reason)
                 + ". Nothing was changed."));
   }
 
   private void failAsChanged() {
-    failed.accept(
+    onFailure.accept(
         new ElectionException(
             "The record "
                 + key
                 + " has changed: something else still writes it. It was not replaced. Find out what writes it, then try again."));
   }
 
-  private void startLimit() {
-    limit =
+  private void resetDeadline() {
+    deadlineNanos =
         context.now()
             + context.timing().callTimeout().multipliedBy(RecordUpdate.MAX_CALLS).toNanos();
   }
 
   private void tryAgain(Runnable attempt) {
-    if (context.now() - limit < 0) {
+    if (context.now() - deadlineNanos < 0) {
       context.timer(attempt).set(context.now() + context.retryNanos());
       return;
     }
-    failed.accept(
+    onFailure.accept(
         new ElectionException(
             "The store did not answer within "
                 + RecordUpdate.MAX_CALLS
@@ -257,7 +260,7 @@ final class RecordRepair {
                     .store()
                     .failures()
                     .latest(context.timing().lease())
-                    .map(why -> " " + RecordUpdate.withoutFullStop(why) + ".")
+                    .map(reason -> " " + RecordUpdate.withoutFullStop(reason) + ".")
                     .orElse("")
                 + (mayBeReplaced
                     ? " The record may or may not have been replaced: try again."
