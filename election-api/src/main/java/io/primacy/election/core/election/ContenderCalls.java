@@ -42,18 +42,18 @@ final class ContenderCalls {
         () -> {
           // isHeld() also checks the lease, which matters after a freeze: this thread can then run
           // before the event loop has ended the leadership.
-          if (!leadership.isHeld() || !leadership.takeGrant()) {
+          if (!leadership.isHeld() || !leadership.tryTakeGrant()) {
             return;
           }
           granted = leadership;
-          report(callGranted(leadership), result);
+          reportRetryingIfOutOfMemory(callGranted(leadership), result);
         });
   }
 
-  private static void report(boolean returned, Consumer<Boolean> result) {
+  private static void reportRetryingIfOutOfMemory(boolean succeeded, Consumer<Boolean> result) {
     while (true) {
       try {
-        result.accept(returned);
+        result.accept(succeeded);
         return;
       } catch (OutOfMemoryError e) {
         Threads.pauseForMemory();
@@ -64,9 +64,9 @@ final class ContenderCalls {
   /**
    * Calls {@code revoked} if {@code granted} was called for this leadership.
    *
-   * @param finished runs afterwards, whether or not {@code revoked} was called
+   * @param onFinished runs afterwards, whether or not {@code revoked} was called
    */
-  void revoke(HeldLeadership leadership, EndReason reason, Runnable finished) {
+  void revoke(HeldLeadership leadership, EndReason reason, Runnable onFinished) {
     serial.execute(
         () -> {
           if (leadership.equals(granted)) {
@@ -74,7 +74,7 @@ final class ContenderCalls {
             callRevoked(leadership, reason);
           }
           leadership.lastCallReturned();
-          finished.run();
+          onFinished.run();
         });
   }
 
@@ -99,8 +99,9 @@ final class ContenderCalls {
       leadership.contender().granted(leadership);
       return true;
     } catch (Exception | Error e) {
-      noteFailure(leadership, e);
-      if (!(leadership.contender() instanceof ReportingContender own && own.hasLogged(e))) {
+      recordStartError(leadership, e);
+      if (!(leadership.contender() instanceof ReportingContender reporting
+          && reporting.hasLogged(e))) {
         logFailure("granted", leadership, e);
       } else if (e instanceof InterruptedException) {
         Thread.currentThread().interrupt();
@@ -112,7 +113,7 @@ final class ContenderCalls {
   /*
    * Records why the start failed. Must not throw, or the node would keep leading without its work.
    */
-  private static void noteFailure(HeldLeadership leadership, Throwable thrown) {
+  private static void recordStartError(HeldLeadership leadership, Throwable thrown) {
     try {
       leadership.startFailed(FailureText.of(thrown));
       // A lack of memory can leave a class uninitialized, which later causes a LinkageError.

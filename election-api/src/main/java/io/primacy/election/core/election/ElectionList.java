@@ -33,16 +33,16 @@ public final class ElectionList {
       new RecordFormat<>(ElectionList::encode, ElectionList::decode, names -> false);
 
   /** This many names fit into a record, even if all have the maximum length. */
-  public static final int LIMIT = 450;
+  public static final int MAX_NAMES = 450;
 
   private static final Logger LOG = System.getLogger(ElectionList.class.getName());
   private static final Duration DELAY = Duration.ofMinutes(1);
-  private static final Duration UPDATE_EVERY = Duration.ofHours(1);
-  private static final String WORD = "election";
+  private static final Duration UPDATE_INTERVAL = Duration.ofHours(1);
+  private static final String LINE_KEYWORD = "election";
 
   private final CoreContext context;
   private final Timer timer;
-  private final NavigableSet<String> own = new TreeSet<>();
+  private final NavigableSet<String> localNames = new TreeSet<>();
   private boolean problemLogged;
 
   public ElectionList(CoreContext context) {
@@ -55,11 +55,12 @@ public final class ElectionList {
    * requests.
    */
   public void add(String election) {
-    if (own.add(election)) {
+    if (localNames.add(election)) {
       timer.atLatest(context.now() + DELAY.toNanos());
     }
-    if (own.size() > LIMIT + 1) { // One extra name is enough to detect that the record is full.
-      own.pollLast();
+    if (localNames.size()
+        > MAX_NAMES + 1) { // One extra name is enough to detect that the record is full.
+      localNames.pollLast();
     }
   }
 
@@ -68,30 +69,30 @@ public final class ElectionList {
   }
 
   private void update() {
-    timer.set(context.now() + UPDATE_EVERY.toNanos());
+    timer.set(context.now() + UPDATE_INTERVAL.toNanos());
     RecordUpdate.start(
         KEY,
         FORMAT,
         context,
-        this::withOwn,
+        this::withLocalNames,
         found -> {
-          if (!found.content().orElse(Set.of()).containsAll(own)) {
-            logOnce(KEY + " is full with " + LIMIT + " names. Delete it to remove old ones.");
+          if (!found.content().orElse(Set.of()).containsAll(localNames)) {
+            logOnce(KEY + " is full with " + MAX_NAMES + " names. Delete it to remove old ones.");
           }
         },
-        why -> {
-          logOnce(why.getMessage() + " Retrying every minute.");
+        error -> {
+          logOnce(error.getMessage() + " Retrying every minute.");
           timer.atLatest(context.now() + DELAY.toNanos());
         });
   }
 
   /** Returns the stored names plus as many local names as fit, or empty if none is added. */
-  private Optional<Set<String>> withOwn(Optional<Set<String>> present) {
-    Set<String> before = present.orElse(Set.of());
+  private Optional<Set<String>> withLocalNames(Optional<Set<String>> stored) {
+    Set<String> before = stored.orElse(Set.of());
     Set<String> names = new TreeSet<>(before);
-    own.stream()
+    localNames.stream()
         .filter(name -> !before.contains(name))
-        .limit(Math.max(0, LIMIT - before.size()))
+        .limit(Math.max(0, MAX_NAMES - before.size()))
         .forEach(names::add);
     return names.size() > before.size() ? Optional.of(names) : Optional.empty();
   }
@@ -105,7 +106,7 @@ public final class ElectionList {
 
   private static byte[] encode(Set<String> names) {
     Line.Writer text = new Line.Writer();
-    names.forEach(name -> text.line(WORD).put("name", name));
+    names.forEach(name -> text.line(LINE_KEYWORD).put("name", name));
     return text.toBytes();
   }
 
@@ -114,7 +115,7 @@ public final class ElectionList {
     Set<String> names = new TreeSet<>();
     try {
       for (Line line : Line.decode(bytes)) {
-        String name = line.word().equals(WORD) ? new LineReader(line).get("name") : "";
+        String name = line.word().equals(LINE_KEYWORD) ? new LineReader(line).get("name") : "";
         if (Names.isValid(name)) {
           names.add(name);
         }

@@ -72,13 +72,13 @@ public record ElectionRules(
    * others, the number of reads would grow with the square of the group's size. Only the leader
    * watches all candidates.
    */
-  private static final int WATCHED_BY_MEMBERS = 16;
+  private static final int MAX_WATCHED_MEMBERS = 16;
 
   /**
    * The maximum number of sessions to close at once: enough to keep up with many crashes on a slow
    * store, but too few to delay a renewal.
    */
-  private static final int CLOSED_AT_ONCE = 32;
+  private static final int MAX_SESSIONS_CLOSED_AT_ONCE = 32;
 
   /**
    * How many candidates at the front of the line each get a full head start (the stagger). If none
@@ -87,7 +87,7 @@ public record ElectionRules(
   private static final int FULL_HEAD_STARTS = 16;
 
   /** Divides the head start that any later candidate gets over the next one of the same rank. */
-  private static final int PART_OF_HEAD_START = 64;
+  private static final int HEAD_START_DIVISOR = 64;
 
   /** What to do next. */
   public sealed interface Decision {
@@ -157,14 +157,14 @@ public record ElectionRules(
 
   public Decision next(ElectionState state) {
     if (state.isLeader()) {
-      Optional<EndReason> lost = whyLost(state);
+      Optional<EndReason> lost = lossReason(state);
       if (lost.isPresent()) {
         return new Decision.End(lost.get());
       }
       if (state.isStopping()) {
         return Decision.WAIT;
       }
-      Optional<EndReason> planned = whyStop(state, state.record().orElseThrow());
+      Optional<EndReason> planned = stopReason(state, state.record().orElseThrow());
       if (planned.isPresent()) {
         return new Decision.Stop(planned.get());
       }
@@ -175,33 +175,34 @@ public record ElectionRules(
     if (self.isEmpty()) {
       return Decision.WAIT;
     }
-    Self me = self.get();
+    Self localNode = self.get();
     if (state.record().isEmpty()) {
-      return create(state, me);
+      return create(state, localNode);
     }
     ElectionRecord record = state.record().get();
     if (state.isLeader()) {
-      return whileLeading(state, record, me);
+      return whileLeading(state, record, localNode);
     }
-    boolean named = record.namesAsLeader(me.node(), me.incarnation());
+    boolean named = record.namesAsLeader(localNode.node(), localNode.incarnation());
     if (state.isBehindLast(record) && (named || isCandidate(state))) {
       // The record has gone back to an older epoch. The leader of the lost epoch may not have
       // noticed yet, so make all candidates wait, just as after a deletion.
-      return write(state, record.caughtUpWith(state.lastRecord().orElseThrow(), me.leaseMillis()));
+      return write(
+          state, record.caughtUpWith(state.lastRecord().orElseThrow(), localNode.leaseMillis()));
     }
     if (named) {
       // The record also names this node just after its leadership has ended. The epoch is then used
       // up, so the node passes the election on.
       return mayBeginToLead(state, record)
           ? new Decision.Lead(record.epoch())
-          : transfer(state, record, me);
+          : transfer(state, record, localNode);
     }
-    return isCandidate(state) ? compete(state, record, me) : leave(state, record, me);
+    return isCandidate(state) ? compete(state, record, localNode) : leave(state, record, localNode);
   }
 
   // ---- When a leadership ends
 
-  private Optional<EndReason> whyLost(ElectionState state) {
+  private Optional<EndReason> lossReason(ElectionState state) {
     long incarnation = state.leadership().incarnation();
     if (self.isEmpty() || self.get().incarnation() != incarnation) {
       return Optional.of(EndReason.LEASE_EXPIRED);
@@ -217,7 +218,7 @@ public record ElectionRules(
     return leads ? Optional.empty() : Optional.of(EndReason.SUPERSEDED);
   }
 
-  private Optional<EndReason> whyStop(ElectionState state, ElectionRecord record) {
+  private Optional<EndReason> stopReason(ElectionState state, ElectionRecord record) {
     if (closing) {
       return Optional.of(EndReason.CLOSED);
     }
@@ -236,52 +237,52 @@ public record ElectionRules(
   // ---- Joining and leaving
 
   /** Creates the missing record, from its last known content if it was deleted. */
-  private Decision create(ElectionState state, Self me) {
+  private Decision create(ElectionState state, Self localNode) {
     ElectionRecord initial =
         state
             .lastRecord()
-            .map(last -> last.recreated(me.leaseMillis()))
+            .map(last -> last.recreated(localNode.leaseMillis()))
             .orElse(ElectionRecord.EMPTY);
     if (isCandidate(state)) {
-      return write(state, initial.withCandidate(ownCandidate(state, me)));
+      return write(state, initial.withCandidate(desiredCandidate(state, localNode)));
     }
     return state.pendingWrite().isPresent() ? write(state, initial) : Decision.WAIT;
   }
 
-  private Decision leave(ElectionState state, ElectionRecord record, Self me) {
-    if (recorded(record, me).isPresent()) {
-      return write(state, record.withoutCandidate(me.node()));
+  private Decision leave(ElectionState state, ElectionRecord record, Self localNode) {
+    if (recordedCandidate(record, localNode).isPresent()) {
+      return write(state, record.withoutCandidate(localNode.node()));
     }
     // Rewriting the record makes sure that a write with an unknown outcome can no longer add this
     // node.
     return state.pendingWrite().isPresent() ? write(state, record) : Decision.WAIT;
   }
 
-  private Decision compete(ElectionState state, ElectionRecord record, Self me) {
-    Decision claim = wantsToLead(state, record) ? claim(state, record, me) : Decision.WAIT;
+  private Decision compete(ElectionState state, ElectionRecord record, Self localNode) {
+    Decision claim = wantsToLead(state, record) ? claim(state, record, localNode) : Decision.WAIT;
     if (isRecorded(state) || !(claim instanceof Decision.Wait wait)) {
       return claim;
     }
     // A node that does not fit into the record still waits for its turn: the others may be dead.
-    ElectionRecord joined = record.withCandidate(ownCandidate(state, me));
+    ElectionRecord joined = record.withCandidate(desiredCandidate(state, localNode));
     return new Decision.Write(state.version(), joined, 0, wait);
   }
 
   // ---- Claim: when it is its turn, a candidate takes an election that has no live leader
 
-  private Decision claim(ElectionState state, ElectionRecord record, Self me) {
-    Set<String> concerned = new HashSet<>(Set.of(me.node()));
-    record.lastLeader().ifPresent(concerned::add);
-    OptionalLong pauseEnds = pauseEnds(state, record, concerned);
-    boolean resumes = pauseEnds.isPresent() && wasLeading(state, record, me);
-    if (pauseEnds.isPresent() && !resumes) {
+  private Decision claim(ElectionState state, ElectionRecord record, Self localNode) {
+    Set<String> affectedNodes = new HashSet<>(Set.of(localNode.node()));
+    record.lastLeader().ifPresent(affectedNodes::add);
+    OptionalLong pauseEnd = pausedUntil(state, record, affectedNodes);
+    boolean resumes = pauseEnd.isPresent() && wasLeading(state, record, localNode);
+    if (pauseEnd.isPresent() && !resumes) {
       return state.vacancy().isPresent() // Head starts count from the end of the pause.
           ? new Decision.Continue(state.with(draft -> draft.vacancy = Optional.empty()))
-          : stayVacant(record, me, concerned, pauseEnds.getAsLong());
+          : stayVacant(record, localNode, affectedNodes, pauseEnd.getAsLong());
     }
     if (record.holder().isPresent()) {
       Holder holder = record.holder().get();
-      Peer.Status status = status(holder, me);
+      Peer.Status status = status(holder, localNode);
       if (status instanceof Peer.Status.PossiblyLeading leading) {
         return leading.renewalPostpones()
             ? new Decision.Wait(Map.of(holder.node(), leading.until()), Timer.NEVER)
@@ -299,16 +300,17 @@ public record ElectionRules(
       Vacancy found = new Vacancy(record.epoch(), record.holder(), now);
       return new Decision.Continue(state.with(draft -> draft.vacancy = Optional.of(found)));
     }
-    ElectionRecord candidates = withoutDead(record.withCandidate(ownCandidate(state, me)), me);
+    ElectionRecord candidates =
+        withoutDead(record.withCandidate(desiredCandidate(state, localNode)), localNode);
     // During a pause, no better candidate is going to use its head start.
-    long headStart = resumes ? 0 : headStartOfOthers(candidates, me);
+    long headStart = resumes ? 0 : headStartOfOthers(candidates, localNode);
     long turn = vacancy.get().since() + headStart + recreationWait(record);
     if (now - turn < 0) {
       return new Decision.Wait(turn);
     }
-    Cause cause = history().ofClaim(state, record, me, vacancy.get());
-    Candidate own = candidates.candidate(me.node()).orElseThrow();
-    ElectionRecord claimed = candidates.claimedBy(own, nextEpoch(state, record), cause);
+    Cause cause = history().claimCause(state, record, localNode, vacancy.get());
+    Candidate localCandidate = candidates.candidate(localNode.node()).orElseThrow();
+    ElectionRecord claimed = candidates.claimedBy(localCandidate, nextEpoch(state, record), cause);
     return write(state, claimed.withRoomForLeader(record));
   }
 
@@ -316,32 +318,33 @@ public record ElectionRules(
    * Returns whether this process was the last leader and has not given up the election. If it leads
    * again, the leader does not change, so a pause does not prevent that.
    */
-  private boolean wasLeading(ElectionState state, ElectionRecord record, Self me) {
+  private boolean wasLeading(ElectionState state, ElectionRecord record, Self localNode) {
     if (record.holder().isPresent()) {
       Holder holder = record.holder().get();
-      return holder.node().equals(me.node())
-          && safety.isOfThisProcess(holder.incarnation(), me.unbrokenSince());
+      return holder.node().equals(localNode.node())
+          && safety.isOfThisProcess(holder.incarnation(), localNode.unbrokenSince());
     }
     // A release after failed work was not deliberate, so it does not count as giving up.
     boolean failed = state.leadership().phase() == ElectionState.LeadershipState.Phase.FAILED;
     // After a deletion, a restore or a recovery, only the history shows the last leader.
-    return safety.isOfThisProcess(state.leadership().incarnation(), me.unbrokenSince())
+    return safety.isOfThisProcess(state.leadership().incarnation(), localNode.unbrokenSince())
         && record.transitions().stream()
             .filter(each -> !each.cause().word().equals(Cause.RECOVERY))
             .reduce((earlier, later) -> later)
             .filter(
                 last ->
                     (failed ? last.node().or(last::from) : last.node())
-                        .equals(Optional.of(me.node())))
+                        .equals(Optional.of(localNode.node())))
             .filter(last -> last.token() <= state.leadership().epoch())
             .isPresent();
   }
 
   /** Keeps watching the leader during a pause, because operators need to know when it is gone. */
-  private Decision stayVacant(ElectionRecord record, Self me, Set<String> concerned, long until) {
+  private Decision stayVacant(
+      ElectionRecord record, Self localNode, Set<String> affectedNodes, long until) {
     if (record.holder().isPresent()) {
       Holder holder = record.holder().get();
-      Peer.Status status = status(holder, me);
+      Peer.Status status = status(holder, localNode);
       if (status instanceof Peer.Status.PossiblyLeading leading) {
         return new Decision.Wait(Map.of(holder.node(), leading.until()), until);
       }
@@ -350,14 +353,14 @@ public record ElectionRules(
       }
     }
     Optional<Directive> last =
-        concerned.stream()
+        affectedNodes.stream()
             .flatMap(node -> record.directives().pausesOf(node).stream())
             .max(Comparator.comparing(pause -> pause.until().orElseThrow()));
     return new Decision.Wait(Map.of(), until, last);
   }
 
-  private ElectionRecord withoutDead(ElectionRecord record, Self me) {
-    return record.withoutCandidates(each -> !each.node().equals(me.node()) && isGone(each));
+  private ElectionRecord withoutDead(ElectionRecord record, Self localNode) {
+    return record.withoutCandidates(each -> !each.node().equals(localNode.node()) && isGone(each));
   }
 
   private boolean isGone(Candidate candidate) {
@@ -369,17 +372,17 @@ public record ElectionRules(
    * down the line, candidates of the same rank follow each other quickly, so that hundreds of dead
    * ones delay the next leader only by seconds.
    */
-  private long headStartOfOthers(ElectionRecord record, Self me) {
+  private long headStartOfOthers(ElectionRecord record, Self localNode) {
     List<Candidate> line =
         record.inPrecedence().stream()
-            .filter(each -> record.mayLead(each) || each.node().equals(me.node()))
+            .filter(each -> record.mayLead(each) || each.node().equals(localNode.node()))
             .toList();
     long stagger = timing.stagger().toNanos();
     long total = 0;
-    for (int place = 0; !line.get(place).node().equals(me.node()); place++) {
+    for (int place = 0; !line.get(place).node().equals(localNode.node()); place++) {
       boolean full =
           place < FULL_HEAD_STARTS || record.outranks(line.get(place), line.get(place + 1));
-      total += full ? stagger : stagger / PART_OF_HEAD_START;
+      total += full ? stagger : stagger / HEAD_START_DIVISOR;
     }
     return total;
   }
@@ -403,16 +406,16 @@ public record ElectionRules(
         && wantsToLead(state, record);
   }
 
-  private Decision whileLeading(ElectionState state, ElectionRecord record, Self me) {
-    ElectionRecord current = current(state, record, me);
-    if (!current.equals(record)) {
-      return write(state, current);
+  private Decision whileLeading(ElectionState state, ElectionRecord record, Self localNode) {
+    ElectionRecord desired = desiredRecord(state, record, localNode);
+    if (!desired.equals(record)) {
+      return write(state, desired);
     }
     Map<String, Long> sessionsExpireAt = new HashMap<>();
     long until = isConfirmed(record) ? Timer.NEVER : confirmAt(state, record);
     List<Decision.CloseSession> closings = new ArrayList<>();
-    for (Candidate other : otherCandidates(record, me)) {
-      Peer.Status status = status(other, me);
+    for (Candidate other : otherCandidates(record, localNode)) {
+      Peer.Status status = status(other, localNode);
       if (status instanceof Peer.Status.Expired expired) {
         closings.add(new Decision.CloseSession(other.node(), expired));
       } else if (status instanceof Peer.Status.PossiblyLeading leading) {
@@ -425,11 +428,13 @@ public record ElectionRules(
       return new Decision.CloseSession(
           closings.get(0).node(),
           closings.get(0).expired(),
-          List.copyOf(closings.subList(1, Math.min(CLOSED_AT_ONCE, closings.size()))));
+          List.copyOf(closings.subList(1, Math.min(MAX_SESSIONS_CLOSED_AT_ONCE, closings.size()))));
     }
-    Optional<Candidate> own = record.candidate(me.node());
+    Optional<Candidate> localCandidate = record.candidate(localNode.node());
     Decision failback =
-        own.isPresent() ? new FailbackRules(this).next(state, record, own.get()) : Decision.WAIT;
+        localCandidate.isPresent()
+            ? new FailbackRules(this).next(state, record, localCandidate.get())
+            : Decision.WAIT;
     return failback instanceof Decision.Wait wait
         ? new Decision.Wait(sessionsExpireAt, Timer.earlier(until, wait.until()))
         : failback;
@@ -466,60 +471,64 @@ public record ElectionRules(
    * answer to the pending request, and without candidates that are proven gone, so that no node
    * waits for a dead candidate.
    */
-  private ElectionRecord current(ElectionState state, ElectionRecord record, Self me) {
-    ElectionRecord current =
-        isRecorded(state) ? record : record.withCandidate(ownCandidate(state, me));
+  private ElectionRecord desiredRecord(ElectionState state, ElectionRecord record, Self localNode) {
+    ElectionRecord desired =
+        isRecorded(state) ? record : record.withCandidate(desiredCandidate(state, localNode));
     Optional<Answer> answer =
         state
             .answer()
             .filter(given -> record.request().filter(r -> r.id().equals(given.id())).isPresent());
     if (answer.isPresent()) {
-      current = current.answered(answer.get().known().orElseThrow());
+      desired = desired.answered(answer.get().known().orElseThrow());
     }
     List<Candidate> gone =
-        otherCandidates(record, me).stream()
-            .filter(other -> status(other, me) instanceof Peer.Status.Gone)
+        otherCandidates(record, localNode).stream()
+            .filter(other -> status(other, localNode) instanceof Peer.Status.Gone)
             .toList();
     if (gone.stream().anyMatch(other -> now - removableAt(other) >= 0)) {
       // Remove all dead candidates in one write, because every candidate reads the record after
       // each change.
-      current = current.withoutCandidates(Set.copyOf(gone)::contains);
+      desired = desired.withoutCandidates(Set.copyOf(gone)::contains);
     }
-    boolean confirms = now - confirmAt(state, record) >= 0 || !current.equals(record);
-    return confirms && !isConfirmed(record) ? current.confirmed() : current;
+    boolean confirms = now - confirmAt(state, record) >= 0 || !desired.equals(record);
+    return confirms && !isConfirmed(record) ? desired.confirmed() : desired;
   }
 
   // ---- Transfer: a node that holds the election but does not lead it passes it on
 
-  private Decision transfer(ElectionState state, ElectionRecord record, Self me) {
+  private Decision transfer(ElectionState state, ElectionRecord record, Self localNode) {
     ElectionRecord base =
         withoutDead(
             isCandidate(state)
-                ? record.withCandidate(ownCandidate(state, me))
-                : record.withoutCandidate(me.node()),
-            me);
-    Transfer transfer = state.transfer().orElseGet(() -> unrequestedTransfer(record, me));
+                ? record.withCandidate(desiredCandidate(state, localNode))
+                : record.withoutCandidate(localNode.node()),
+            localNode);
+    Transfer transfer = state.transfer().orElseGet(() -> unrequestedTransfer(record, localNode));
     ElectionRecord next =
-        successor(state, base, me)
-            .map(successor -> transferredTo(successor, state, base, transfer, me))
+        successor(state, base, localNode)
+            .map(successor -> transferredTo(successor, state, base, transfer, localNode))
             .orElseGet(() -> base.released(new Cause(Cause.RELEASE, transfer.by(), wallMillis)));
     return new Decision.Write(state.version(), next, record.epoch(), Decision.WAIT);
   }
 
-  private Transfer unrequestedTransfer(ElectionRecord record, Self me) {
+  private Transfer unrequestedTransfer(ElectionRecord record, Self localNode) {
     return isDrained(record)
         ? new Transfer(
             Cause.DRAIN,
             Optional.empty(),
-            record.directives().of(Kind.DRAIN, me.node()).map(Directive::by))
+            record.directives().of(Kind.DRAIN, localNode.node()).map(Directive::by))
         : new Transfer(Cause.TRANSFER, Optional.empty(), Optional.empty());
   }
 
   private ElectionRecord transferredTo(
-      Candidate successor, ElectionState state, ElectionRecord base, Transfer transfer, Self me) {
+      Candidate successor,
+      ElectionState state,
+      ElectionRecord base,
+      Transfer transfer,
+      Self localNode) {
     long epoch = nextEpoch(state, base);
-    Cause cause = history().ofTransfer(state, transfer);
-    return successor.node().equals(me.node())
+    Cause cause = history().transferCause(state, transfer);
+    return successor.node().equals(localNode.node())
         ? base.claimedBy(successor, epoch, cause)
         : base.transferredTo(
             successor, epoch, cause, transfer.answer(base.request(), successor.node()));
@@ -530,33 +539,33 @@ public record ElectionRules(
    * it wants to lead; else the best other candidate if it is known to be alive. Otherwise there is
    * none, and the candidates claim the election.
    */
-  private Optional<Candidate> successor(ElectionState state, ElectionRecord base, Self me) {
+  private Optional<Candidate> successor(ElectionState state, ElectionRecord base, Self localNode) {
     Optional<Candidate> requested =
         state
             .transfer()
             .flatMap(Transfer::target)
             .flatMap(base::candidate)
-            .filter(candidate -> canTakeOver(base, candidate, me));
+            .filter(candidate -> canTakeOver(base, candidate, localNode));
     if (requested.isPresent()) {
       return requested;
     }
     if (wantsToLead(state, base)) {
-      return base.candidate(me.node());
+      return base.candidate(localNode.node());
     }
     return base.inPrecedence().stream()
-        .filter(candidate -> base.mayLead(candidate) && !candidate.node().equals(me.node()))
+        .filter(candidate -> base.mayLead(candidate) && !candidate.node().equals(localNode.node()))
         .findFirst()
-        .filter(best -> canTakeOver(base, best, me))
+        .filter(best -> canTakeOver(base, best, localNode))
         // During a pause, leadership passes on only if that was requested before.
         .filter(
             best ->
                 state.transfer().isPresent()
-                    || pauseEnds(state, base, Set.of(me.node(), best.node())).isEmpty());
+                    || pausedUntil(state, base, Set.of(localNode.node(), best.node())).isEmpty());
   }
 
-  private boolean canTakeOver(ElectionRecord base, Candidate candidate, Self me) {
+  private boolean canTakeOver(ElectionRecord base, Candidate candidate, Self localNode) {
     return base.mayLead(candidate)
-        && !candidate.node().equals(me.node())
+        && !candidate.node().equals(localNode.node())
         && peer(candidate.node()).isAlive(candidate.incarnation(), now);
   }
 
@@ -566,7 +575,7 @@ public record ElectionRules(
    * Returns whether this process neither leads nor is a candidate, and no pending write can change
    * that.
    */
-  public boolean isOut(ElectionState state) {
+  public boolean hasLeft(ElectionState state) {
     if (state.isLeader()) {
       return false;
     }
@@ -576,13 +585,13 @@ public record ElectionRules(
     if (state.pendingWrite().isPresent()) {
       return false;
     }
-    Self me = self.get();
+    Self localNode = self.get();
     return state
         .record()
         .filter(
             record ->
-                record.namesAsLeader(me.node(), me.incarnation())
-                    || recorded(record, me).isPresent())
+                record.namesAsLeader(localNode.node(), localNode.incarnation())
+                    || recordedCandidate(record, localNode).isPresent())
         .isEmpty();
   }
 
@@ -591,8 +600,8 @@ public record ElectionRules(
     if (state.candidacy().isEmpty() || self.isEmpty() || state.record().isEmpty()) {
       return false;
     }
-    Candidate wanted = ownCandidate(state, self.get());
-    return recorded(state.record().get(), self.get())
+    Candidate wanted = desiredCandidate(state, self.get());
+    return recordedCandidate(state.record().get(), self.get())
         .filter(found -> found.withArrival(wanted.arrival()).equals(wanted))
         .isPresent();
   }
@@ -614,28 +623,28 @@ public record ElectionRules(
    * Returns the nodes whose sessions this node must watch. A standby watches the leader, and the
    * leader watches the other candidates.
    *
-   * @param members whether a candidate that does not lead also watches the other candidates
+   * @param watchesMembers whether a candidate that does not lead also watches the other candidates
    */
-  public Set<String> watchedNodes(ElectionState state, boolean members) {
+  public Set<String> watchedNodes(ElectionState state, boolean watchesMembers) {
     Set<String> nodes = new HashSet<>();
     if (state.record().isEmpty() || self.isEmpty()) {
       return nodes;
     }
     ElectionRecord record = state.record().get();
-    Self me = self.get();
-    boolean leads = record.namesAsLeader(me.node(), me.incarnation());
+    Self localNode = self.get();
+    boolean leads = record.namesAsLeader(localNode.node(), localNode.incarnation());
     if (leads) {
-      otherCandidates(record, me).forEach(other -> nodes.add(other.node()));
-    } else if (members && isCandidate(state)) {
-      otherCandidates(record, me).stream()
-          .limit(WATCHED_BY_MEMBERS)
+      otherCandidates(record, localNode).forEach(other -> nodes.add(other.node()));
+    } else if (watchesMembers && isCandidate(state)) {
+      otherCandidates(record, localNode).stream()
+          .limit(MAX_WATCHED_MEMBERS)
           .forEach(other -> nodes.add(other.node()));
     }
     if (!leads && isCandidate(state)) {
       record
           .holder()
           .map(Holder::node)
-          .filter(node -> !node.equals(me.node()))
+          .filter(node -> !node.equals(localNode.node()))
           .ifPresent(nodes::add);
     }
     return nodes;
@@ -647,7 +656,7 @@ public record ElectionRules(
    * clock, or when this process has seen it for its whole length. So a wrong wall clock can end it
    * early, or extend it on a node that has started during the pause.
    */
-  OptionalLong pauseEnds(ElectionState state, ElectionRecord record, Set<String> nodes) {
+  OptionalLong pausedUntil(ElectionState state, ElectionRecord record, Set<String> nodes) {
     return nodes.stream()
         .flatMap(node -> record.directives().pausesOf(node).stream())
         .mapToLong(
@@ -673,15 +682,16 @@ public record ElectionRules(
   }
 
   private boolean isDrained(ElectionRecord record) {
-    return self.filter(me -> safety.isDrained(record.directives(), me.node())).isPresent();
+    return self.filter(localNode -> safety.isDrained(record.directives(), localNode.node()))
+        .isPresent();
   }
 
-  private static Candidate ownCandidate(ElectionState state, Self me) {
+  private static Candidate desiredCandidate(ElectionState state, Self localNode) {
     Candidacy candidacy = state.candidacy().orElseThrow();
     return new Candidate(
-        me.node(),
-        me.incarnation(),
-        me.leaseMillis(),
+        localNode.node(),
+        localNode.incarnation(),
+        localNode.leaseMillis(),
         candidacy.priority(),
         candidacy.eligible(),
         0,
@@ -689,31 +699,33 @@ public record ElectionRules(
   }
 
   /** Returns the recorded candidacy of this node, from this incarnation or an earlier one. */
-  private static Optional<Candidate> recorded(ElectionRecord record, Self me) {
+  private static Optional<Candidate> recordedCandidate(ElectionRecord record, Self localNode) {
     return record
-        .candidate(me.node())
-        .filter(candidate -> candidate.incarnation() <= me.incarnation());
+        .candidate(localNode.node())
+        .filter(candidate -> candidate.incarnation() <= localNode.incarnation());
   }
 
-  private static List<Candidate> otherCandidates(ElectionRecord record, Self me) {
-    return record.candidates().stream().filter(each -> !each.node().equals(me.node())).toList();
+  private static List<Candidate> otherCandidates(ElectionRecord record, Self localNode) {
+    return record.candidates().stream()
+        .filter(each -> !each.node().equals(localNode.node()))
+        .toList();
   }
 
   private Peer peer(String node) {
     return peers.apply(node);
   }
 
-  private Peer.Status status(Candidate candidate, Self me) {
+  private Peer.Status status(Candidate candidate, Self localNode) {
     return status(
-        new Holder(candidate.node(), candidate.incarnation(), candidate.leaseMillis()), me);
+        new Holder(candidate.node(), candidate.incarnation(), candidate.leaseMillis()), localNode);
   }
 
   /** Determines whether a node may still act as the holder of an election or a lock. */
-  public Peer.Status status(Holder holder, Self me) {
-    if (!holder.node().equals(me.node())) {
+  public Peer.Status status(Holder holder, Self localNode) {
+    if (!holder.node().equals(localNode.node())) {
       return peer(holder.node()).status(holder, safety, timing, now);
     }
-    if (holder.incarnation() > me.incarnation()) {
+    if (holder.incarnation() > localNode.incarnation()) {
       // Another process has taken over this node's session; the next renewal detects it.
       return new Peer.Status.PossiblyLeading(Timer.NEVER, false);
     }
@@ -721,9 +733,9 @@ public record ElectionRules(
     // one has ended, unless the session record was deleted in between: then the earlier process may
     // lead until its lease has expired.
     long until =
-        me.firstIncarnation() <= holder.incarnation()
+        localNode.firstIncarnation() <= holder.incarnation()
             ? now
-            : safety.expiresAt(me.openedAt(), holder.leaseMillis(), timing);
+            : safety.expiresAt(localNode.openedAt(), holder.leaseMillis(), timing);
     return now - until >= 0
         ? new Peer.Status.Gone()
         : new Peer.Status.PossiblyLeading(until, false);

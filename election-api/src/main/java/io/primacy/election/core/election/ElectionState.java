@@ -148,10 +148,12 @@ record ElectionState(
     /**
      * Returns the outcome of the record's pending request if the leadership passes to that node.
      */
-    HandoverOutcome answer(Optional<HandoverRequest> open, String next) {
-      boolean requested = request.isPresent() && request.equals(open.map(HandoverRequest::id));
-      boolean other = cause.equals(Cause.HANDOVER) && !target.equals(Optional.of(next));
-      if (!requested || other) {
+    HandoverOutcome answer(Optional<HandoverRequest> pendingRequest, String successor) {
+      boolean requested =
+          request.isPresent() && request.equals(pendingRequest.map(HandoverRequest::id));
+      boolean wrongSuccessor =
+          cause.equals(Cause.HANDOVER) && !target.equals(Optional.of(successor));
+      if (!requested || wrongSuccessor) {
         return HandoverOutcome.OVERTAKEN;
       }
       return late ? HandoverOutcome.DRAIN_TOO_LONG : HandoverOutcome.HANDED_OVER;
@@ -170,7 +172,7 @@ record ElectionState(
    * Returns the state after a read, a successful write, or a conflict that returned this content.
    */
   ElectionState withRecord(long newVersion, Optional<ElectionRecord> content, long now) {
-    boolean settled = pendingWrite.isPresent() && newVersion > pendingWrite.getAsLong();
+    boolean pendingWriteSettled = pendingWrite.isPresent() && newVersion > pendingWrite.getAsLong();
     Map<Directive, Long> seenPauses = new HashMap<>();
     for (Directive directive : content.orElse(ElectionRecord.EMPTY).directives().all()) {
       if (directive.kind() == Directive.Kind.PAUSE) {
@@ -184,7 +186,7 @@ record ElectionState(
           draft.record = content;
           draft.lastRecord =
               content.isEmpty() || isBehindLast(content.get()) ? lastRecord : content;
-          draft.pendingWrite = settled ? OptionalLong.empty() : pendingWrite;
+          draft.pendingWrite = pendingWriteSettled ? OptionalLong.empty() : pendingWrite;
           draft.pauses = seenPauses.isEmpty() ? Map.of() : Map.copyOf(seenPauses);
           draft.leaderlessSince = leaderlessSince(content, now);
           draft.vacancy = restartsWait(content) ? Optional.empty() : vacancy;

@@ -118,10 +118,10 @@ record HandoverRules(ElectionRules rules) {
       return start(waiting, state);
     }
     if (handover instanceof Handover.Stopping stopping) {
-      return follow(stopping, false, state);
+      return trackProgress(stopping, false, state);
     }
     if (handover instanceof Handover.Named named) {
-      return follow(named.before(), true, state);
+      return trackProgress(named.before(), true, state);
     }
     return handover;
   }
@@ -145,15 +145,15 @@ record HandoverRules(ElectionRules rules) {
       return ended(request, HandoverOutcome.PAUSED);
     }
     long until = until(waiting, record);
-    boolean inTime = rules.now() - until < 0;
+    boolean beforeDeadline = rules.now() - until < 0;
     Optional<String> target =
-        request.target().or(() -> bestOther(waiting, state, record, self, inTime));
+        request.target().or(() -> bestOtherCandidate(waiting, state, record, self, beforeDeadline));
     Optional<HandoverOutcome> obstacle =
         target.isEmpty()
             ? Optional.of(HandoverOutcome.NOBODY_ELSE)
             : obstacle(waiting, record, target.get(), self);
     if (obstacle.isPresent()) {
-      return inTime && mayDisappear(obstacle.get(), waiting.recordIsFresh())
+      return beforeDeadline && mayDisappear(obstacle.get(), waiting.recordIsFresh())
           ? new Handover.Waiting(
               request, waiting.requestedAt(), until, waiting.recordIsFresh(), obstacle)
           : ended(request, obstacle.get());
@@ -178,7 +178,7 @@ record HandoverRules(ElectionRules rules) {
       HandoverRequest request, ElectionState state, ElectionRecord record, String self) {
     Set<String> nodes = new HashSet<>(Set.of(self));
     request.target().ifPresent(nodes::add);
-    return rules.pauseEnds(state, record, nodes).isPresent();
+    return rules.pausedUntil(state, record, nodes).isPresent();
   }
 
   /**
@@ -198,20 +198,21 @@ record HandoverRules(ElectionRules rules) {
    * Returns the best other candidate once it has renewed its session. After the deadline, returns
    * the best of those that have renewed.
    */
-  private Optional<String> bestOther(
+  private Optional<String> bestOtherCandidate(
       Handover.Waiting waiting,
       ElectionState state,
       ElectionRecord record,
       String self,
-      boolean inTime) {
+      boolean beforeDeadline) {
     List<Candidate> others =
         record.inPrecedence().stream()
             .filter(candidate -> !candidate.node().equals(self) && record.mayLead(candidate))
-            .filter(candidate -> rules.pauseEnds(state, record, Set.of(candidate.node())).isEmpty())
+            .filter(
+                candidate -> rules.pausedUntil(state, record, Set.of(candidate.node())).isEmpty())
             .toList();
     return others.stream()
-        .limit(inTime ? 1 : others.size())
-        .filter(candidate -> isAlive(candidate, waiting.requestedAt()))
+        .limit(beforeDeadline ? 1 : others.size())
+        .filter(candidate -> hasRenewedSince(candidate, waiting.requestedAt()))
         .map(Candidate::node)
         .findFirst();
   }
@@ -232,7 +233,7 @@ record HandoverRules(ElectionRules rules) {
     if (!record.mayLead(candidate.get())) {
       return Optional.of(HandoverOutcome.TARGET_NOT_ELIGIBLE);
     }
-    return isAlive(candidate.get(), waiting.requestedAt())
+    return hasRenewedSince(candidate.get(), waiting.requestedAt())
         ? Optional.empty()
         : Optional.of(HandoverOutcome.TARGET_NOT_ALIVE);
   }
@@ -247,21 +248,22 @@ record HandoverRules(ElectionRules rules) {
   }
 
   /** Returns whether the candidate is alive and has renewed its session since the request. */
-  private boolean isAlive(Candidate candidate, long requestedAt) {
+  private boolean hasRenewedSince(Candidate candidate, long requestedAt) {
     Peer peer = rules.peers().apply(candidate.node());
     return peer.isAlive(candidate.incarnation(), rules.now()) && peer.lastSign() - requestedAt >= 0;
   }
 
   // ---- After the work has started to stop
 
-  private Handover follow(Handover.Stopping stopping, boolean wasNamed, ElectionState state) {
+  private Handover trackProgress(
+      Handover.Stopping stopping, boolean wasNamed, ElectionState state) {
     HandoverRequest request = stopping.request();
-    boolean inTime = rules.now() - stopping.until() < 0;
+    boolean beforeDeadline = rules.now() - stopping.until() < 0;
     Optional<ElectionRecord> record = state.record();
     Optional<Holder> next = record.flatMap(ElectionRecord::holder);
     boolean sameEpoch = record.filter(found -> found.epoch() == stopping.epoch()).isPresent();
     if (sameEpoch && next.isPresent()) { // The leadership has not been transferred yet.
-      return inTime ? stopping : ended(request, HandoverOutcome.OVERTAKEN);
+      return beforeDeadline ? stopping : ended(request, HandoverOutcome.OVERTAKEN);
     }
     // If the target is gone, the old leader leads again.
     boolean asRequested =
@@ -275,7 +277,7 @@ record HandoverRules(ElectionRules rules) {
       return ended(
           request, stopping.late() ? HandoverOutcome.DRAIN_TOO_LONG : HandoverOutcome.HANDED_OVER);
     }
-    if (asRequested && !confirmed && inTime) {
+    if (asRequested && !confirmed && beforeDeadline) {
       return wasNamed || transferred ? new Handover.Named(stopping) : stopping;
     }
     boolean failedAfterNaming = wasNamed || transferred || (asRequested && !confirmed);

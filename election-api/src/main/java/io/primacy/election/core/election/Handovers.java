@@ -24,7 +24,7 @@ final class Handovers {
   private final Timing timing;
   private Optional<Handover> current = Optional.empty();
   // Receives the outcome of the current handover.
-  private Consumer<HandoverOutcome> result = outcome -> {};
+  private Consumer<HandoverOutcome> outcomeHandler = outcome -> {};
   private int currentNumber; // Counts handovers, to recognize callbacks of earlier ones.
   private long nextCheck;
 
@@ -45,12 +45,12 @@ final class Handovers {
    *     outdated; empty if the request was not accepted
    */
   Optional<Runnable> request(
-      HandoverRequest request, ElectionState state, long now, Consumer<HandoverOutcome> whenEnded) {
+      HandoverRequest request, ElectionState state, long now, Consumer<HandoverOutcome> onOutcome) {
     if (current.isPresent() || openRequest(state).isPresent()) {
-      whenEnded.accept(HandoverOutcome.ANOTHER_HANDOVER);
+      onOutcome.accept(HandoverOutcome.ANOTHER_HANDOVER);
       return Optional.empty();
     }
-    int number = begin(HandoverRules.accept(request, timing, now), whenEnded);
+    int number = begin(HandoverRules.accept(request, timing, now), onOutcome);
     return Optional.of(
         () -> {
           if (number == currentNumber) {
@@ -59,14 +59,14 @@ final class Handovers {
         });
   }
 
-  private int begin(Handover handover, Consumer<HandoverOutcome> whenEnded) {
+  private int begin(Handover handover, Consumer<HandoverOutcome> onOutcome) {
     current = Optional.of(handover);
-    result = whenEnded;
+    outcomeHandler = onOutcome;
     return ++currentNumber;
   }
 
   /** Records that the leader's work did not stop within the drain limit. */
-  void workWasLate() {
+  void markWorkLate() {
     current = current.map(Handover::withLateWork);
   }
 
@@ -78,7 +78,7 @@ final class Handovers {
 
   private void end(HandoverOutcome outcome) {
     current = Optional.empty();
-    result.accept(outcome);
+    outcomeHandler.accept(outcome);
   }
 
   /**

@@ -20,7 +20,7 @@ public final class HeldLeadership implements Leadership {
   private final Contender contender;
   private final CompletableFuture<EndReason> ending = new CompletableFuture<>();
   private final CompletableFuture<EndReason> ended = new CompletableFuture<>();
-  private volatile boolean over; // Written by the event loop.
+  private volatile boolean hasEnded; // Written by the event loop.
   private final AtomicBoolean isGrantPending = new AtomicBoolean(true);
   private volatile boolean hasCallsLeft = true;
   private volatile String startError = "";
@@ -45,12 +45,12 @@ public final class HeldLeadership implements Leadership {
 
   @Override
   public boolean isHeld() {
-    return !over && lease.holds();
+    return !hasEnded && lease.holds();
   }
 
   @Override
   public Duration remaining() {
-    return over ? Duration.ZERO : Duration.ofNanos(lease.remainingNanos());
+    return hasEnded ? Duration.ZERO : Duration.ofNanos(lease.remainingNanos());
   }
 
   @Override
@@ -69,14 +69,14 @@ public final class HeldLeadership implements Leadership {
 
   /** Ends the leadership, so that {@link #isHeld} returns false. */
   public void end() {
-    over = true;
+    hasEnded = true;
   }
 
   /**
    * Sets the end reason unless one is set already, and returns the reason in effect. The event loop
    * and the {@code LeaseGuard} can both report the end, and the work must see only one reason.
    */
-  EndReason settleReason(EndReason reason) {
+  EndReason setEndReasonIfAbsent(EndReason reason) {
     synchronized (ending) { // Avoids "this", which user code could lock.
       if (endReason == null) {
         endReason = reason;
@@ -89,7 +89,7 @@ public final class HeldLeadership implements Leadership {
    * Takes the pending call of {@code granted}, either to make it or to cancel it. Returns true only
    * to the first caller.
    */
-  boolean takeGrant() {
+  boolean tryTakeGrant() {
     return isGrantPending.getAndSet(false);
   }
 

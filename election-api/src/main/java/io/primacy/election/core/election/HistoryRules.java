@@ -23,7 +23,7 @@ import java.util.function.Function;
  */
 record HistoryRules(Function<String, Peer> peers, long now, long wallMillis) {
 
-  Cause ofClaim(ElectionState state, ElectionRecord record, Self me, Vacancy vacancy) {
+  Cause claimCause(ElectionState state, ElectionRecord record, Self self, Vacancy vacancy) {
     if (record
         .lastTransition()
         .filter(last -> last.cause().word().equals(Cause.RECOVERY))
@@ -31,11 +31,11 @@ record HistoryRules(Function<String, Peer> peers, long now, long wallMillis) {
       // The gap is unknown, because the last leader's final writes may have been lost.
       return new Cause(Cause.CLAIM, Optional.empty(), wallMillis);
     }
-    long lastSign = lastSignOfLeader(state, record, vacancy);
-    return cause(Cause.CLAIM, Optional.empty(), sinceLastLeader(record, me, lastSign));
+    long leaderLostAt = estimateLeaderLostAt(state, record, vacancy);
+    return cause(Cause.CLAIM, Optional.empty(), nanosWithoutLeader(record, self, leaderLostAt));
   }
 
-  Cause ofTransfer(ElectionState state, Transfer transfer) {
+  Cause transferCause(ElectionState state, Transfer transfer) {
     return cause(transfer.cause(), transfer.by(), now - state.leaderlessSince().orElse(now));
   }
 
@@ -43,7 +43,7 @@ record HistoryRules(Function<String, Peer> peers, long now, long wallMillis) {
    * Estimates when the election lost its leader: at that leader's last observed renewal, or else
    * when this node first saw no leader. A lost leader may have led for a while after that renewal.
    */
-  private long lastSignOfLeader(ElectionState state, ElectionRecord record, Vacancy vacancy) {
+  private long estimateLeaderLostAt(ElectionState state, ElectionRecord record, Vacancy vacancy) {
     return record
         .holder()
         .map(holder -> peers.apply(holder.node()))
@@ -58,14 +58,14 @@ record HistoryRules(Function<String, Peer> peers, long now, long wallMillis) {
    * opened its session, for example because all nodes were stopped, this node's monotonic clock
    * cannot measure the gap, so the wall clock is used.
    */
-  private long sinceLastLeader(ElectionRecord record, Self me, long lastSign) {
-    OptionalLong lost =
+  private long nanosWithoutLeader(ElectionRecord record, Self self, long leaderLostAt) {
+    OptionalLong lostAtMillis =
         record
             .holder()
             .map(
                 holder ->
-                    holder.node().equals(me.node())
-                        ? me.lastSignBefore()
+                    holder.node().equals(self.node())
+                        ? self.lastSignBefore()
                         : peers
                             .apply(holder.node())
                             .session()
@@ -73,12 +73,14 @@ record HistoryRules(Function<String, Peer> peers, long now, long wallMillis) {
                             .orElse(OptionalLong.empty()))
             .orElseGet(record::leaderlessSince);
     long byWallClock =
-        lost.isPresent() ? MILLISECONDS.toNanos(Math.max(0, wallMillis - lost.getAsLong())) : 0;
-    return byWallClock > now - me.openedAt() ? byWallClock : now - lastSign;
+        lostAtMillis.isPresent()
+            ? MILLISECONDS.toNanos(Math.max(0, wallMillis - lostAtMillis.getAsLong()))
+            : 0;
+    return byWallClock > now - self.openedAt() ? byWallClock : now - leaderLostAt;
   }
 
-  private Cause cause(String word, Optional<Actor> by, long withoutLeader) {
-    long gap = Math.max(0, NANOSECONDS.toMillis(withoutLeader));
+  private Cause cause(String word, Optional<Actor> by, long leaderlessNanos) {
+    long gap = Math.max(0, NANOSECONDS.toMillis(leaderlessNanos));
     return new Cause(word, by, OptionalLong.of(Math.min(Line.LONGEST_MILLIS, gap)), wallMillis);
   }
 }

@@ -24,7 +24,7 @@ public final class LeadershipRunner {
   interface Listener extends Decider {
 
     /** Called when the contender has returned from {@code granted}, or has thrown. */
-    void started(HeldLeadership leadership, boolean returned);
+    void started(HeldLeadership leadership, boolean succeeded);
 
     /**
      * Called when the work has stopped, or the drain limit is over.
@@ -36,7 +36,7 @@ public final class LeadershipRunner {
 
   private static final Logger LOG = System.getLogger(LeadershipRunner.class.getName());
 
-  private static final Duration SLOW_START = Duration.ofSeconds(30);
+  private static final Duration SLOW_START_THRESHOLD = Duration.ofSeconds(30);
 
   private final String election;
   private final CoreContext context;
@@ -45,10 +45,10 @@ public final class LeadershipRunner {
   private final Listener listener;
   private final ContenderCalls calls;
   private @Nullable HeldLeadership held;
-  private Registration guarded = () -> {};
-  private @Nullable Timer slowStart; // Set while the contender is starting.
+  private Registration guardRegistration = () -> {};
+  private @Nullable Timer slowStartTimer; // Set while the contender is starting.
   private boolean startHangs;
-  private @Nullable Timer drainLimit; // Set while the contender is stopping.
+  private @Nullable Timer drainTimer; // Set while the contender is stopping.
   private boolean isStopping; // The contender was asked to stop.
 
   /** A leadership that ended while a call to its contender was still pending. */
@@ -58,9 +58,9 @@ public final class LeadershipRunner {
   private @Nullable HeldLeadership overdue;
 
   /** The last leadership that ended before its work had stopped. */
-  private @Nullable HeldLeadership outlasted;
+  private @Nullable HeldLeadership endedWithWorkLeft;
 
-  private @Nullable Timer returnLimit;
+  private @Nullable Timer overdueTimer;
 
   LeadershipRunner(
       String election,
@@ -93,12 +93,13 @@ public final class LeadershipRunner {
   }
 
   boolean mayStillWork() {
-    return held != null || (outlasted != null && hasWorkLeft(outlasted));
+    return held != null || (endedWithWorkLeft != null && hasWorkLeft(endedWithWorkLeft));
   }
 
   private static boolean hasWorkLeft(HeldLeadership leadership) {
     return leadership.hasCallsLeft()
-        || (leadership.contender() instanceof ReportingContender own && own.hasStuckWork());
+        || (leadership.contender() instanceof ReportingContender reporting
+            && reporting.hasStuckWork());
   }
 
   /** Returns whether the current start has taken so long that a warning was logged. */
@@ -109,12 +110,12 @@ public final class LeadershipRunner {
   void start(long epoch, Contender contender) {
     HeldLeadership leadership = new HeldLeadership(election, epoch, session.lease(), contender);
     held = leadership;
-    publisher.leads(leadership);
+    publisher.publishLeadership(leadership);
     calls.grant(
-        leadership, returned -> context.loop().execute(() -> started(leadership, returned)));
-    guarded = session.guard().watch(reason -> tellOfLoss(leadership, reason));
-    slowStart = context.timer(() -> warnOfSlowStart(contender));
-    slowStart.set(context.now() + SLOW_START.toNanos());
+        leadership, succeeded -> context.loop().execute(() -> started(leadership, succeeded)));
+    guardRegistration = session.guard().watch(reason -> notifyContenderOfLoss(leadership, reason));
+    slowStartTimer = context.timer(() -> warnOfSlowStart(contender));
+    slowStartTimer.set(context.now() + SLOW_START_THRESHOLD.toNanos());
     LOG.log(Level.INFO, session.node() + " leads " + election + " with token " + epoch);
   }
 
@@ -122,47 +123,50 @@ public final class LeadershipRunner {
    * Tells the contender that the lease has ended, in case the event loop is blocked. Runs on the
    * LeaseGuard's loop. The event loop still ends the leadership when it continues.
    */
-  private void tellOfLoss(HeldLeadership leadership, EndReason reason) {
-    EndReason reported = leadership.settleReason(reason);
+  private void notifyContenderOfLoss(HeldLeadership leadership, EndReason reason) {
+    EndReason reported = leadership.setEndReasonIfAbsent(reason);
     calls.revoke(leadership, reported, () -> {});
     calls.publishEnd(leadership, reported);
   }
 
-  private void started(HeldLeadership leadership, boolean returned) {
+  private void started(HeldLeadership leadership, boolean succeeded) {
     boolean wasSlow = holds(leadership) && startHangs;
     if (holds(leadership)) {
       cancelSlowStart();
     }
-    listener.started(leadership, returned);
-    if (wasSlow && returned && !isStopping) {
+    listener.started(leadership, succeeded);
+    if (wasSlow && succeeded && !isStopping) {
       LOG.log(Level.INFO, "The work of " + session.node() + " in " + election + " has started");
     }
   }
 
   private void warnOfSlowStart(Contender contender) {
-    if (slowStart == null) {
+    if (slowStartTimer == null) {
       return; // The timer repeats this method if the logger throws.
     }
-    slowStart = null;
+    slowStartTimer = null;
     startHangs = true;
     LOG.log(
         Level.WARNING,
         "%s leads %s, but its work is still starting after %d s, and no other node takes over meanwhile. %s"
             .formatted(
-                session.node(), election, SLOW_START.toSeconds(), slowStartAdvice(contender)));
+                session.node(),
+                election,
+                SLOW_START_THRESHOLD.toSeconds(),
+                slowStartAdvice(contender)));
   }
 
   private static String slowStartAdvice(Contender contender) {
-    return contender instanceof ReportingContender own && own.hasStartLimit()
+    return contender instanceof ReportingContender reporting && reporting.hasStartLimit()
         ? "It has until its start limit."
         : "If it hangs, take a thread dump, and give the start a timeout.";
   }
 
   private void cancelSlowStart() {
     startHangs = false;
-    if (slowStart != null) {
-      slowStart.set(Timer.NEVER);
-      slowStart = null;
+    if (slowStartTimer != null) {
+      slowStartTimer.set(Timer.NEVER);
+      slowStartTimer = null;
     }
   }
 
@@ -172,7 +176,7 @@ public final class LeadershipRunner {
    */
   void stop(EndReason reason) {
     HeldLeadership leadership = requireNonNull(held, "stopped while leading");
-    if (isStuck() && leadership.takeGrant()) {
+    if (isStuck() && leadership.tryTakeGrant()) {
       reportStopped(leadership, false); // Its work will never start, so there is nothing to drain.
       return;
     }
@@ -190,18 +194,19 @@ public final class LeadershipRunner {
   }
 
   private void callStop(HeldLeadership leadership, EndReason reason) {
-    Timer limit = context.timer(() -> listener.stopped(true));
-    limit.set(context.now() + context.timing().drainLimit().toNanos());
-    drainLimit = limit;
-    EndReason reported = leadership.settleReason(reason);
+    Timer timer = context.timer(() -> listener.stopped(true));
+    timer.set(context.now() + context.timing().drainLimit().toNanos());
+    drainTimer = timer;
+    EndReason reported = leadership.setEndReasonIfAbsent(reason);
     calls.publishEnding(leadership, reported);
     calls.revoke(
-        leadership, reported, () -> reportStopped(leadership, exceededOwnLimit(leadership)));
+        leadership, reported, () -> reportStopped(leadership, reportsLateStop(leadership)));
     isStopping = true;
   }
 
-  private static boolean exceededOwnLimit(HeldLeadership leadership) {
-    return leadership.contender() instanceof ReportingContender own && own.exceededDrainLimit();
+  private static boolean reportsLateStop(HeldLeadership leadership) {
+    return leadership.contender() instanceof ReportingContender reporting
+        && reporting.exceededDrainLimit();
   }
 
   private void reportStopped(HeldLeadership leadership, boolean late) {
@@ -222,18 +227,18 @@ public final class LeadershipRunner {
   void end(EndReason reason) {
     HeldLeadership leadership = requireNonNull(held, "ended while leading");
     leadership.end();
-    publisher.leadsNoMore();
-    EndReason reported = leadership.settleReason(reason);
+    publisher.clearLeadership();
+    EndReason reported = leadership.setEndReasonIfAbsent(reason);
     if (!isStopping) {
       calls.revoke(leadership, reported, () -> {});
     }
     calls.publishEnd(leadership, reported);
-    guarded.close();
+    guardRegistration.close();
     cancelDrainLimit();
     cancelSlowStart();
-    awaitReturn(leadership);
+    scheduleOverdueCheck(leadership);
     if (hasWorkLeft(leadership)) {
-      outlasted = leadership;
+      endedWithWorkLeft = leadership;
     }
     held = null;
     isStopping = false;
@@ -245,25 +250,25 @@ public final class LeadershipRunner {
             + " with token "
             + leadership.token()
             + ": "
-            + sentence(reported));
+            + describe(reported));
   }
 
   /*
    * Gives the contender one lease to return from its pending calls before it counts as stuck. With
    * this grace period, a node that is elected again at once usually stays the leader.
    */
-  private void awaitReturn(HeldLeadership ended) {
+  private void scheduleOverdueCheck(HeldLeadership ended) {
     if (!ended.hasCallsLeft() || (unfinished != null && unfinished.hasCallsLeft())) {
       return;
     }
-    if (returnLimit == null) {
-      returnLimit = context.timer(this::checkReturn);
+    if (overdueTimer == null) {
+      overdueTimer = context.timer(this::checkOverdue);
     }
-    returnLimit.set(context.now() + context.timing().lease().toNanos());
+    overdueTimer.set(context.now() + context.timing().lease().toNanos());
     unfinished = ended;
   }
 
-  private void checkReturn() {
+  private void checkOverdue() {
     HeldLeadership ended = unfinished;
     if (ended == null || !ended.hasCallsLeft()) {
       unfinished = null;
@@ -273,7 +278,7 @@ public final class LeadershipRunner {
       return; // The timer repeats this method if the logger throws.
     }
     overdue = ended;
-    calls.afterPendingCalls(() -> context.loop().execute(this::returned));
+    calls.afterPendingCalls(() -> context.loop().execute(this::onOverdueCallReturned));
     listener.decide();
     LOG.log(
         Level.WARNING,
@@ -282,14 +287,14 @@ public final class LeadershipRunner {
             .formatted(session.node(), election, ended.token()));
   }
 
-  private void returned() {
-    if (returnLimit != null) { // Otherwise, the node has closed.
+  private void onOverdueCallReturned() {
+    if (overdueTimer != null) { // Otherwise, the node has closed.
       listener.decide();
     }
     LOG.log(Level.INFO, "The contender of " + session.node() + " in " + election + " has returned");
   }
 
-  private static String sentence(EndReason reason) {
+  private static String describe(EndReason reason) {
     return switch (reason) {
       case WITHDRAWN -> "it was withdrawn";
       case HANDED_OVER -> "it is handing over";
@@ -309,16 +314,16 @@ public final class LeadershipRunner {
   void close() {
     cancelSlowStart();
     cancelDrainLimit();
-    if (returnLimit != null) {
-      returnLimit.set(Timer.NEVER);
-      returnLimit = null;
+    if (overdueTimer != null) {
+      overdueTimer.set(Timer.NEVER);
+      overdueTimer = null;
     }
   }
 
   private void cancelDrainLimit() {
-    if (drainLimit != null) {
-      drainLimit.set(Timer.NEVER);
-      drainLimit = null;
+    if (drainTimer != null) {
+      drainTimer.set(Timer.NEVER);
+      drainTimer = null;
     }
   }
 }

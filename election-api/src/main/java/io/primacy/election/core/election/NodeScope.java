@@ -57,8 +57,8 @@ public interface NodeScope {
   <T> CompletionStage<T> callUntilClosed(Consumer<CompletableFuture<T>> task);
 
   /** Called when the node becomes a candidate in an election. */
-  void campaigns(String election);
+  void onCampaign(String election);
 
   /** Called after an election has handled an event, so that the node can check its new state. */
-  void settled(Part part);
+  void onElectionSettled(Part part);
 }

@@ -21,10 +21,10 @@ import java.util.concurrent.TimeUnit;
 final class NoteKeeper {
 
   /** A stop is published only after this long, because the transfer has to wait for that write. */
-  private static final long QUICK_STOP = TimeUnit.SECONDS.toNanos(1);
+  private static final long SLOW_STOP_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   /** A start that takes this long is published even if the work's state usually is not. */
-  private static final long QUICK_START = TimeUnit.SECONDS.toNanos(10);
+  private static final long SLOW_START_NANOS = TimeUnit.SECONDS.toNanos(10);
 
   private final BackOff backOff;
   private final WorkTracker failures;
@@ -33,7 +33,7 @@ final class NoteKeeper {
   private boolean succeeded;
   private WorkState work = WorkState.STARTING;
   private long slowStartFrom = Timer.NEVER;
-  private long stoppingFrom = Timer.NEVER;
+  private long slowStopFrom = Timer.NEVER;
   private Optional<CoolDown> coolDown = Optional.empty();
 
   NoteKeeper(BackOff backOff, WorkTracker failures) {
@@ -46,11 +46,11 @@ final class NoteKeeper {
   }
 
   void starting(long newEpoch, long now) {
-    slowStartFrom = now + QUICK_START;
+    slowStartFrom = now + SLOW_START_NANOS;
     epoch = newEpoch;
     succeeded = false;
     work = WorkState.STARTING;
-    stoppingFrom = Timer.NEVER;
+    slowStopFrom = Timer.NEVER;
   }
 
   void active() {
@@ -76,15 +76,15 @@ final class NoteKeeper {
   }
 
   void stopping(long now) {
-    stoppingFrom = now + QUICK_STOP;
+    slowStopFrom = now + SLOW_STOP_NANOS;
   }
 
   void stopped(long now) {
     slowStartFrom = Timer.NEVER;
-    if (isStopping(now)) {
+    if (stopsSlowly(now)) {
       work = WorkState.STOPPING; // The record names this node until its next write.
     }
-    stoppingFrom = Timer.NEVER;
+    slowStopFrom = Timer.NEVER;
   }
 
   /**
@@ -92,15 +92,15 @@ final class NoteKeeper {
    * not wait.
    */
   long quietUntil(long now) {
-    return isStopping(now) ? Timer.NEVER : stoppingFrom;
+    return stopsSlowly(now) ? Timer.NEVER : slowStopFrom;
   }
 
-  private boolean isStopping(long now) {
-    return stoppingFrom != Timer.NEVER && now - stoppingFrom >= 0;
+  private boolean stopsSlowly(long now) {
+    return slowStopFrom != Timer.NEVER && now - slowStopFrom >= 0;
   }
 
   /** Records the end time of the back-off or cool-down that has just begun. */
-  void coolsDown(boolean afterFailure, TimeSource time) {
+  void recordCoolDown(boolean afterFailure, TimeSource time) {
     long millis = TimeUnit.NANOSECONDS.toMillis(backOff.remaining(time.nanoTime()));
     coolDown = Optional.of(new CoolDown(afterFailure, time.wallMillis() + millis));
   }
@@ -110,27 +110,29 @@ final class NoteKeeper {
     if (coolDown.isEmpty()) {
       return Optional.empty();
     }
-    Optional<Actor> by =
+    Optional<Actor> operator =
         record
             .candidate(node)
-            .filter(own -> record.notes().coolDown(node, own.incarnation()).equals(coolDown))
-            .flatMap(own -> record.notes().coolDownEndedBy(node, own.incarnation()));
-    if (by.isPresent()) {
+            .filter(
+                candidate ->
+                    record.notes().coolDown(node, candidate.incarnation()).equals(coolDown))
+            .flatMap(candidate -> record.notes().coolDownEndedBy(node, candidate.incarnation()));
+    if (operator.isPresent()) {
       backOff.end();
       // The commands of earlier releases mark only the cool-down as ended, so clear the failure
       // too.
       failures.clear();
       coolDown = Optional.empty();
     }
-    return by;
+    return operator;
   }
 
-  NoteRules rules(Self me, Optional<Candidacy> candidacy, long now) {
+  NoteRules rules(Self self, Optional<Candidacy> candidacy, long now) {
     return new NoteRules(
-        me.node(),
-        me.incarnation(),
+        self.node(),
+        self.incarnation(),
         epoch,
-        isStopping(now) ? WorkState.STOPPING : work,
+        stopsSlowly(now) ? WorkState.STOPPING : work,
         succeeded,
         alwaysPublishes || startsSlowly(now),
         coolDown.filter(any -> backOff.remaining(now) > 0),

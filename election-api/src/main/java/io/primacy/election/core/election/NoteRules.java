@@ -47,10 +47,10 @@ record NoteRules(
     Notes notes =
         after
             .notes()
-            .withWork(after.epoch(), workIn(after))
-            .withPolicy(after.epoch(), policyIn(after))
+            .withWork(after.epoch(), workToPublish(after))
+            .withPolicy(after.epoch(), policyToPublish(after))
             .withCoolDownsOnlyOf(ineligible)
-            .withCoolDown(node, incarnation, coolDownIn(after));
+            .withCoolDown(node, incarnation, coolDownToPublish(after));
     // Note the success only after a requested handover, for which an operator's command is waiting.
     // Otherwise the next queued run would replace the note.
     if (succeeded
@@ -110,18 +110,18 @@ record NoteRules(
     // carry them.
     boolean confirmed = record.holder().filter(ElectionRecord.Holder::confirmed).isPresent();
     boolean outdated =
-        (confirmed && !workIn(record).equals(record.work()))
-            || (confirmed && !policyIn(record).equals(record.notes().policy(record.epoch())))
-            || own(record)
-                .filter(own -> !FailureNotes.of(record.notes(), own).equals(failure))
+        (confirmed && !workToPublish(record).equals(record.work()))
+            || (confirmed && !policyToPublish(record).equals(record.notes().policy(record.epoch())))
+            || localCandidate(record)
+                .filter(local -> !FailureNotes.of(record.notes(), local).equals(failure))
                 .isPresent()
-            || !coolDownIn(record).equals(record.notes().coolDown(node, incarnation));
+            || !coolDownToPublish(record).equals(record.notes().coolDown(node, incarnation));
     return outdated
         ? Optional.of(annotate(Optional.of(record), record)).filter(next -> !next.equals(record))
         : Optional.empty();
   }
 
-  private Optional<WorkState> workIn(ElectionRecord record) {
+  private Optional<WorkState> workToPublish(ElectionRecord record) {
     if (!record.namesAsLeader(node, incarnation)) {
       return record.work();
     }
@@ -139,26 +139,27 @@ record NoteRules(
    * Returns the failback policy to publish. The policy only explains why a better candidate is a
    * standby, so the leader omits it unless there is such a candidate.
    */
-  private Optional<Failback> policyIn(ElectionRecord record) {
+  private Optional<Failback> policyToPublish(ElectionRecord record) {
     if (!record.namesAsLeader(node, incarnation)) {
       return record.holder().flatMap(any -> record.notes().policy(record.epoch()));
     }
     return policy.filter(
         any ->
-            own(record)
-                .filter(own -> record.outranks(record.inPrecedence().get(0), own))
+            localCandidate(record)
+                .filter(local -> record.outranks(record.inPrecedence().get(0), local))
                 .isPresent());
   }
 
-  private Optional<Candidate> own(ElectionRecord record) {
-    return record.candidate(node).filter(own -> own.incarnation() == incarnation);
+  private Optional<Candidate> localCandidate(ElectionRecord record) {
+    return record.candidate(node).filter(local -> local.incarnation() == incarnation);
   }
 
   private static boolean wasRequested(ElectionRecord record) {
     return record.lastTransition().filter(last -> last.cause().answersRequest()).isPresent();
   }
 
-  private Optional<CoolDown> coolDownIn(ElectionRecord record) {
-    return coolDown.filter(any -> own(record).filter(own -> !own.eligible()).isPresent());
+  private Optional<CoolDown> coolDownToPublish(ElectionRecord record) {
+    return coolDown.filter(
+        any -> localCandidate(record).filter(local -> !local.eligible()).isPresent());
   }
 }

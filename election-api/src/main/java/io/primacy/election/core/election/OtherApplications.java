@@ -27,9 +27,9 @@ public final class OtherApplications {
 
   private static final Logger LOG = System.getLogger(OtherApplications.class.getName());
 
-  private static final long REPORT_EVERY_NANOS = TimeUnit.HOURS.toNanos(1);
+  private static final long REPORT_INTERVAL_NANOS = TimeUnit.HOURS.toNanos(1);
 
-  private final Supplier<Optional<Application>> own;
+  private final Supplier<Optional<Application>> localApplication;
   private final Peers peers;
   private final CoreContext context;
   private final Timer timer;
@@ -38,10 +38,11 @@ public final class OtherApplications {
   private volatile Optional<String> report = Optional.empty();
 
   /**
-   * @param own the application of this node, if it is known
+   * @param localApplication the application of this node, if it is known
    */
-  public OtherApplications(Supplier<Optional<Application>> own, Peers peers, CoreContext context) {
-    this.own = own;
+  public OtherApplications(
+      Supplier<Optional<Application>> localApplication, Peers peers, CoreContext context) {
+    this.localApplication = localApplication;
     this.peers = peers;
     this.context = context;
     this.timer = context.timer(this::log);
@@ -61,22 +62,22 @@ public final class OtherApplications {
    * @param nodes the nodes that this node watches
    */
   void check(String election, Set<String> nodes) {
-    Optional<Found> now = own.get().flatMap(mine -> find(mine, election, nodes));
+    Optional<Found> current = localApplication.get().flatMap(local -> find(local, election, nodes));
     Optional<Found> before =
-        now.isPresent()
-            ? Optional.ofNullable(found.put(election, now.get()))
+        current.isPresent()
+            ? Optional.ofNullable(found.put(election, current.get()))
             : Optional.ofNullable(found.remove(election));
-    if (!now.equals(before)) {
-      report = found.values().stream().findFirst().map(this::text);
+    if (!current.equals(before)) {
+      report = found.values().stream().findFirst().map(this::message);
       log();
     }
   }
 
-  private Optional<Found> find(Application mine, String election, Set<String> nodes) {
+  private Optional<Found> find(Application local, String election, Set<String> nodes) {
     return nodes.stream()
         .sorted()
         .flatMap(node -> application(node).map(other -> new Found(election, node, other)).stream())
-        .filter(other -> mine.differsFrom(other.application()))
+        .filter(other -> local.differsFrom(other.application()))
         .findFirst();
   }
 
@@ -94,16 +95,16 @@ public final class OtherApplications {
    */
   private void log() {
     long now = context.now();
-    reportedAt.values().removeIf(at -> now - at >= REPORT_EVERY_NANOS);
+    reportedAt.values().removeIf(at -> now - at >= REPORT_INTERVAL_NANOS);
     for (Found other : found.values()) {
       if (reportedAt.putIfAbsent(other.application(), now) == null) {
-        LOG.log(Level.ERROR, text(other) + ".");
+        LOG.log(Level.ERROR, message(other) + ".");
       }
     }
-    reportedAt.values().forEach(at -> timer.atLatest(at + REPORT_EVERY_NANOS));
+    reportedAt.values().forEach(at -> timer.atLatest(at + REPORT_INTERVAL_NANOS));
   }
 
-  private String text(Found other) {
+  private String message(Found other) {
     return "Election "
         + other.election()
         + " is shared by two applications, and only one of them works: node "
@@ -111,7 +112,7 @@ public final class OtherApplications {
         + " belongs to "
         + other.application()
         + ", this node to "
-        + own.get().map(Application::toString).orElse("another one")
+        + localApplication.get().map(Application::toString).orElse("another one")
         + ". Stop all instances of one application, and give it another"
         + " primacy.election.namespace. If they share the election on purpose, set"
         + " primacy.election.shared = true";

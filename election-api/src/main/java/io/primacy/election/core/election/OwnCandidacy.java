@@ -16,16 +16,16 @@ final class OwnCandidacy {
   private Optional<Candidacy> chosen = Optional.empty();
   private Optional<Candidacy> confirmed = Optional.empty(); // The last choice that was recorded.
   private @Nullable UnaryOperator<Candidacy> adjustment;
-  private Optional<Candidacy> result = Optional.empty();
+  private Optional<Candidacy> effective = Optional.empty();
 
   /** Returns the adjusted candidacy, or empty if this node is not a candidate. */
   Optional<Candidacy> get() {
-    return result;
+    return effective;
   }
 
   void choose(Optional<Candidacy> wanted) {
     chosen = wanted;
-    result = adjustment == null ? wanted : wanted.map(adjustment);
+    effective = adjustment == null ? wanted : wanted.map(adjustment);
   }
 
   void change(UnaryOperator<Candidacy> change) {
@@ -55,19 +55,23 @@ final class OwnCandidacy {
    *
    * @return whether that has changed anything
    */
-  boolean returnTo(Candidate recorded) {
-    Optional<Candidacy> before = result;
-    result =
-        result.map(
-            own -> own.withPriority(recorded.priority()).withAttributes(recorded.attributes()));
+  boolean revertTo(Candidate recorded) {
+    Optional<Candidacy> before = effective;
+    effective =
+        effective.map(
+            candidacy ->
+                candidacy.withPriority(recorded.priority()).withAttributes(recorded.attributes()));
     // With an adjustment, the record does not show what the application had chosen, so revert to
     // the last confirmed choice.
-    (adjustment == null ? result : confirmed)
+    (adjustment == null ? effective : confirmed)
         .ifPresent(
             old ->
                 chosen =
                     chosen.map(
-                        own -> own.withPriority(old.priority()).withAttributes(old.attributes())));
-    return !result.equals(before);
+                        candidacy ->
+                            candidacy
+                                .withPriority(old.priority())
+                                .withAttributes(old.attributes())));
+    return !effective.equals(before);
   }
 }

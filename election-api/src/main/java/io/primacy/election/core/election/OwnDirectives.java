@@ -49,20 +49,20 @@ public final class OwnDirectives {
   }
 
   private static String message(String election, String node, Directive directive) {
-    Actor by = directive.by();
-    Instant at = Instant.ofEpochMilli(directive.setAt());
+    Actor operator = directive.by();
+    Instant setAt = Instant.ofEpochMilli(directive.setAt());
     return directive.kind() == Directive.Kind.DRAIN
         ? ("Node %s may not lead %s, because %s drained it at %s (%s). A drain stays with the name,"
                 + " also after a restart. End it with 'primacy undrain %s --reason maintenance-done'.")
-            .formatted(node, election, by.name(), at, by.reason(), node)
+            .formatted(node, election, operator.name(), setAt, operator.reason(), node)
         : ("Node %s may not take over %s before %s, because %s paused it (%s). End the pause with"
                 + " 'primacy resume %s --node %s --reason maintenance-done'.")
             .formatted(
                 node,
                 election,
                 Instant.ofEpochMilli(directive.until().orElseThrow()),
-                by.name(),
-                by.reason(),
+                operator.name(),
+                operator.reason(),
                 election,
                 node);
   }

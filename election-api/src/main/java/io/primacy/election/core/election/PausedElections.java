@@ -28,7 +28,7 @@ public final class PausedElections {
   }
 
   /** Logs each pause once, for the first election without a leader. */
-  void hasNoLeader(String election, Directive pause) {
+  void logLeaderless(String election, Directive pause) {
     long wallMillis = context.time().wallMillis();
     reported.removeIf(earlier -> earlier.until().orElseThrow() < wallMillis);
     if (reported.add(pause)) {

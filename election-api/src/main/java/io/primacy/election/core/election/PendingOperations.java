@@ -21,20 +21,20 @@ public final class PendingOperations {
   private record Operation(Result wanted, BooleanSupplier isDone, CompletableFuture<Void> stage) {}
 
   private final Executor callbacks;
-  private List<Operation> open = List.of(); // Immutable, and usually empty.
+  private List<Operation> operations = List.of(); // Immutable, and usually empty.
 
   public PendingOperations(Executor callbacks) {
     this.callbacks = callbacks;
   }
 
   public void add(Result wanted, BooleanSupplier isDone, CompletableFuture<Void> stage) {
-    List<Operation> more = new ArrayList<>(open);
-    more.add(new Operation(wanted, isDone, stage));
-    open = List.copyOf(more);
+    List<Operation> extended = new ArrayList<>(operations);
+    extended.add(new Operation(wanted, isDone, stage));
+    operations = List.copyOf(extended);
   }
 
   /** Completes the operations that are done. */
-  public void complete() {
+  public void completeFinished() {
     removeIf(
         operation -> {
           boolean done = operation.isDone().getAsBoolean();
@@ -49,26 +49,27 @@ public final class PendingOperations {
    * Fails the operations that want this result, because a later operation wants the opposite, or
    * because the record has no room for a candidate.
    */
-  public void fail(Result wanted, String why) {
+  public void fail(Result wanted, String reason) {
     removeIf(
-        operation -> operation.wanted() == wanted && fail(operation, new ElectionException(why)));
+        operation ->
+            operation.wanted() == wanted && fail(operation, new ElectionException(reason)));
   }
 
-  public void failAll(ElectionException why) {
-    removeIf(operation -> fail(operation, why));
+  public void failAll(ElectionException reason) {
+    removeIf(operation -> fail(operation, reason));
   }
 
   private void removeIf(Predicate<Operation> finished) {
-    if (!open.isEmpty()) {
-      List<Operation> left = new ArrayList<>(open);
-      left.removeIf(finished);
-      open = List.copyOf(left);
+    if (!operations.isEmpty()) {
+      List<Operation> remaining = new ArrayList<>(operations);
+      remaining.removeIf(finished);
+      operations = List.copyOf(remaining);
     }
   }
 
   /** Fails the operation. Always returns true, so that {@link #removeIf} removes it. */
-  private boolean fail(Operation operation, ElectionException why) {
-    callbacks.execute(() -> operation.stage().completeExceptionally(why));
+  private boolean fail(Operation operation, ElectionException reason) {
+    callbacks.execute(() -> operation.stage().completeExceptionally(reason));
     return true;
   }
 }

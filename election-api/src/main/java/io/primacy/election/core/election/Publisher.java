@@ -36,10 +36,11 @@ public final class Publisher {
   private final String name;
   private final CoreContext context;
   private List<Feed> feeds = List.of(); // Guarded by this; replaced as a whole.
-  private @Nullable CompletableFuture<Leadership> next; // Guarded by this; created on demand.
+  private @Nullable CompletableFuture<Leadership>
+      nextLeadership; // Guarded by this; created on demand.
   private volatile @Nullable Seen seen;
   private volatile @Nullable HeldLeadership leadership;
-  private long shownVersion = -1; // Confined to the event loop.
+  private long publishedVersion = -1; // Confined to the event loop.
 
   Publisher(String name, CoreContext context) {
     this.name = name;
@@ -61,18 +62,19 @@ public final class Publisher {
    *
    * @param session supplies the state of this node's session, for the message after a timeout
    */
-  Leadership awaitLeadership(Duration limit, Supplier<SessionView> session)
+  Leadership awaitLeadership(Duration timeout, Supplier<SessionView> session)
       throws InterruptedException, TimeoutException {
-    long end = System.nanoTime() + TimeUnit.NANOSECONDS.convert(limit); // The conversion saturates.
+    long deadline =
+        System.nanoTime() + TimeUnit.NANOSECONDS.convert(timeout); // The conversion saturates.
     while (true) {
-      CompletableFuture<Leadership> awaited = next();
-      Optional<Leadership> now = leadership();
-      if (now.isPresent()) {
-        return now.get();
+      CompletableFuture<Leadership> awaited = nextLeadership();
+      Optional<Leadership> held = leadership();
+      if (held.isPresent()) {
+        return held.get();
       }
       try {
         Leadership granted =
-            awaited.get(Math.max(0, end - System.nanoTime()), TimeUnit.NANOSECONDS);
+            awaited.get(Math.max(0, deadline - System.nanoTime()), TimeUnit.NANOSECONDS);
         if (granted.isHeld()) {
           return granted;
         }
@@ -81,20 +83,20 @@ public final class Publisher {
             "This node does not lead '"
                 + name
                 + "' after "
-                + TimeUnit.MILLISECONDS.convert(limit)
+                + TimeUnit.MILLISECONDS.convert(timeout)
                 + " ms: "
-                + whoLeads(session.get()));
+                + explainNotLeading(session.get()));
       } catch (ExecutionException e) {
-        throw e.getCause() instanceof ElectionException never
-            ? never
+        throw e.getCause() instanceof ElectionException failure
+            ? failure
             : new IllegalStateException("Only neverLeads fails this future", e);
       }
     }
   }
 
-  private String whoLeads(SessionView ofNode) {
-    if (ofNode.state() == SessionView.State.REFUSED) {
-      return ofNode.detail() + ".";
+  private String explainNotLeading(SessionView sessionView) {
+    if (sessionView.state() == SessionView.State.REFUSED) {
+      return sessionView.detail() + ".";
     }
     Optional<ElectionView> current = view();
     if (current.isEmpty()) {
@@ -126,24 +128,24 @@ public final class Publisher {
   }
 
   /** Fails all threads that wait for a leadership, now and later. */
-  void neverLeads(ElectionException why) {
-    next().completeExceptionally(why);
+  void neverLeads(ElectionException cause) {
+    nextLeadership().completeExceptionally(cause);
   }
 
-  private synchronized CompletableFuture<Leadership> next() {
-    if (next == null) {
-      next = new CompletableFuture<>();
+  private synchronized CompletableFuture<Leadership> nextLeadership() {
+    if (nextLeadership == null) {
+      nextLeadership = new CompletableFuture<>();
     }
-    return next;
+    return nextLeadership;
   }
 
   // ---- For the event loop
 
   void update(ElectionState state) {
-    if (!state.seen() || state.version() == shownVersion) {
+    if (!state.seen() || state.version() == publishedVersion) {
       return;
     }
-    shownVersion = state.version();
+    publishedVersion = state.version();
     Seen current = new Seen(state.version(), state.record(), context.now());
     // The lock keeps a new observer from receiving an older view after this one.
     synchronized (this) {
@@ -153,26 +155,26 @@ public final class Publisher {
   }
 
   /** Discards the view until the record is read again. */
-  void forget() {
-    shownVersion = -1;
+  void discardView() {
+    publishedVersion = -1;
     synchronized (this) {
       seen = null;
     }
   }
 
-  void leads(HeldLeadership granted) {
+  void publishLeadership(HeldLeadership granted) {
     leadership = granted;
     CompletableFuture<Leadership> awaited;
     synchronized (this) {
-      awaited = next;
-      next = null;
+      awaited = nextLeadership;
+      nextLeadership = null;
     }
     if (awaited != null) {
       context.callbacks().execute(() -> awaited.complete(granted));
     }
   }
 
-  void leadsNoMore() {
+  void clearLeadership() {
     leadership = null;
   }
 
@@ -231,18 +233,18 @@ public final class Publisher {
 
     private final long version;
     private final Optional<ElectionRecord> record;
-    private final long at;
+    private final long seenAt;
     private @Nullable ElectionView view; // Guarded by this.
 
-    Seen(long version, Optional<ElectionRecord> record, long at) {
+    Seen(long version, Optional<ElectionRecord> record, long seenAt) {
       this.version = version;
       this.record = record;
-      this.at = at;
+      this.seenAt = seenAt;
     }
 
     synchronized ElectionView view() {
       if (view == null) {
-        view = Publisher.view(name, version, record, at);
+        view = Publisher.view(name, version, record, seenAt);
       }
       return view;
     }
@@ -261,16 +263,16 @@ public final class Publisher {
       this.serial = serial;
     }
 
-    void offer(Seen shown) {
-      if (latest.getAndSet(shown) == null) {
+    void offer(Seen snapshot) {
+      if (latest.getAndSet(snapshot) == null) {
         serial.execute(this::deliver);
       }
     }
 
     private void deliver() {
-      Seen shown = latest.getAndSet(null);
-      if (shown != null && !closed) {
-        observer.changed(shown.view());
+      Seen snapshot = latest.getAndSet(null);
+      if (snapshot != null && !closed) {
+        observer.changed(snapshot.view());
       }
     }
   }

@@ -39,7 +39,7 @@ final class StoredJobs implements JobHistory, RecordClient.Listener<JobsRecord> 
    * The record is also polled, because hints can be lost, and a change before the first read causes
    * no hint.
    */
-  private static final Duration POLL_EVERY = Duration.ofMinutes(1);
+  private static final Duration POLL_INTERVAL = Duration.ofMinutes(1);
 
   private static final int MAX_WAITING = 10 * MOST_JOBS;
 
@@ -63,7 +63,7 @@ final class StoredJobs implements JobHistory, RecordClient.Listener<JobsRecord> 
      * Returns whether the change still has to be made. If the store contains its result, it has
      * already been made.
      */
-    boolean fits(JobsRecord present) {
+    boolean appliesTo(JobsRecord present) {
       return leadership.isHeld()
           && Optional.ofNullable(present.runs().get(job)).equals(expected)
           && !expected.equals(Optional.of(next));
@@ -79,7 +79,7 @@ final class StoredJobs implements JobHistory, RecordClient.Listener<JobsRecord> 
 
   // ---- For all threads
 
-  void keep(Set<String> jobs) {
+  void setJobNames(Set<String> jobs) {
     names = JobsRecord.requireValid(jobs);
   }
 
@@ -102,7 +102,7 @@ final class StoredJobs implements JobHistory, RecordClient.Listener<JobsRecord> 
                   seen = found; // Accept even a lower version: the store may have been restored.
                   readRecovery(result);
                 },
-                why -> fail(result, why)));
+                error -> fail(result, error)));
   }
 
   @Override
@@ -147,7 +147,7 @@ final class StoredJobs implements JobHistory, RecordClient.Listener<JobsRecord> 
           Optional<Instant> at = found.content().flatMap(last -> last.until(key.name()));
           context.callbacks().execute(() -> result.complete(at));
         },
-        why -> fail(result, why));
+        error -> fail(result, error));
   }
 
   private void writeNext() {
@@ -161,20 +161,20 @@ final class StoredJobs implements JobHistory, RecordClient.Listener<JobsRecord> 
         key,
         JobsRecord.FORMAT,
         context,
-        present -> changed(batch, present.orElse(JobsRecord.EMPTY)),
+        present -> applyBatch(batch, present.orElse(JobsRecord.EMPTY)),
         found -> {
           publish(found);
-          JobsRecord now = found.content().orElse(JobsRecord.EMPTY);
-          batch.forEach(change -> answer(change, now));
-          written();
+          JobsRecord stored = found.content().orElse(JobsRecord.EMPTY);
+          batch.forEach(change -> completeChange(change, stored));
+          onWriteFinished();
         },
-        why -> {
-          batch.forEach(change -> fail(change.result(), why));
-          written();
+        error -> {
+          batch.forEach(change -> fail(change.result(), error));
+          onWriteFinished();
         });
   }
 
-  private void written() {
+  private void onWriteFinished() {
     writing = false;
     writeNext();
   }
@@ -184,7 +184,7 @@ final class StoredJobs implements JobHistory, RecordClient.Listener<JobsRecord> 
    *
    * @throws ElectionException if the record is damaged: without it, a job could run twice
    */
-  private Optional<JobsRecord> changed(List<Change> batch, JobsRecord present) {
+  private Optional<JobsRecord> applyBatch(List<Change> batch, JobsRecord present) {
     if (present.damage().isPresent()) {
       throw new ElectionException(
           "The record "
@@ -195,15 +195,15 @@ final class StoredJobs implements JobHistory, RecordClient.Listener<JobsRecord> 
     }
     Optional<JobsRecord> changed = Optional.empty();
     for (Change change : batch) {
-      if (change.fits(present)) {
+      if (change.appliesTo(present)) {
         changed = Optional.of(changed.orElse(present).with(change.job(), change.next(), names));
       }
     }
     return changed;
   }
 
-  private void answer(Change change, JobsRecord now) {
-    JobRun present = now.runs().get(change.job());
+  private void completeChange(Change change, JobsRecord stored) {
+    JobRun present = stored.runs().get(change.job());
     if (!change.next().equals(present) && !change.leadership().isHeld()) {
       fail(
           change.result(),
@@ -216,8 +216,8 @@ final class StoredJobs implements JobHistory, RecordClient.Listener<JobsRecord> 
     }
   }
 
-  private void fail(CompletableFuture<?> result, ElectionException why) {
-    context.callbacks().execute(() -> result.completeExceptionally(why));
+  private void fail(CompletableFuture<?> result, ElectionException error) {
+    context.callbacks().execute(() -> result.completeExceptionally(error));
   }
 
   /** Publishes what was read if it is newer, or if the record is absent (version 0). */
@@ -242,6 +242,6 @@ final class StoredJobs implements JobHistory, RecordClient.Listener<JobsRecord> 
 
   @Override
   public void decide() {
-    record.readWithin(POLL_EVERY.toNanos());
+    record.readWithin(POLL_INTERVAL.toNanos());
   }
 }

@@ -42,7 +42,13 @@ public final class NodeLocks implements NodeScope.Part {
             () -> each(LockSet::restartWaiting));
     this.scope =
         new LockScope(
-            node, host, context, session, window, new AtomicInteger(), () -> node.settled(this));
+            node,
+            host,
+            context,
+            session,
+            window,
+            new AtomicInteger(),
+            () -> node.onElectionSettled(this));
   }
 
   /** Returns the set with this name, creating it on first use. Thread-safe. */

@@ -147,17 +147,17 @@ class ElectionPremisesTest {
   void aLeaderIsNotOutUntilItsLeadershipHasEnded() {
     lead();
     see(ElectionRecord.EMPTY);
-    assertFalse(rules().isOut(state));
-    assertTrue(rules().isOut(state.ended(now)));
+    assertFalse(rules().hasLeft(state));
+    assertTrue(rules().hasLeft(state.ended(now)));
   }
 
   @Test
   void aNodeIsNotOutWhileAWriteMayStillNameIt() {
     see(ElectionRecord.EMPTY);
     state = state.with(draft -> draft.pendingWrite = OptionalLong.of(version));
-    assertFalse(rules().isOut(state.withRecord(version, state.record(), now)));
+    assertFalse(rules().hasLeft(state.withRecord(version, state.record(), now)));
     see(ElectionRecord.EMPTY);
-    assertTrue(rules().isOut(state));
+    assertTrue(rules().hasLeft(state));
   }
 
   @Test
@@ -242,7 +242,7 @@ class ElectionPremisesTest {
     Lease lease = new Lease(clock, TIMING.lease().toNanos(), Lease.Moment.now(clock), () -> {});
     HeldLeadership leadership = new HeldLeadership("ledger", 9, lease, Contender.withoutWork());
     List<Boolean> starts = new ArrayList<>();
-    assertTrue(leadership.takeGrant());
+    assertTrue(leadership.tryTakeGrant());
     new ContenderCalls(Runnable::run, new LogWriter()).grant(leadership, starts::add);
     assertEquals(List.of(), starts);
   }
@@ -262,7 +262,7 @@ class ElectionPremisesTest {
     ledger.raiseAbove(new FencingToken(500));
     loop.run();
     HeldLeadership later = (HeldLeadership) ledger.leadership().orElseThrow();
-    assertTrue(later.takeGrant()); // As the contender's thread does if it wins the race.
+    assertTrue(later.tryTakeGrant()); // As the contender's thread does if it wins the race.
     loop.pass(TIMING.lease().plus(TIMING.drainLimit()).minusMillis(1));
     assertTrue(later.isHeld());
     loop.pass(300);

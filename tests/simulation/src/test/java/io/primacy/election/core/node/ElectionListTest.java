@@ -80,14 +80,14 @@ class ElectionListTest extends ManualNodeFixture {
     try (lines) {
       aMinute();
     }
-    assertEquals(names.subList(0, ElectionList.LIMIT), listed());
+    assertEquals(names.subList(0, ElectionList.MAX_NAMES), listed());
     assertThat(lines.messagesAllAt(Level.WARNING).get(0)).contains("is full with 450 names");
   }
 
   @Test
   void aFullListKeepsItsNames() {
     TreeSet<String> names = new TreeSet<>();
-    IntStream.range(0, ElectionList.LIMIT).forEach(i -> names.add("x".repeat(117) + (100 + i)));
+    IntStream.range(0, ElectionList.MAX_NAMES).forEach(i -> names.add("x".repeat(117) + (100 + i)));
     StringBuilder text = new StringBuilder("primacy/1\n");
     names.forEach(name -> text.append("election name=").append(name).append('\n'));
     store.put(ElectionList.KEY, text.toString());

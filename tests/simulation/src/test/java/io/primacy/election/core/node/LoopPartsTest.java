@@ -145,11 +145,11 @@ class LoopPartsTest {
     AtomicBoolean kept = new AtomicBoolean();
     CompletableFuture<Void> stage = new CompletableFuture<>();
     pending.add(Result.CANDIDATE, kept::get, stage);
-    pending.complete();
+    pending.completeFinished();
     loop.run();
     assertFalse(stage.isDone());
     kept.set(true);
-    pending.complete();
+    pending.completeFinished();
     assertFalse(stage.isDone(), "completed by the loop itself");
     pending.failAll(new ElectionException("too late"));
     loop.run();
