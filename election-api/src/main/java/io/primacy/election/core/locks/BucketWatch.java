@@ -19,13 +19,13 @@ import java.util.TreeSet;
 final class BucketWatch {
 
   /** Above this many hints between two reviews, polling the record is cheaper than watching it. */
-  private static final int BUSY_HINTS = 8;
+  private static final int MAX_HINTS_BEFORE_POLLING = 8;
 
   private final RecordClient<LockRecord> record;
   private final CoreContext context;
   private final LockHost.SessionWatch sessions;
   private final Runnable decideSoon;
-  private final Timer review;
+  private final Timer reviewTimer;
   private final Timer postponedRead;
   private Set<String> watchedNodes = new TreeSet<>();
   private Set<Holder> claimants = Set.of();
@@ -41,7 +41,7 @@ final class BucketWatch {
     this.context = scope.context();
     this.sessions = scope.host().newWatch(decideSoon);
     this.decideSoon = decideSoon;
-    this.review = context.timer(this::review);
+    this.reviewTimer = context.timer(this::review);
     this.postponedRead = context.timer(this::read);
     this.reviewedAt = context.now();
   }
@@ -73,14 +73,14 @@ final class BucketWatch {
       }
     }
     if (isNeeded() || record.isFollowed() || !watchedNodes.isEmpty()) {
-      review.atLatest(context.now() + context.renewNanos());
+      reviewTimer.atLatest(context.now() + context.renewNanos());
     }
   }
 
   /** Notes that a write returned the current record, so the skipped hints need no read. */
-  void writeAnswered() {
+  void onWriteAnswered() {
     hasWritten = true;
-    caughtUp();
+    clearSkippedHints();
   }
 
   /** Returns whether a hint calls for an immediate read. If not, schedules a later read. */
@@ -88,15 +88,15 @@ final class BucketWatch {
     // A holder that had to wait reads, too, so that its release does not conflict.
     boolean isContended = sessionsAhead > 0 || (hasWaited && hasRequests);
     if (isContended && skippedHints >= LockPace.skippableHints(sessionsAhead)) {
-      caughtUp();
+      clearSkippedHints();
       return true;
     }
     skippedHints++;
     if (isContended) {
       postponeRead();
     } else {
-      review.atLatest(reviewedAt + context.renewNanos());
-      if (skippedHints > BUSY_HINTS) {
+      reviewTimer.atLatest(reviewedAt + context.renewNanos());
+      if (skippedHints > MAX_HINTS_BEFORE_POLLING) {
         record.unfollow();
       }
     }
@@ -104,7 +104,7 @@ final class BucketWatch {
   }
 
   void close() {
-    review.set(Timer.NEVER);
+    reviewTimer.set(Timer.NEVER);
     postponedRead.set(Timer.NEVER);
     sessions.watch(Set.of());
   }
@@ -117,7 +117,7 @@ final class BucketWatch {
     reviewedAt = context.now();
     watchClaimants();
     if (!hasRequests && hasWritten) {
-      review.set(reviewedAt + context.renewNanos()); // The writes made a read unnecessary.
+      reviewTimer.set(reviewedAt + context.renewNanos()); // The writes made a read unnecessary.
     } else if (!isNeeded()) {
       record.unfollow();
     } else if (!record.isFollowed()) {
@@ -145,16 +145,16 @@ final class BucketWatch {
   }
 
   private void follow() {
-    caughtUp();
+    clearSkippedHints();
     record.follow();
   }
 
   private void read() {
-    caughtUp();
+    clearSkippedHints();
     record.read();
   }
 
-  private void caughtUp() {
+  private void clearSkippedHints() {
     skippedHints = 0;
     postponedRead.set(Timer.NEVER);
   }

@@ -21,7 +21,7 @@ final class DeadHolderLog {
 
   private static final Logger LOG = System.getLogger(DeadHolderLog.class.getName());
 
-  private static final int MOST_REMEMBERED = 1_000;
+  private static final int MAX_NOTICES = 1_000;
 
   /**
    * Identifies a logged message, so that it is not repeated.
@@ -30,13 +30,13 @@ final class DeadHolderLog {
    */
   private record Notice(Holder holder, long silentVersion) {}
 
-  private final String set;
+  private final String setName;
   private final LockScope scope;
   private final CoreContext context;
   private final Set<Notice> logged = new LinkedHashSet<>();
 
-  DeadHolderLog(String set, LockScope scope) {
-    this.set = set;
+  DeadHolderLog(String setName, LockScope scope) {
+    this.setName = setName;
     this.scope = scope;
     this.context = scope.context();
   }
@@ -44,7 +44,7 @@ final class DeadHolderLog {
   /**
    * Logs that this holder caused a refusal, unless it is known to be alive or was already logged.
    */
-  void refusedBy(Holder holder) {
+  void logRefusal(Holder holder) {
     Peer peer = scope.node().peers().peer(holder.node());
     if (!peer.seen()
         || !(scope.host().status(holder) instanceof Peer.Status.PossiblyLeading unexpired)
@@ -52,10 +52,10 @@ final class DeadHolderLog {
       return;
     }
     long lease = peer.session().map(SessionRecord::leaseMillis).orElse(holder.leaseMillis());
-    long silent = silentMillis(peer);
-    boolean isOverdue = silent > lease / 2;
+    long silenceMillis = millisSinceRenewal(peer);
+    boolean isOverdue = silenceMillis > lease / 2;
     if ((!isOverdue && peer.renewals() > 0)
-        || !isNew(new Notice(holder, isOverdue ? peer.version() : 0))) {
+        || !addIfNew(new Notice(holder, isOverdue ? peer.version() : 0))) {
       return;
     }
     long now = context.now();
@@ -65,11 +65,11 @@ final class DeadHolderLog {
                 + " has watched its session for a whole lease: a wait of %d s would succeed now, or"
                 + " %d s in a new process.")
             .formatted(
-                set,
+                setName,
                 holder.node(),
                 isOverdue
                     ? "It has not renewed its session for %d s, and has probably crashed. Its keys are free"
-                        .formatted(Math.round(silent / 1000.0))
+                        .formatted(Math.round(silenceMillis / 1000.0))
                     : "If it has crashed, its keys are free",
                 secondsAbove(unexpired.until() - now),
                 // A cold JVM on a busy machine needs seconds to open its own session.
@@ -80,17 +80,17 @@ final class DeadHolderLog {
    * Returns the time since the peer last renewed its session. Until this node has seen a renewal,
    * it uses the record's wall-clock time, which is accurate enough for a log message.
    */
-  private long silentMillis(Peer peer) {
-    long watched = NANOSECONDS.toMillis(context.now() - peer.versionSince());
+  private long millisSinceRenewal(Peer peer) {
+    long watchedMillis = NANOSECONDS.toMillis(context.now() - peer.versionSince());
     if (peer.renewals() > 0 || peer.session().isEmpty()) {
-      return watched;
+      return watchedMillis;
     }
     long wall = context.time().wallMillis();
-    return Math.max(watched, wall - peer.session().get().writtenAt().orElse(wall));
+    return Math.max(watchedMillis, wall - peer.session().get().writtenAt().orElse(wall));
   }
 
-  private boolean isNew(Notice notice) {
-    if (logged.size() > MOST_REMEMBERED) {
+  private boolean addIfNew(Notice notice) {
+    if (logged.size() > MAX_NOTICES) {
       logged.remove(logged.iterator().next());
     }
     return logged.add(notice);

@@ -41,7 +41,7 @@ final class GrantedLock implements HeldLock {
   private volatile @Nullable End end; // Written under the lock on this.
   private int pins; // Guarded by this, as are the next two fields.
   private boolean isAbandoned;
-  private @Nullable CompletionStage<End> ended;
+  private @Nullable CompletionStage<End> endedStage;
 
   GrantedLock(
       LockRequest request,
@@ -90,28 +90,28 @@ final class GrantedLock implements HeldLock {
     CompletableFuture<End> result = new CompletableFuture<>();
     CompletionStage<End> stage = result.minimalCompletionStage();
     synchronized (this) {
-      if (ended != null) {
-        return ended;
+      if (endedStage != null) {
+        return endedStage;
       }
-      ended = stage;
+      endedStage = stage;
     }
-    Runnable tell = () -> result.complete(endAs(End.LOST));
-    Registration guarded = guard.watch(reason -> context.callbacks().execute(tell));
-    result.thenRun(guarded::close);
+    Runnable completeResult = () -> result.complete(endAs(End.LOST));
+    Registration leaseWatch = guard.watch(reason -> context.callbacks().execute(completeResult));
+    result.thenRun(leaseWatch::close);
     // The call fails if the event loop stops, and the lock has ended then, too.
     scope
         .node()
         .<End>callUntilClosed(
             call -> endOnLoop.thenAcceptAsync(call::complete, context.callbacks()))
-        .whenComplete((how, failure) -> tell.run());
+        .whenComplete((cause, failure) -> completeResult.run());
     return stage;
   }
 
   /** Ends the lock unless it has already ended, and returns the cause that was recorded first. */
-  private synchronized End endAs(End how) {
+  private synchronized End endAs(End cause) {
     End first = end;
     if (first == null) {
-      first = lease.holds() ? how : End.LOST;
+      first = lease.holds() ? cause : End.LOST;
       end = first;
     }
     return first;
@@ -143,16 +143,16 @@ final class GrantedLock implements HeldLock {
 
   private void confirmRelease(
       CompletableFuture<Optional<ElectionException>> result, Executor delivery) {
-    Timer limit =
+    Timer timeoutTimer =
         context.timer(
             () -> {
-              ElectionException why = LockMessages.releaseNotConfirmed(scope);
-              delivery.execute(() -> result.complete(Optional.of(why)));
+              ElectionException timeoutError = LockMessages.releaseNotConfirmed(scope);
+              delivery.execute(() -> result.complete(Optional.of(timeoutError)));
             });
-    limit.set(context.now() + scope.storeLimitNanos());
+    timeoutTimer.set(context.now() + scope.storeTimeoutNanos());
     settle(
         () -> {
-          limit.set(Timer.NEVER);
+          timeoutTimer.set(Timer.NEVER);
           delivery.execute(() -> result.complete(Optional.empty()));
         });
   }
@@ -229,15 +229,15 @@ final class GrantedLock implements HeldLock {
    * generation}.
    */
   private void settle(Runnable done) {
-    boolean givesUp;
+    boolean abandonsGeneration;
     boolean withdraws;
     synchronized (this) {
-      givesUp = isAbandoned;
+      abandonsGeneration = isAbandoned;
       withdraws = scope.safety().mayWithdraw(pins);
     }
     endOnLoop.complete(endAs(End.RELEASED));
-    if (givesUp && request.holdsKeys()) {
-      scope.session().giveUp(holder.generation());
+    if (abandonsGeneration && request.holdsKeys()) {
+      scope.session().abandonGeneration(holder.generation());
     }
     if (withdraws) {
       request.withdraw(done);

@@ -38,10 +38,11 @@ final class LockBucket implements RecordClient.Listener<LockRecord> {
   /**
    * A request in this bucket.
    *
-   * @param answers how many responses the bucket had received when the request was added
-   * @param writes how many writes had been sent by then
+   * @param responseCount how many responses the bucket had received when the request was added
+   * @param writeCount how many writes had been sent by then
    */
-  private record Entry(LockRequest request, ClaimRequest claimRequest, long answers, long writes) {}
+  private record Entry(
+      LockRequest request, ClaimRequest claimRequest, long responseCount, long writeCount) {}
 
   private record Withdrawal(long request, Runnable done) {}
 
@@ -60,22 +61,22 @@ final class LockBucket implements RecordClient.Listener<LockRecord> {
   private final LockTurns turns;
   private final RecordClient<LockRecord> record;
   private final BucketWatch watch;
-  private final Runnable decision = this::decide;
-  private final Timer retry;
+  private final Runnable decideTask = this::decide;
+  private final Timer retryTimer;
   private final Map<LockRequest, Entry> entries = new LinkedHashMap<>();
   private List<Withdrawal> withdrawals = new ArrayList<>();
   private LockRecord content = LockRecord.EMPTY;
   // The version is 0 until the first response: the first write also serves as the first read.
   private long version;
-  private long answers;
+  private long responseCount;
   // The expected version of a write whose outcome is unknown and that may still take effect.
   private OptionalLong inDoubtVersion = OptionalLong.empty();
-  private @Nullable Write write;
-  private long writes;
+  private @Nullable Write writeInFlight;
+  private long writeCount;
   private long lastAnsweredWrite;
-  private boolean isOutcomeUnknown;
-  private int conflicts;
-  private boolean isDue;
+  private boolean isLastOutcomeUnknown;
+  private int consecutiveConflicts;
+  private boolean isDecisionScheduled;
   private boolean isClosed;
 
   LockBucket(String set, int number, LockScope scope, LockTurns turns) {
@@ -86,7 +87,7 @@ final class LockBucket implements RecordClient.Listener<LockRecord> {
     this.record =
         new RecordClient<>(LockRecord.key(set, number), LockRecord.FORMAT, context, false, this);
     this.watch = new BucketWatch(record, scope, this::decideSoon);
-    this.retry = context.timer(decision);
+    this.retryTimer = context.timer(decideTask);
   }
 
   RecordKey key() {
@@ -94,7 +95,7 @@ final class LockBucket implements RecordClient.Listener<LockRecord> {
   }
 
   void add(LockRequest request, ClaimRequest claimRequest) {
-    entries.put(request, new Entry(request, claimRequest, answers, writes));
+    entries.put(request, new Entry(request, claimRequest, responseCount, writeCount));
     decideSoon();
   }
 
@@ -123,16 +124,16 @@ final class LockBucket implements RecordClient.Listener<LockRecord> {
    * Schedules a decision behind the tasks already queued, so that their changes share one write.
    */
   void decideSoon() {
-    if (!isDue) {
-      isDue = true;
-      context.loop().execute(decision);
+    if (!isDecisionScheduled) {
+      isDecisionScheduled = true;
+      context.loop().execute(decideTask);
     }
   }
 
   void close() {
     isClosed = true;
     record.close();
-    retry.set(Timer.NEVER);
+    retryTimer.set(Timer.NEVER);
     watch.close();
   }
 
@@ -140,7 +141,7 @@ final class LockBucket implements RecordClient.Listener<LockRecord> {
 
   @Override
   public void recordSeen(long newVersion, Optional<LockRecord> found) {
-    answers++;
+    responseCount++;
     version = newVersion;
     content = found.orElse(LockRecord.EMPTY);
     inDoubtVersion.ifPresent(this::updateInDoubt);
@@ -148,18 +149,18 @@ final class LockBucket implements RecordClient.Listener<LockRecord> {
 
   @Override
   public void outcomeUnknown(long expectedVersion) {
-    isOutcomeUnknown = true;
+    isLastOutcomeUnknown = true;
     updateInDoubt(expectedVersion);
   }
 
   private void updateInDoubt(long expectedVersion) {
-    boolean isOpen = scope.safety().mayTakeEffect(expectedVersion, version);
-    inDoubtVersion = isOpen ? OptionalLong.of(expectedVersion) : OptionalLong.empty();
+    boolean isInDoubt = scope.safety().mayTakeEffect(expectedVersion, version);
+    inDoubtVersion = isInDoubt ? OptionalLong.of(expectedVersion) : OptionalLong.empty();
   }
 
   @Override
   public void unreadable() {
-    answers++;
+    responseCount++;
   }
 
   @Override
@@ -171,9 +172,9 @@ final class LockBucket implements RecordClient.Listener<LockRecord> {
 
   @Override
   public void decide() {
-    isDue = false;
-    if (write != null && !record.isWriting()) {
-      endWrite(write);
+    isDecisionScheduled = false;
+    if (writeInFlight != null && !record.isWriting()) {
+      endWrite(writeInFlight);
     }
     if (!record.isReadable()) {
       endRequestsOfDamagedRecord();
@@ -183,13 +184,13 @@ final class LockBucket implements RecordClient.Listener<LockRecord> {
       confirmWithdrawals(request -> true); // This node can do nothing more about their claims.
       return;
     }
-    Optional<Claimant> me = scope.session().claimant();
+    Optional<Claimant> self = scope.session().claimant();
     if (isSettled()) {
       Set<Long> stored = storedRequests(session.get().holder());
       confirmWithdrawals(request -> !stored.contains(request));
     }
-    if (me.isPresent() && !isClosed) {
-      execute(me.get(), session.get());
+    if (self.isPresent() && !isClosed) {
+      applyRules(self.get(), session.get());
     }
   }
 
@@ -204,7 +205,7 @@ final class LockBucket implements RecordClient.Listener<LockRecord> {
    */
   private void endRequestsOfDamagedRecord() {
     for (Entry entry : List.copyOf(entries.values())) {
-      if (entry.answers() < answers) {
+      if (entry.responseCount() < responseCount) {
         entry.request().onBucketDamaged(LockMessages.damaged(key(), scope));
       } else {
         record.read();
@@ -213,33 +214,33 @@ final class LockBucket implements RecordClient.Listener<LockRecord> {
   }
 
   /** Applies the rules, reports each request's position to it, and writes any change. */
-  private void execute(Claimant me, OwnSession session) {
-    Map<Holder, Status> statuses = checkOtherSessions(me);
+  private void applyRules(Claimant self, OwnSession session) {
+    Map<Holder, Status> statuses = checkOtherSessions(self);
     Set<Holder> gone = new HashSet<>(statuses.keySet());
     gone.removeIf(holder -> !scope.safety().isGone(statuses.getOrDefault(holder, UNSEEN)));
-    List<Entry> present = List.copyOf(entries.values());
+    List<Entry> currentEntries = List.copyOf(entries.values());
     Set<Long> timedOut =
-        present.stream()
+        currentEntries.stream()
             .filter(entry -> entry.request().hasTimedOut())
             .map(entry -> entry.claimRequest().id())
             .collect(Collectors.toSet());
     Decision next =
-        new LockRules(scope.safety(), content, version, me, gone)
-            .decide(present.stream().map(Entry::claimRequest).toList(), timedOut);
+        new LockRules(scope.safety(), content, version, self, gone)
+            .decide(currentEntries.stream().map(Entry::claimRequest).toList(), timedOut);
     boolean needsProbe = false;
-    for (Entry entry : present) {
+    for (Entry entry : currentEntries) {
       QueuePosition position = next.positions().get(entry.claimRequest().id());
       if (position != null && entry.equals(entries.get(entry.request()))) {
-        report(entry, position, statuses, session);
+        reportPosition(entry, position, statuses, session);
         needsProbe |= position instanceof QueuePosition.Blocked && mayBeStale(entry);
       }
     }
     // If a request has come or gone meanwhile, this decision is outdated and another one is due.
-    if (!isDue && !record.isWriting()) {
+    if (!isDecisionScheduled && !record.isWriting()) {
       writeIfNeeded(next.next(), needsProbe);
     }
-    if (!me.mayClaim() && !entries.isEmpty()) {
-      retry.atLatest(context.now() + context.retryNanos());
+    if (!self.mayClaim() && !entries.isEmpty()) {
+      retryTimer.atLatest(context.now() + context.retryNanos());
     }
     watch.update(statuses.keySet(), !entries.isEmpty(), next.sessionsAhead());
   }
@@ -249,17 +250,17 @@ final class LockBucket implements RecordClient.Listener<LockRecord> {
    * stale, so only such a response justifies refusing the request.
    */
   private boolean mayBeStale(Entry entry) {
-    return lastAnsweredWrite <= entry.writes();
+    return lastAnsweredWrite <= entry.writeCount();
   }
 
   /**
    * Returns the status of every other session with a claim, and closes the expired sessions. As
    * with a leader, only the session record can prove that a holder is gone.
    */
-  private Map<Holder, Status> checkOtherSessions(Claimant me) {
+  private Map<Holder, Status> checkOtherSessions(Claimant self) {
     Map<Holder, Status> statuses = new LinkedHashMap<>();
     for (Claim claim : content.claims()) {
-      if (!claim.holder().equals(me.holder())) {
+      if (!claim.holder().equals(self.holder())) {
         statuses.computeIfAbsent(claim.holder(), scope.host()::status);
       }
     }
@@ -270,13 +271,13 @@ final class LockBucket implements RecordClient.Listener<LockRecord> {
           }
           if (status instanceof Status.PossiblyLeading orphan && !orphan.renewalPostpones()) {
             // The holder's session record was deleted, so no watch will report its expiry.
-            retry.atLatest(orphan.until());
+            retryTimer.atLatest(orphan.until());
           }
         });
     return statuses;
   }
 
-  private void report(
+  private void reportPosition(
       Entry entry, QueuePosition position, Map<Holder, Status> statuses, OwnSession session) {
     LockRequest request = entry.request();
     if (position instanceof QueuePosition.First first) {
@@ -298,10 +299,10 @@ final class LockBucket implements RecordClient.Listener<LockRecord> {
       request.onBlocked(number, WaitReason.OTHER_REQUEST);
     } else if (position instanceof QueuePosition.BucketFull) {
       watch.watchSessions(statuses.keySet());
-      if (entry.answers() == answers) {
+      if (entry.responseCount() == responseCount) {
         record.read(); // What this node saw last may be long out of date.
       }
-      boolean isCertain = entry.answers() < answers && !statuses.containsValue(UNSEEN);
+      boolean isCertain = entry.responseCount() < responseCount && !statuses.containsValue(UNSEEN);
       request.onBlocked(number, isCertain ? WaitReason.FULL_BUCKET : WaitReason.STORE);
     } else {
       request.onWritePending(number);
@@ -313,11 +314,11 @@ final class LockBucket implements RecordClient.Listener<LockRecord> {
     return holders.stream().map(statuses::get).anyMatch(Status.PossiblyLeading.class::isInstance);
   }
 
-  private Set<Long> storedRequests(Holder me) {
+  private Set<Long> storedRequests(Holder self) {
     Set<Long> stored = new HashSet<>();
     if (!withdrawals.isEmpty()) {
       content.claims().stream()
-          .filter(claim -> claim.holder().equals(me))
+          .filter(claim -> claim.holder().equals(self))
           .forEach(claim -> stored.add(claim.request()));
     }
     return stored;
@@ -326,11 +327,11 @@ final class LockBucket implements RecordClient.Listener<LockRecord> {
   private void confirmWithdrawals(LongPredicate hasLeft) {
     List<Withdrawal> all = withdrawals;
     withdrawals = new ArrayList<>();
-    for (Withdrawal one : all) {
-      if (hasLeft.test(one.request())) {
-        one.done().run();
+    for (Withdrawal withdrawal : all) {
+      if (hasLeft.test(withdrawal.request())) {
+        withdrawal.done().run();
       } else {
-        withdrawals.add(one);
+        withdrawals.add(withdrawal);
       }
     }
   }
@@ -346,42 +347,42 @@ final class LockBucket implements RecordClient.Listener<LockRecord> {
     boolean mustCreate = version == 0 && !entries.isEmpty();
     boolean isUnchanged = next.equals(content) && inDoubtVersion.isEmpty() && !mustCreate;
     if (isUnchanged) {
-      conflicts = 0;
+      consecutiveConflicts = 0;
       if (!needsProbe) {
         return;
       }
     }
     long ready = record.readyAt();
-    long turn = isUnchanged ? ready : turns.readyAt(number, conflicts);
+    long turn = isUnchanged ? ready : turns.readyAt(number, consecutiveConflicts);
     ready = turn - ready > 0 ? turn : ready;
     if (ready - context.now() > 0) {
-      retry.set(ready);
+      retryTimer.set(ready);
       return;
     }
     scope
         .window()
-        .tryAcquire(decision, LockPace.weight(next.claims().size()))
+        .tryAcquire(decideTask, LockPace.weight(next.claims().size()))
         .ifPresent(
             slot -> send(new Write(isUnchanged ? LockRecord.EMPTY : next, slot, isUnchanged)));
   }
 
   private void send(Write next) {
-    write = next;
-    writes++;
-    isOutcomeUnknown = false;
+    writeInFlight = next;
+    writeCount++;
+    isLastOutcomeUnknown = false;
     record.write(next.isProbe() ? RecordUpdate.NO_VERSION : version, next.content());
   }
 
   private void endWrite(Write ended) {
-    write = null;
+    writeInFlight = null;
     scope.window().release(ended.slot());
-    if (!isOutcomeUnknown) {
-      lastAnsweredWrite = writes;
-      watch.writeAnswered();
+    if (!isLastOutcomeUnknown) {
+      lastAnsweredWrite = writeCount;
+      watch.onWriteAnswered();
     }
     if (inDoubtVersion.isEmpty() && !isClosed && !ended.isProbe()) {
-      conflicts = ended.content().equals(content) ? 0 : conflicts + 1;
-      turns.onWriteEnded(number, conflicts, context.now() - ended.slot().sentAt());
+      consecutiveConflicts = ended.content().equals(content) ? 0 : consecutiveConflicts + 1;
+      turns.onWriteEnded(number, consecutiveConflicts, context.now() - ended.slot().sentAt());
     }
   }
 }

@@ -41,18 +41,18 @@ final class LockHost {
    * Creates a watch that runs the listener when the {@link #status} of a watched node may have
    * changed.
    */
-  SessionWatch newWatch(Runnable changed) {
-    return new SessionWatch(changed);
+  SessionWatch newWatch(Runnable listener) {
+    return new SessionWatch(listener);
   }
 
   /** Watches the sessions of other nodes for one bucket. */
   final class SessionWatch implements Decider {
 
-    private final Runnable changed;
+    private final Runnable listener;
     private Set<String> watched = Set.of();
 
-    private SessionWatch(Runnable changed) {
-      this.changed = changed;
+    private SessionWatch(Runnable listener) {
+      this.listener = listener;
     }
 
     /** Replaces the watched nodes. */
@@ -64,7 +64,7 @@ final class LockHost {
 
     @Override
     public void decide() {
-      changed.run();
+      listener.run();
     }
   }
 

@@ -33,12 +33,17 @@ public final class LockInspection {
       Function<RecordKey, CompletionStage<Optional<LockRecord>>> readBucket,
       Function<String, CompletionStage<NodeView>> readSession) {
     LockLimits.requireValidName(name);
-    return all(IntStream.range(0, LockRecord.BUCKETS)
-            .mapToObj(bucket -> readBucket.apply(LockRecord.key(name, bucket))))
+    return allAsList(
+            IntStream.range(0, LockRecord.BUCKETS)
+                .mapToObj(bucket -> readBucket.apply(LockRecord.key(name, bucket))))
         .thenApply(LockInspection::claims)
         .thenCompose(
             claims ->
-                all(claims.stream().map(claim -> claim.holder().node()).distinct().map(readSession))
+                allAsList(
+                        claims.stream()
+                            .map(claim -> claim.holder().node())
+                            .distinct()
+                            .map(readSession))
                     .thenApply(sessions -> view(name, claims, sessions)))
         .minimalCompletionStage();
   }
@@ -50,7 +55,7 @@ public final class LockInspection {
         .toList();
   }
 
-  private static <T> CompletableFuture<List<T>> all(Stream<CompletionStage<T>> stages) {
+  private static <T> CompletableFuture<List<T>> allAsList(Stream<CompletionStage<T>> stages) {
     List<CompletableFuture<T>> futures = stages.map(CompletionStage::toCompletableFuture).toList();
     return CompletableFuture.allOf(futures.toArray(CompletableFuture<?>[]::new))
         .handle((done, failure) -> results(futures));
@@ -62,7 +67,7 @@ public final class LockInspection {
    */
   private static <T> List<T> results(List<CompletableFuture<T>> completed) {
     List<T> results = new ArrayList<>();
-    DamagedRecordException first = null;
+    DamagedRecordException firstDamage = null;
     for (CompletableFuture<T> future : completed) {
       try {
         results.add(future.join());
@@ -70,15 +75,15 @@ public final class LockInspection {
         if (!(e.getCause() instanceof DamagedRecordException damaged)) {
           throw e;
         }
-        if (first == null) {
-          first = damaged;
+        if (firstDamage == null) {
+          firstDamage = damaged;
         } else {
-          first.addSuppressed(damaged);
+          firstDamage.addSuppressed(damaged);
         }
       }
     }
-    if (first != null) {
-      throw first;
+    if (firstDamage != null) {
+      throw firstDamage;
     }
     return results;
   }

@@ -19,27 +19,27 @@ import java.util.TreeSet;
 /** Validates the arguments of a lock request, on the caller's thread. */
 final class LockLimits {
 
-  private static final int LONGEST_NODE = 120;
-  private static final int LONGEST_NAME = 120 - TurnRecord.SUFFIX.length();
+  private static final int MAX_NODE_NAME_LENGTH = 120;
+  private static final int MAX_SET_NAME_LENGTH = 120 - TurnRecord.SUFFIX.length();
 
   /** Practically forever, yet short enough not to overflow the monotonic clock. */
-  static final Duration LONGEST_WAIT = Duration.ofDays(36_500);
+  static final Duration MAX_WAIT = Duration.ofDays(36_500);
 
   /** Up to this many keys always fit into an empty bucket, so their size is not checked. */
-  private static final int ALWAYS_FIT = 4;
+  private static final int MAX_UNCHECKED_KEYS = 4;
 
   /** The holder with the longest encoding, for computing the worst-case size of a claim. */
   private static final Holder LARGEST_HOLDER =
-      new Holder("n".repeat(LONGEST_NODE), Line.LARGEST_COUNT - 1, Line.LONGEST_MILLIS);
+      new Holder("n".repeat(MAX_NODE_NAME_LENGTH), Line.LARGEST_COUNT - 1, Line.LONGEST_MILLIS);
 
   private LockLimits() {}
 
   static void requireValidName(String name) {
     Names.requireValid("set of locks", requireNonNull(name, "name"));
-    if (name.length() > LONGEST_NAME) {
+    if (name.length() > MAX_SET_NAME_LENGTH) {
       throw new IllegalArgumentException(
           "'%s' cannot name a set of locks: it has %d characters, and the limit is %d."
-              .formatted(name, name.length(), LONGEST_NAME));
+              .formatted(name, name.length(), MAX_SET_NAME_LENGTH));
     }
   }
 
@@ -47,11 +47,11 @@ final class LockLimits {
     requireShort("key", key, "Use a shorter id, or a hash of it.");
   }
 
-  private static void requireShort(String what, String text, String remedy) {
-    if (requireNonNull(text, what).length() > Locks.LONGEST_TEXT) {
+  private static void requireShort(String argumentName, String text, String remedy) {
+    if (requireNonNull(text, argumentName).length() > Locks.LONGEST_TEXT) {
       throw new IllegalArgumentException(
           "The %s '%s' is too long for a lock: the limit is %d characters. %s"
-              .formatted(what, Excerpt.of(text), Locks.LONGEST_TEXT, remedy));
+              .formatted(argumentName, Excerpt.of(text), Locks.LONGEST_TEXT, remedy));
     }
   }
 
@@ -60,7 +60,7 @@ final class LockLimits {
       throw new IllegalArgumentException(
           "The wait for a lock is " + wait + ": pass zero or a positive duration.");
     }
-    return (wait.compareTo(LONGEST_WAIT) < 0 ? wait : LONGEST_WAIT).toNanos();
+    return (wait.compareTo(MAX_WAIT) < 0 ? wait : MAX_WAIT).toNanos();
   }
 
   /** Validates the keys and the owner, and groups the keys by bucket number. */
@@ -76,7 +76,7 @@ final class LockLimits {
     for (String key : new TreeSet<>(all)) {
       byBucket.computeIfAbsent(LockRecord.bucketOf(key), bucket -> new ArrayList<>()).add(key);
     }
-    byBucket.values().forEach(ofBucket -> requireRoom(ofBucket, owner));
+    byBucket.values().forEach(bucketKeys -> requireRoom(bucketKeys, owner));
     return byBucket;
   }
 
@@ -84,17 +84,17 @@ final class LockLimits {
    * Rejects keys that would not fit into an empty bucket, since they would block later requests.
    */
   private static void requireRoom(List<String> keys, String owner) {
-    if (keys.size() <= ALWAYS_FIT) {
+    if (keys.size() <= MAX_UNCHECKED_KEYS) {
       return;
     }
     long largest = Line.LARGEST_COUNT;
     ClaimRequest claimRequest = new ClaimRequest(largest, keys, owner, largest);
     int bytes = LockRecord.bytes(claimRequest.claims(LARGEST_HOLDER, largest, largest));
-    if (bytes > LockRules.CLAIM_BYTES) {
+    if (bytes > LockRules.MAX_CLAIM_BYTES) {
       throw new IllegalArgumentException(
           ("A request for a lock is too large: %d of its keys share one record, where they can take"
                   + " %d bytes, and the limit is %d. Use fewer or shorter keys, or a shorter owner.")
-              .formatted(keys.size(), bytes, LockRules.CLAIM_BYTES));
+              .formatted(keys.size(), bytes, LockRules.MAX_CLAIM_BYTES));
     }
   }
 }

@@ -17,7 +17,7 @@ final class LockMessages {
     return new ElectionException(
         ("The record %s has no room for another lock: its claims can take %d KiB. Hold fewer locks"
                 + " at once, use shorter keys and owners, or spread them over several sets.")
-            .formatted(bucket, LockRules.CLAIM_BYTES / 1024));
+            .formatted(bucket, LockRules.MAX_CLAIM_BYTES / 1024));
   }
 
   static ElectionException damaged(RecordKey bucket, LockScope scope) {
@@ -29,10 +29,11 @@ final class LockMessages {
 
   static ElectionException requestNotConfirmed(
       String set, int buckets, long waitNanos, LockScope scope) {
-    boolean isOnlySlow = failure(scope).isEmpty() && slowness(scope.window()).isPresent();
+    boolean isOnlySlow =
+        describeFailure(scope).isEmpty() && describeSlowness(scope.window()).isPresent();
     return new ElectionException(
         notConfirmed("a request for a lock of '" + set + "'", scope)
-            + (isOnlySlow ? advice(buckets, waitNanos, scope.window()) : ""));
+            + (isOnlySlow ? slowStoreAdvice(buckets, waitNanos, scope.window()) : ""));
   }
 
   static ElectionException releaseNotConfirmed(LockScope scope) {
@@ -40,14 +41,15 @@ final class LockMessages {
         notConfirmed("the release of a lock", scope) + " This node keeps trying to release it.");
   }
 
-  private static String notConfirmed(String what, LockScope scope) {
-    Optional<String> cause = failure(scope).or(() -> slowness(scope.window()));
+  private static String notConfirmed(String operation, LockScope scope) {
+    Optional<String> cause = describeFailure(scope).or(() -> describeSlowness(scope.window()));
     return "The store did not confirm %s in time.%s"
         .formatted(
-            what, cause.map(why -> " " + RecordUpdate.withoutFullStop(why) + ".").orElse(""));
+            operation,
+            cause.map(reason -> " " + RecordUpdate.withoutFullStop(reason) + ".").orElse(""));
   }
 
-  private static Optional<String> failure(LockScope scope) {
+  private static Optional<String> describeFailure(LockScope scope) {
     if (scope.host().ownSession().isEmpty()) {
       String detail = scope.node().session().detail();
       return Optional.of("This node has no session" + (detail.isEmpty() ? "" : ": " + detail));
@@ -58,7 +60,7 @@ final class LockMessages {
         .or(() -> scope.context().store().failures().latest(scope.context().timing().lease()));
   }
 
-  private static Optional<String> slowness(WriteWindow window) {
+  private static Optional<String> describeSlowness(WriteWindow window) {
     if (window.yieldsToRenewals()) {
       return Optional.of("It is so slow that this node only renews its session");
     }
@@ -67,7 +69,7 @@ final class LockMessages {
         : Optional.empty();
   }
 
-  private static String advice(int buckets, long waitNanos, WriteWindow window) {
+  private static String slowStoreAdvice(int buckets, long waitNanos, WriteWindow window) {
     OptionalLong roundTrip = window.recentRoundTrip();
     if (roundTrip.isEmpty()) {
       return " If the store stays this slow, lengthen primacy.election.timing.lease.";

@@ -17,17 +17,17 @@ import java.util.OptionalLong;
 record LockPace(Timing timing, long leaseNanos) {
 
   /** The weight that may be in flight before the speed of the store is known. */
-  static final int FIRST_WINDOW = 1;
+  static final int INITIAL_WINDOW = 1;
 
   /** Enough to write all buckets of a set in one round trip. */
-  static final int LARGEST_WINDOW = 64;
+  static final int MAX_WINDOW = 64;
 
   private static final int CLAIMS_PER_WEIGHT = 25;
 
   /** A node asks for its turn after this many conflicts in a row. */
-  private static final int CONFLICTS = 8;
+  private static final int STARVATION_CONFLICTS = 8;
 
-  private static final int MOST_DOUBLINGS = 8;
+  private static final int MAX_DOUBLINGS = 8;
 
   private static final long READ_DELAY_NANOS = 20_000_000;
 
@@ -75,7 +75,7 @@ record LockPace(Timing timing, long leaseNanos) {
   int allowance(int window, long remainingNanos, long lastRenewalNanos) {
     long tolerated = slackNanos() / 4;
     boolean isAtRisk = remainingNanos <= slackNanos() - tolerated || lastRenewalNanos >= tolerated;
-    return isAtRisk ? 0 : Math.min(window, affordable(lastRenewalNanos));
+    return isAtRisk ? 0 : Math.min(window, affordableWindow(lastRenewalNanos));
   }
 
   /**
@@ -84,16 +84,16 @@ record LockPace(Timing timing, long leaseNanos) {
    * @param weightInFlight the total weight in flight when that write was sent, including the write
    *     itself
    */
-  int window(int before, int weightInFlight, long roundTripNanos) {
-    return Math.min(2 * before, affordable(roundTripNanos / weightInFlight));
+  int nextWindow(int previousWindow, int weightInFlight, long roundTripNanos) {
+    return Math.min(2 * previousWindow, affordableWindow(roundTripNanos / weightInFlight));
   }
 
   /**
    * Returns the largest window whose writes delay a renewal by at most 1/8 of its time budget, even
    * if the store executes them one by one.
    */
-  private int affordable(long writeNanos) {
-    return (int) Math.max(1, Math.min(LARGEST_WINDOW, slackNanos() / 8 / Math.max(1, writeNanos)));
+  private int affordableWindow(long writeNanos) {
+    return (int) Math.max(1, Math.min(MAX_WINDOW, slackNanos() / 8 / Math.max(1, writeNanos)));
   }
 
   /** Returns how long a renewal can take before the lease expires. */
@@ -106,7 +106,7 @@ record LockPace(Timing timing, long leaseNanos) {
    * Returns whether a node has had so many conflicts that it ignores other nodes' pause requests.
    */
   static boolean isStarving(int conflicts) {
-    return conflicts >= CONFLICTS;
+    return conflicts >= STARVATION_CONFLICTS;
   }
 
   /**
@@ -119,7 +119,7 @@ record LockPace(Timing timing, long leaseNanos) {
    * @param runNanos the time since the first request of the current run
    * @param silentNanos the time since the last request by any node
    */
-  static boolean mayAsk(Timing timing, long losingNanos, long runNanos, long silentNanos) {
+  static boolean mayRequestTurn(Timing timing, long losingNanos, long runNanos, long silentNanos) {
     return runNanos < timing.callTimeout().toNanos()
         || endsRun(timing, Math.max(losingNanos, silentNanos));
   }
@@ -136,8 +136,9 @@ record LockPace(Timing timing, long leaseNanos) {
    * @param conflicts the number of consecutive conflicts
    */
   static OptionalLong turnNanos(int conflicts, long roundTripNanos) {
-    return isStarving(conflicts) && conflicts % CONFLICTS == 0
-        ? OptionalLong.of(roundTripNanos << Math.min(MOST_DOUBLINGS, 1 + conflicts / CONFLICTS))
+    return isStarving(conflicts) && conflicts % STARVATION_CONFLICTS == 0
+        ? OptionalLong.of(
+            roundTripNanos << Math.min(MAX_DOUBLINGS, 1 + conflicts / STARVATION_CONFLICTS))
         : OptionalLong.empty();
   }
 }

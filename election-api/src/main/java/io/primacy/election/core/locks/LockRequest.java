@@ -51,8 +51,8 @@ final class LockRequest {
   private final LockSet set;
   private final LockScope scope;
   private final CoreContext context;
-  private final Map<Integer, List<String>> keys;
-  private final List<Integer> order;
+  private final Map<Integer, List<String>> keysByBucket;
+  private final List<Integer> bucketOrder;
   private final String owner;
   private final long requestedAt;
   private final long waitNanos;
@@ -61,36 +61,40 @@ final class LockRequest {
   private final List<LockBucket> entered = new ArrayList<>(); // A prefix of bucketOrder.
   // The token from each bucket in which this request is first.
   private final Map<Integer, Long> tokens = new HashMap<>();
-  private final Map<String, Long> lost = new HashMap<>();
-  private final List<Runnable> whenEnded = new ArrayList<>(1);
+  private final Map<String, Long> lostGenerations = new HashMap<>();
+  private final List<Runnable> endCallbacks = new ArrayList<>(1);
   private Phase phase = Phase.NEW;
   private WaitReason waitReason = WaitReason.STORE;
   private boolean isWaitOver;
   private long attempt;
   // The number of buckets that may still contain claims which this request has withdrawn.
-  private int unconfirmed;
+  private int pendingWithdrawals;
   private @Nullable Reply reply;
   private @Nullable GrantedLock lock;
 
   LockRequest(
-      LockSet set, LockScope scope, Map<Integer, List<String>> keys, String owner, long waitNanos) {
+      LockSet set,
+      LockScope scope,
+      Map<Integer, List<String>> keysByBucket,
+      String owner,
+      long waitNanos) {
     this.set = set;
     this.scope = scope;
     this.context = scope.context();
-    this.keys = keys;
-    this.order = scope.safety().order(keys.keySet(), owner);
+    this.keysByBucket = keysByBucket;
+    this.bucketOrder = scope.safety().order(keysByBucket.keySet(), owner);
     this.owner = owner;
     this.requestedAt = context.time().wallMillis();
     this.waitNanos = waitNanos;
     this.deadline = context.now() + waitNanos;
-    this.timer = context.timer(this::due);
+    this.timer = context.timer(this::onTimeout);
   }
 
   void start(Reply caller) {
     reply = caller;
     set.statistics().started(this);
     isWaitOver = waitNanos == 0;
-    timer.set(isWaitOver ? limit() : deadline);
+    timer.set(isWaitOver ? storeDeadline() : deadline);
     newAttempt(Phase.ALL_AT_ONCE);
     if (LockPace.claimsAllAtOnce(context.timing(), waitNanos)) {
       enterMore();
@@ -100,15 +104,15 @@ final class LockRequest {
   }
 
   /** Starts an attempt, whose id marks the claims in all buckets that are entered from now on. */
-  private void newAttempt(Phase how) {
-    attempt = scope.safety().nextAttempt(attempt, set.unusedAttempt());
-    phase = how;
+  private void newAttempt(Phase newPhase) {
+    attempt = scope.safety().nextAttempt(attempt, set.nextAttemptId());
+    phase = newPhase;
   }
 
   private void enterMore() {
     do {
       enterNext();
-    } while (phase == Phase.ALL_AT_ONCE && entered.size() < order.size());
+    } while (phase == Phase.ALL_AT_ONCE && entered.size() < bucketOrder.size());
   }
 
   private LockBucket lastBucket() {
@@ -117,11 +121,12 @@ final class LockRequest {
 
   private void enterNext() {
     waitReason = WaitReason.STORE;
-    int number = order.get(entered.size());
+    int number = bucketOrder.get(entered.size());
     LockBucket bucket = set.bucket(number);
     entered.add(bucket);
     bucket.add(
-        this, new ClaimRequest(attempt, requireNonNull(keys.get(number)), owner, requestedAt));
+        this,
+        new ClaimRequest(attempt, requireNonNull(keysByBucket.get(number)), owner, requestedAt));
   }
 
   private boolean isWaiting() {
@@ -142,12 +147,12 @@ final class LockRequest {
     return tokens.containsKey(bucket);
   }
 
-  void onFirstInQueue(int bucket, long token, Map<String, Long> lostThere, OwnSession session) {
+  void onFirstInQueue(int bucket, long token, Map<String, Long> lostInBucket, OwnSession session) {
     if (tokens.putIfAbsent(bucket, token) != null) {
       return;
     }
-    lostThere.forEach((node, generation) -> lost.merge(node, generation, Math::max));
-    if (tokens.size() == order.size()) {
+    lostInBucket.forEach((node, generation) -> lostGenerations.merge(node, generation, Math::max));
+    if (tokens.size() == bucketOrder.size()) {
       grant(session);
     } else if (tokens.size() == entered.size()) {
       enterMore();
@@ -161,22 +166,27 @@ final class LockRequest {
     set.statistics().granted(this);
     timer.set(Timer.NEVER);
     Map<String, Long> byKey = new LinkedHashMap<>();
-    keys.forEach((bucket, ofBucket) -> ofBucket.forEach(key -> byKey.put(key, tokens.get(bucket))));
+    keysByBucket.forEach(
+        (bucket, bucketKeys) -> bucketKeys.forEach(key -> byKey.put(key, tokens.get(bucket))));
     lock =
         new GrantedLock(
-            this, scope, byKey, scope.session().holder(session.holder().node(), lost), session);
+            this,
+            scope,
+            byKey,
+            scope.session().holder(session.holder().node(), lostGenerations),
+            session);
     reply().grant(lock);
   }
 
   /** Records why the request must wait in a bucket, and withdraws from all higher buckets. */
-  void onBlocked(int bucket, WaitReason found) {
-    int kept = order.indexOf(bucket) + 1;
+  void onBlocked(int bucket, WaitReason reason) {
+    int kept = bucketOrder.indexOf(bucket) + 1;
     if (kept < entered.size()) {
       leaveBuckets(kept);
       newAttempt(Phase.IN_ORDER);
     }
-    waitReason = found;
-    if (found == WaitReason.OTHER_REQUEST || found == WaitReason.FULL_BUCKET) {
+    waitReason = reason;
+    if (reason == WaitReason.OTHER_REQUEST || reason == WaitReason.FULL_BUCKET) {
       timer.atLatest(deadline);
     }
   }
@@ -186,7 +196,7 @@ final class LockRequest {
    * can be contended, so only that bucket determines the wait reason.
    */
   void onWritePending(int bucket) {
-    if (bucket == order.get(entered.size() - 1)) {
+    if (bucket == bucketOrder.get(entered.size() - 1)) {
       waitReason = WaitReason.STORE;
     }
   }
@@ -194,49 +204,50 @@ final class LockRequest {
   /** Handles the deletion or overwriting of a bucket in which this request was first. */
   void onClaimLost() {
     if (lock != null) {
-      scope.session().giveUp(lock.holder().generation());
+      scope.session().abandonGeneration(lock.holder().generation());
     }
     lose();
   }
 
-  void onBucketDamaged(ElectionException why) {
+  void onBucketDamaged(ElectionException failure) {
     if (holdsKeys()) {
       onClaimLost();
     } else {
-      failIfWaiting(why);
+      failIfWaiting(failure);
     }
   }
 
   // ---- Time limits
 
   /** Returns the caller's deadline plus the time that the store gets to confirm the outcome. */
-  private long limit() {
-    return deadline + scope.storeLimitNanos();
+  private long storeDeadline() {
+    return deadline + scope.storeTimeoutNanos();
   }
 
-  private void due() {
+  private void onTimeout() {
     if (!isWaiting()) {
       reply().refuse(); // The store has not confirmed the withdrawal, which goes on.
     } else if (waitReason == WaitReason.OTHER_REQUEST) {
       refuse();
     } else if (waitReason == WaitReason.FULL_BUCKET) {
       failIfWaiting(LockMessages.full(lastBucket().key()));
-    } else if (context.now() - limit() < 0) {
+    } else if (context.now() - storeDeadline() < 0) {
       isWaitOver = true; // Each bucket now either grants the keys or dequeues the request.
       entered.forEach(LockBucket::decideSoon);
-      timer.set(limit());
+      timer.set(storeDeadline());
     } else if (waitReason == WaitReason.QUEUE) {
       refuse();
     } else {
-      failIfWaiting(LockMessages.requestNotConfirmed(set.name(), order.size(), waitNanos, scope));
+      failIfWaiting(
+          LockMessages.requestNotConfirmed(set.name(), bucketOrder.size(), waitNanos, scope));
     }
   }
 
   private void refuse() {
-    lastBucket().holdersOfKeys(this).forEach(set.deadHolders()::refusedBy);
+    lastBucket().holdersOfKeys(this).forEach(set.deadHolders()::logRefusal);
     // Reply only after the withdrawal, so that a retry is not blocked by this request's claims.
     withdraw(reply()::refuse);
-    timer.set(limit());
+    timer.set(storeDeadline());
   }
 
   // ---- Ending the request
@@ -254,15 +265,15 @@ final class LockRequest {
   void restartIfWaiting() {
     if (isWaiting() && scope.safety().startsOver()) {
       leaveBuckets(0);
-      lost.clear();
+      lostGenerations.clear();
       newAttempt(Phase.IN_ORDER);
       enterNext();
     }
   }
 
-  void failIfWaiting(ElectionException why) {
+  void failIfWaiting(ElectionException failure) {
     if (isWaiting()) {
-      reply().fail(why);
+      reply().fail(failure);
       withdraw(() -> {});
     }
   }
@@ -294,7 +305,7 @@ final class LockRequest {
       done.run();
       return;
     }
-    whenEnded.add(done);
+    endCallbacks.add(done);
     if (phase != Phase.WITHDRAWING) {
       phase = Phase.WITHDRAWING;
       set.statistics().ended(this);
@@ -306,18 +317,18 @@ final class LockRequest {
   /** Withdraws from all buckets except the lowest {@code kept} ones. */
   private void leaveBuckets(int kept) {
     List<LockBucket> higher = entered.subList(kept, entered.size());
-    unconfirmed += higher.size();
-    higher.forEach(bucket -> bucket.remove(this, this::leftBucket));
+    pendingWithdrawals += higher.size();
+    higher.forEach(bucket -> bucket.remove(this, this::onWithdrawalConfirmed));
     higher.clear();
-    order.subList(kept, order.size()).forEach(tokens::remove);
+    bucketOrder.subList(kept, bucketOrder.size()).forEach(tokens::remove);
   }
 
-  private void leftBucket() {
-    if (--unconfirmed == 0 && phase == Phase.WITHDRAWING) {
+  private void onWithdrawalConfirmed() {
+    if (--pendingWithdrawals == 0 && phase == Phase.WITHDRAWING) {
       phase = Phase.ENDED;
       timer.set(Timer.NEVER);
-      whenEnded.forEach(Runnable::run);
-      whenEnded.clear();
+      endCallbacks.forEach(Runnable::run);
+      endCallbacks.clear();
       set.remove(this);
     }
   }

@@ -21,12 +21,12 @@ import java.util.stream.Collectors;
  * @param gone the sessions that are proven to have ended
  */
 record LockRules(
-    LockSafety safety, LockRecord record, long version, Claimant me, Set<Holder> gone) {
+    LockSafety safety, LockRecord record, long version, Claimant self, Set<Holder> gone) {
 
   /** The space for claims in a record. The rest is reserved for {@link LockRecord#lost}. */
-  static final int CLAIM_BYTES = 52 * 1024;
+  static final int MAX_CLAIM_BYTES = 52 * 1024;
 
-  static final int MOST_LOST = 64;
+  static final int MAX_LOST_ENTRIES = 64;
 
   /**
    * This node, as its claims name it.
@@ -115,10 +115,10 @@ record LockRules(
     List<Claim> claims = new ArrayList<>();
     Map<String, Long> lost = new LinkedHashMap<>(record.lost());
     for (Claim claim : record.claims()) {
-      boolean own = isOwn(claim);
-      if (own ? wanted.contains(claim.request()) : !gone.contains(claim.holder())) {
+      boolean isOwnClaim = isOwn(claim);
+      if (isOwnClaim ? wanted.contains(claim.request()) : !gone.contains(claim.holder())) {
         claims.add(claim);
-      } else if (safety.isLost(own, claim.generation(), me.generation())) {
+      } else if (safety.isLost(isOwnClaim, claim.generation(), self.generation())) {
         addLost(lost, claim);
       }
     }
@@ -139,14 +139,14 @@ record LockRules(
   }
 
   private boolean isOwn(Claim claim) {
-    return claim.holder().equals(me.holder());
+    return claim.holder().equals(self.holder());
   }
 
   private static void addLost(Map<String, Long> lost, Claim claim) {
     String node = claim.holder().node();
     Long before = lost.remove(node);
     lost.put(node, before == null ? claim.generation() : Math.max(before, claim.generation()));
-    while (lost.size() > MOST_LOST) {
+    while (lost.size() > MAX_LOST_ENTRIES) {
       lost.remove(lost.keySet().iterator().next());
     }
   }
@@ -178,8 +178,8 @@ record LockRules(
       Set<Long> timedOut,
       List<Claim> claims,
       Map<Long, QueuePosition> positions) {
-    Set<String> taken = new HashSet<>();
-    claims.stream().filter(this::isOwn).forEach(claim -> taken.add(claim.key()));
+    Set<String> takenKeys = new HashSet<>();
+    claims.stream().filter(this::isOwn).forEach(claim -> takenKeys.add(claim.key()));
     int bytes = -1; // Counted only if there is something to append.
     for (ClaimRequest request : requests) {
       if (positions.containsKey(request.id())) {
@@ -187,28 +187,28 @@ record LockRules(
       }
       Set<Holder> blockers =
           timedOut.contains(request.id()) ? claimantsOf(request, claims) : Set.of();
-      if (request.keys().stream().anyMatch(taken::contains)) {
+      if (request.keys().stream().anyMatch(takenKeys::contains)) {
         positions.put(request.id(), new QueuePosition.BehindOwn());
       } else if (!blockers.isEmpty()) {
         positions.put(request.id(), new QueuePosition.Blocked(blockers));
         continue; // The request will be refused, so it must not block later requests.
-      } else if (!me.mayClaim()) {
+      } else if (!self.mayClaim()) {
         positions.put(request.id(), new QueuePosition.WritePending());
       } else {
-        List<Claim> more = request.claims(me.holder(), me.generation(), version);
-        bytes = bytes < 0 ? LockRecord.bytes(claims) + foreignBytes() : bytes;
+        List<Claim> newClaims = request.claims(self.holder(), self.generation(), version);
+        bytes = bytes < 0 ? LockRecord.bytes(claims) + unknownLineBytes() : bytes;
         // After one request does not fit, reject the rest, or small ones could starve a large one.
-        bytes += bytes > CLAIM_BYTES ? 0 : LockRecord.bytes(more);
-        if (bytes <= CLAIM_BYTES) {
-          claims.addAll(more);
+        bytes += bytes > MAX_CLAIM_BYTES ? 0 : LockRecord.bytes(newClaims);
+        if (bytes <= MAX_CLAIM_BYTES) {
+          claims.addAll(newClaims);
         }
         positions.put(
             request.id(),
-            bytes <= CLAIM_BYTES
+            bytes <= MAX_CLAIM_BYTES
                 ? new QueuePosition.WritePending()
                 : new QueuePosition.BucketFull());
       }
-      taken.addAll(request.keys());
+      takenKeys.addAll(request.keys());
     }
   }
 
@@ -219,7 +219,7 @@ record LockRules(
         .collect(Collectors.toSet());
   }
 
-  private int foreignBytes() {
+  private int unknownLineBytes() {
     return record.others().isEmpty()
         ? 0
         : new LockRecord(List.of(), Map.of(), record.others()).encode().length;

@@ -25,7 +25,7 @@ record LockScope(
   }
 
   /** Returns the store's timeout for a request or release, excluding the wait for other holders. */
-  long storeLimitNanos() {
+  long storeTimeoutNanos() {
     return 2 * context.timing().callTimeout().toNanos();
   }
 }

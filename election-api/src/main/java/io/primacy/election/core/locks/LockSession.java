@@ -30,8 +30,8 @@ final class LockSession {
   private final CoreContext context;
   private final WriteWindow window;
   private final LockSafety safety;
-  private final Runnable ready;
-  private final Runnable nextGeneration;
+  private final Runnable onReady;
+  private final Runnable onNewGeneration;
   private final Timer retry;
   private long generation; // 0 until a request needs this session.
   private long floorReadId;
@@ -39,23 +39,23 @@ final class LockSession {
   private Optional<String> problem = Optional.empty();
 
   /**
-   * @param ready called when {@link #claimant} has become present
-   * @param nextGeneration called when a generation was given up
+   * @param onReady called when {@link #claimant} has become present
+   * @param onNewGeneration called when a generation was given up
    */
   LockSession(
       Supplier<String> namespace,
       LockHost host,
       CoreContext context,
       WriteWindow window,
-      Runnable ready,
-      Runnable nextGeneration) {
+      Runnable onReady,
+      Runnable onNewGeneration) {
     this.namespace = namespace;
     this.host = host;
     this.context = context;
     this.window = window;
     this.safety = context.safety().locks();
-    this.ready = ready;
-    this.nextGeneration = nextGeneration;
+    this.onReady = onReady;
+    this.onNewGeneration = onNewGeneration;
     this.retry = context.timer(this::readFloor);
   }
 
@@ -64,17 +64,19 @@ final class LockSession {
    * call of a session starts reading the floor.
    */
   Optional<Claimant> claimant() {
-    Optional<OwnSession> own = host.ownSession();
-    if (own.isPresent() && generation == 0) {
-      generation = own.get().holder().incarnation();
+    Optional<OwnSession> localSession = host.ownSession();
+    if (localSession.isPresent() && generation == 0) {
+      generation = localSession.get().holder().incarnation();
       readFloor();
     }
-    return own.filter(session -> floor.isPresent()).map(this::claimant);
+    return localSession.filter(session -> floor.isPresent()).map(this::claimant);
   }
 
-  private Claimant claimant(OwnSession own) {
-    boolean usable = safety.isUsable(generation, own.holder().incarnation(), own.recordVersion());
-    return new Claimant(own.holder(), generation, usable);
+  private Claimant claimant(OwnSession localSession) {
+    boolean usable =
+        safety.isUsable(
+            generation, localSession.holder().incarnation(), localSession.recordVersion());
+    return new Claimant(localSession.holder(), generation, usable);
   }
 
   /** Returns the holder of a newly granted lock. Requires {@link #claimant} to be present. */
@@ -86,15 +88,15 @@ final class LockSession {
    * Starts a new generation if the given one is still current. The claims of the abandoned
    * generation count as lost when they are removed.
    */
-  void giveUp(long doubtful) {
-    if (doubtful == generation) {
+  void abandonGeneration(long abandoned) {
+    if (abandoned == generation) {
       generation++;
-      nextGeneration.run();
+      onNewGeneration.run();
     }
   }
 
   /** Resets all state after the session has ended. */
-  void forget() {
+  void reset() {
     generation = 0;
     floorReadId++;
     floor = OptionalLong.empty();
@@ -117,25 +119,25 @@ final class LockSession {
       return;
     }
     // The id lets the callbacks ignore a response that belongs to an earlier session.
-    long number = ++floorReadId;
+    long readId = ++floorReadId;
     RecordUpdate.start(
         RecoveryRecord.KEY,
         RecoveryRecord.FORMAT,
         context,
         present -> Optional.empty(),
         found -> {
-          if (number == floorReadId) {
+          if (readId == floorReadId) {
             floor = OptionalLong.of(safety.floor(found.content()));
             problem = Optional.empty();
-            ready.run();
+            onReady.run();
           }
         },
-        why -> failed(number, why));
+        failure -> onFloorReadFailed(readId, failure));
   }
 
-  private void failed(long number, ElectionException why) {
-    if (number == floorReadId) {
-      problem = Optional.ofNullable(why.getMessage());
+  private void onFloorReadFailed(long readId, ElectionException failure) {
+    if (readId == floorReadId) {
+      problem = Optional.ofNullable(failure.getMessage());
       retry.set(context.now() + context.renewNanos());
     }
   }

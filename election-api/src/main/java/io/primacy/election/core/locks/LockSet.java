@@ -33,7 +33,7 @@ final class LockSet implements Locks {
   private final LockStatistics statistics;
   private final DeadHolderLog deadHolders;
   private final ThreadLocks threadLocks = new ThreadLocks(this);
-  private final Semaphore room = new Semaphore(MOST_REQUESTS);
+  private final Semaphore requestPermits = new Semaphore(MOST_REQUESTS);
   private final Map<Integer, LockBucket> buckets = new TreeMap<>();
   private final Set<LockRequest> requests = new LinkedHashSet<>();
   private long lastAttempt;
@@ -60,7 +60,7 @@ final class LockSet implements Locks {
   @Override
   public Optional<HeldLock> tryLock(Set<String> keys, String owner, Duration wait)
       throws InterruptedException {
-    LockRequest request = request(keys, owner, wait);
+    LockRequest request = newRequest(keys, owner, wait);
     if (Thread.interrupted()) {
       throw new InterruptedException();
     }
@@ -70,12 +70,12 @@ final class LockSet implements Locks {
       scope.context().loop().execute(request::cancel);
       throw e;
     } catch (ExecutionException e) {
-      throw onThisThread(e);
+      throw withCallerStackTrace(e);
     }
   }
 
   /** Wraps the cause of an asynchronous failure in an exception with the caller's stack trace. */
-  static ElectionException onThisThread(Exception wrapper) {
+  static ElectionException withCallerStackTrace(Exception wrapper) {
     Throwable cause = wrapper.getCause() == null ? wrapper : wrapper.getCause();
     return new ElectionException(String.valueOf(cause.getMessage()), cause);
   }
@@ -83,7 +83,7 @@ final class LockSet implements Locks {
   @Override
   public CompletionStage<Optional<HeldLock>> tryLockAsync(
       Set<String> keys, String owner, Duration wait) {
-    LockRequest request = request(keys, owner, wait);
+    LockRequest request = newRequest(keys, owner, wait);
     CompletableFuture<Optional<HeldLock>> answer =
         submit(request, scope.context().callbacks()).toCompletableFuture();
     // The caller can complete the returned future first, for example by cancelling it. The lock
@@ -112,7 +112,7 @@ final class LockSet implements Locks {
     return threadLocks.of(key);
   }
 
-  LockRequest request(Set<String> keys, String owner, Duration wait) {
+  LockRequest newRequest(Set<String> keys, String owner, Duration wait) {
     return new LockRequest(
         this, scope, LockLimits.keysByBucket(keys, owner), owner, LockLimits.waitNanos(wait));
   }
@@ -124,15 +124,15 @@ final class LockSet implements Locks {
    *     blocked caller waits for it
    */
   CompletionStage<Optional<HeldLock>> submit(LockRequest request, Executor delivery) {
-    Optional<ElectionException> refusal = scope.node().whyEnded().or(this::takeRoom);
+    Optional<ElectionException> refusal = scope.node().whyEnded().or(this::acquirePermitOrError);
     if (refusal.isPresent()) {
       return CompletableFuture.failedStage(refusal.get());
     }
     return scope.node().callUntilClosed(result -> start(request, new Reply(result, delivery)));
   }
 
-  private Optional<ElectionException> takeRoom() {
-    return room.tryAcquire()
+  private Optional<ElectionException> acquirePermitOrError() {
+    return requestPermits.tryAcquire()
         ? Optional.empty()
         : Optional.of(
             new ElectionException(
@@ -161,7 +161,7 @@ final class LockSet implements Locks {
     return deadHolders;
   }
 
-  long unusedAttempt() {
+  long nextAttemptId() {
     return ++lastAttempt;
   }
 
@@ -172,7 +172,7 @@ final class LockSet implements Locks {
   /** Removes a request that has ended and has no claims left. */
   void remove(LockRequest request) {
     if (requests.remove(request)) {
-      room.release();
+      requestPermits.release();
       if (requests.isEmpty()) {
         scope.onIdle().run();
       }
@@ -200,8 +200,8 @@ final class LockSet implements Locks {
     decideSoon();
   }
 
-  void failWaiting(ElectionException why) {
-    List.copyOf(requests).forEach(request -> request.failIfWaiting(why));
+  void failWaiting(ElectionException failure) {
+    List.copyOf(requests).forEach(request -> request.failIfWaiting(failure));
   }
 
   void close() {

@@ -55,17 +55,17 @@ final class LockStatistics implements LockUsage {
 
   @Override
   public synchronized Duration oldestHolder() {
-    return oldest(holding);
+    return ageOfOldest(holding);
   }
 
   @Override
   public synchronized Duration oldestWaiter() {
-    return oldest(waiting);
+    return ageOfOldest(waiting);
   }
 
-  private Duration oldest(Map<Object, Long> since) {
-    return since.isEmpty()
+  private Duration ageOfOldest(Map<Object, Long> startTimes) {
+    return startTimes.isEmpty()
         ? Duration.ZERO
-        : Duration.ofNanos(clock.getAsLong() - since.values().iterator().next());
+        : Duration.ofNanos(clock.getAsLong() - startTimes.values().iterator().next());
   }
 }

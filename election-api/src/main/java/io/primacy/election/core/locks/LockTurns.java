@@ -26,14 +26,14 @@ final class LockTurns implements RecordClient.Listener<TurnRecord> {
   private final Map<Integer, TurnRecord> pendingPauseRequests = new HashMap<>();
   private long version = UNSEEN;
   // When the current run of closely spaced pause requests began; see LockPace.mayRequestTurn.
-  private long runBegan;
-  private long lastRequest; // When any node last requested a pause.
+  private long runStartedAt;
+  private long lastRequestAt; // When any node last requested a pause.
 
   LockTurns(String set, CoreContext context) {
     this.context = context;
     this.record = new RecordClient<>(TurnRecord.key(set), TurnRecord.FORMAT, context, false, this);
-    this.runBegan = context.now();
-    this.lastRequest = runBegan - context.timing().callTimeout().toNanos();
+    this.runStartedAt = context.now();
+    this.lastRequestAt = runStartedAt - context.timing().callTimeout().toNanos();
   }
 
   void follow() {
@@ -58,8 +58,11 @@ final class LockTurns implements RecordClient.Listener<TurnRecord> {
     if (request != null
         && version != UNSEEN
         && !record.isWriting()
-        && LockPace.mayAsk(
-            context.timing(), conflicts * roundTripNanos, now - runBegan, now - lastRequest)) {
+        && LockPace.mayRequestTurn(
+            context.timing(),
+            conflicts * roundTripNanos,
+            now - runStartedAt,
+            now - lastRequestAt)) {
       record.write(version, request);
     }
   }
@@ -77,10 +80,10 @@ final class LockTurns implements RecordClient.Listener<TurnRecord> {
   @Override
   public void recordSeen(long newVersion, Optional<TurnRecord> content) {
     if (version != UNSEEN && newVersion != version) {
-      if (LockPace.endsRun(context.timing(), context.now() - lastRequest)) {
-        runBegan = context.now();
+      if (LockPace.endsRun(context.timing(), context.now() - lastRequestAt)) {
+        runStartedAt = context.now();
       }
-      lastRequest = context.now();
+      lastRequestAt = context.now();
       content.filter(turn -> turn.bucket() < LockRecord.BUCKETS).ifPresent(this::pause);
     }
     version = newVersion;
@@ -92,8 +95,8 @@ final class LockTurns implements RecordClient.Listener<TurnRecord> {
    * this node's lock requests half of their store timeout.
    */
   private void pause(TurnRecord turn) {
-    long longest = context.timing().callTimeout().toNanos();
-    long nanos = Math.min(MICROSECONDS.toNanos(turn.micros()), longest);
+    long maxPauseNanos = context.timing().callTimeout().toNanos();
+    long nanos = Math.min(MICROSECONDS.toNanos(turn.micros()), maxPauseNanos);
     pendingPauseRequests.remove((int) turn.bucket(), turn);
     // A near node's short pause must not end the long one of a distant node.
     pausedUntil.merge(

@@ -22,7 +22,7 @@ public final class NodeLocks implements NodeScope.Part {
   private static final Logger LOG = System.getLogger(NodeLocks.class.getName());
 
   /** Each set keeps 65 records in the store forever, so names must not be made from data. */
-  static final int MOST_SETS = 100;
+  static final int MAX_SETS = 100;
 
   private final LockScope scope;
   private final Map<String, LockSet> sets = new TreeMap<>(); // Guarded by itself.
@@ -39,7 +39,7 @@ public final class NodeLocks implements NodeScope.Part {
             context,
             window,
             this::decideSoon,
-            () -> each(LockSet::restartWaiting));
+            () -> forEachSet(LockSet::restartWaiting));
     this.scope =
         new LockScope(
             node,
@@ -61,17 +61,17 @@ public final class NodeLocks implements NodeScope.Part {
       if (known != null) {
         return known;
       }
-      if (sets.size() >= MOST_SETS) {
+      if (sets.size() >= MAX_SETS) {
         throw new IllegalStateException(
             ("Cannot use the set of locks '%s': this node already uses %d sets, which is the limit."
                     + " Use a few fixed names, and put what varies into the keys.")
-                .formatted(name, MOST_SETS));
+                .formatted(name, MAX_SETS));
       }
       created = new LockSet(name, scope);
       sets.put(name, created);
       interested = List.copyOf(observers);
     }
-    interested.forEach(observer -> announce(created, observer));
+    interested.forEach(observer -> notifyObserver(created, observer));
     return created;
   }
 
@@ -80,9 +80,9 @@ public final class NodeLocks implements NodeScope.Part {
     List<LockSet> present;
     synchronized (sets) {
       observers.add(observer);
-      present = all();
+      present = allSets();
     }
-    present.forEach(set -> announce(set, observer));
+    present.forEach(set -> notifyObserver(set, observer));
     return () -> {
       synchronized (sets) {
         observers.remove(observer);
@@ -91,7 +91,7 @@ public final class NodeLocks implements NodeScope.Part {
   }
 
   /** Calls an observer, and only logs its failure, so that monitoring cannot break locking. */
-  private static void announce(LockSet set, Consumer<LockUsage> observer) {
+  private static void notifyObserver(LockSet set, Consumer<LockUsage> observer) {
     try {
       observer.accept(set.statistics());
     } catch (RuntimeException e) {
@@ -101,29 +101,29 @@ public final class NodeLocks implements NodeScope.Part {
 
   /** Makes every bucket re-evaluate its requests, for example because a session has opened. */
   public void decideSoon() {
-    each(LockSet::decideSoon);
+    forEachSet(LockSet::decideSoon);
   }
 
   /** Ends the held locks and restarts the waiting requests. */
   public void sessionLost() {
-    scope.session().forget();
-    each(LockSet::sessionLost);
+    scope.session().reset();
+    forEachSet(LockSet::sessionLost);
   }
 
   /** Fails the waiting requests. Holders can finish their work until {@link #close}. */
-  public void beginClosing(ElectionException why) {
-    each(set -> set.failWaiting(why));
+  public void beginClosing(ElectionException failure) {
+    forEachSet(set -> set.failWaiting(failure));
   }
 
   /** Returns true if no lock is held or requested, and the store has confirmed all releases. */
   @Override
   public boolean isIdle() {
-    return all().stream().allMatch(LockSet::isIdle);
+    return allSets().stream().allMatch(LockSet::isIdle);
   }
 
   /** Returns whether the application has yet to release a lock. */
   public boolean holdsKeys() {
-    return all().stream().anyMatch(LockSet::holdsKeys);
+    return allSets().stream().anyMatch(LockSet::holdsKeys);
   }
 
   /** Returns whether the application may still be working under a lock, even a lost one. */
@@ -143,15 +143,15 @@ public final class NodeLocks implements NodeScope.Part {
    */
   public void close() {
     if (scope.safety().endsLocksBeforeTheSession()) {
-      each(LockSet::close);
+      forEachSet(LockSet::close);
     }
   }
 
-  private void each(Consumer<LockSet> action) {
-    all().forEach(action);
+  private void forEachSet(Consumer<LockSet> action) {
+    allSets().forEach(action);
   }
 
-  private List<LockSet> all() {
+  private List<LockSet> allSets() {
     synchronized (sets) {
       return List.copyOf(sets.values());
     }

@@ -26,8 +26,8 @@ final class Reply {
     send(() -> result.complete(Optional.empty()));
   }
 
-  void fail(ElectionException why) {
-    send(() -> result.completeExceptionally(why));
+  void fail(ElectionException failure) {
+    send(() -> result.completeExceptionally(failure));
   }
 
   private void send(Runnable completion) {

@@ -48,7 +48,7 @@ final class ThreadLocks {
 
     @Override
     public void lock() {
-      lockUninterruptibly(LockLimits.LONGEST_WAIT);
+      lockUninterruptibly(LockLimits.MAX_WAIT);
     }
 
     @Override
@@ -67,34 +67,34 @@ final class ThreadLocks {
         throw new InterruptedException();
       }
       Duration wait = Duration.ofNanos(Math.max(0, unit.toNanos(time)));
-      return reenter() || keep(set.tryLock(Set.of(key), threadName(), wait));
+      return tryReenter() || recordIfGranted(set.tryLock(Set.of(key), threadName(), wait));
     }
 
     private boolean lockUninterruptibly(Duration wait) {
-      if (reenter()) {
+      if (tryReenter()) {
         return true;
       }
-      LockRequest request = set.request(Set.of(key), threadName(), wait);
+      LockRequest request = set.newRequest(Set.of(key), threadName(), wait);
       try {
-        return keep(set.submit(request, Runnable::run).toCompletableFuture().join());
+        return recordIfGranted(set.submit(request, Runnable::run).toCompletableFuture().join());
       } catch (CompletionException e) {
-        throw LockSet.onThisThread(e);
+        throw LockSet.withCallerStackTrace(e);
       }
     }
 
-    private boolean reenter() {
+    private boolean tryReenter() {
       Hold hold = holds.get(owner());
       if (hold == null) {
         return false;
       }
       if (!hold.lock().isHeld()) {
-        throw lost();
+        throw lockLostException();
       }
       holds.put(owner(), new Hold(hold.lock(), hold.count() + 1));
       return true;
     }
 
-    private boolean keep(Optional<HeldLock> result) {
+    private boolean recordIfGranted(Optional<HeldLock> result) {
       result.ifPresent(lock -> holds.put(owner(), new Hold((GrantedLock) lock, 1)));
       return result.isPresent();
     }
@@ -114,14 +114,16 @@ final class ThreadLocks {
         hold.lock().release(Runnable::run).toCompletableFuture().join();
       } catch (CompletionException e) {
         // Only the release failed. Throwing would suggest that the work under the lock had failed.
-        LOG.log(Level.WARNING, LockSet.onThisThread(e).getMessage() + " The node keeps trying.");
+        LOG.log(
+            Level.WARNING,
+            LockSet.withCallerStackTrace(e).getMessage() + " The node keeps trying.");
       }
       if (!wasHeld) {
-        throw lost();
+        throw lockLostException();
       }
     }
 
-    private IllegalMonitorStateException lost() {
+    private IllegalMonitorStateException lockLostException() {
       return new IllegalMonitorStateException(
           "The " + this + " was lost while this thread held it, so another node may have had it.");
     }

@@ -26,15 +26,15 @@ final class WriteWindow {
   private final Set<Runnable> waiting = new LinkedHashSet<>();
   // The queued writer that is being run, and that may therefore bypass the queue.
   private @Nullable Runnable admitted;
-  private int size = LockPace.FIRST_WINDOW;
-  private int used;
-  private long lastRoundTrip; // 0 before the first answer.
+  private int size = LockPace.INITIAL_WINDOW;
+  private int usedWeight;
+  private long lastRoundTripNanos; // 0 before the first answer.
   private long lastAnswerAt;
 
   WriteWindow(LockHost host, CoreContext context) {
     this.host = host;
     this.context = context;
-    this.timer = context.timer(this::admit);
+    this.timer = context.timer(this::admitNextWriter);
   }
 
   /**
@@ -44,9 +44,9 @@ final class WriteWindow {
    *     pass the same instance
    */
   Optional<Slot> tryAcquire(Runnable writer, int weight) {
-    if (writer.equals(admitted) || (waiting.isEmpty() && used < allowance())) {
-      used += weight;
-      return Optional.of(new Slot(weight, used, context.now()));
+    if (writer.equals(admitted) || (waiting.isEmpty() && usedWeight < allowance())) {
+      usedWeight += weight;
+      return Optional.of(new Slot(weight, usedWeight, context.now()));
     }
     if (waiting.add(writer)) {
       timer.atLatest(context.now());
@@ -56,12 +56,14 @@ final class WriteWindow {
 
   /** Frees the slot of a finished write, whatever its outcome, and resizes the window. */
   void release(Slot slot) {
-    used -= slot.weight();
+    usedWeight -= slot.weight();
     long roundTrip = context.now() - slot.sentAt();
-    lastRoundTrip = roundTrip;
+    lastRoundTripNanos = roundTrip;
     lastAnswerAt = context.now();
     host.ownSession()
-        .ifPresent(own -> size = pace(own.lease()).window(size, slot.weightInFlight(), roundTrip));
+        .ifPresent(
+            session ->
+                size = pace(session.lease()).nextWindow(size, slot.weightInFlight(), roundTrip));
     if (!waiting.isEmpty()) {
       timer.atLatest(context.now());
     }
@@ -74,14 +76,14 @@ final class WriteWindow {
 
   /** Returns whether writes are waiting because the store is too slow for more of them at once. */
   boolean holdsBackWrites() {
-    return !waiting.isEmpty() && allowance() < LockPace.LARGEST_WINDOW;
+    return !waiting.isEmpty() && allowance() < LockPace.MAX_WINDOW;
   }
 
   /** Returns the nanoseconds that the last write took; empty if none has ended within a lease. */
   OptionalLong recentRoundTrip() {
     boolean isRecent =
-        lastRoundTrip > 0 && context.now() - lastAnswerAt < context.timing().lease().toNanos();
-    return isRecent ? OptionalLong.of(lastRoundTrip) : OptionalLong.empty();
+        lastRoundTripNanos > 0 && context.now() - lastAnswerAt < context.timing().lease().toNanos();
+    return isRecent ? OptionalLong.of(lastRoundTripNanos) : OptionalLong.empty();
   }
 
   /**
@@ -100,14 +102,14 @@ final class WriteWindow {
     return new LockPace(context.timing(), lease.last().lengthNanos());
   }
 
-  private void admit() {
+  private void admitNextWriter() {
     if (waiting.isEmpty()) {
       return;
     }
     int allowance = allowance();
     if (allowance == 0) {
       timer.set(context.now() + context.retryNanos());
-    } else if (used < allowance) {
+    } else if (usedWeight < allowance) {
       Runnable writer = waiting.iterator().next();
       waiting.remove(writer);
       timer.set(context.now()); // One task for each writer, so that a renewal can come in between.

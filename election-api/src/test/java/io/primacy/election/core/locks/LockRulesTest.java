@@ -114,7 +114,7 @@ class LockRulesTest {
   @Test
   void theFullestRecordFitsIntoEveryStore() {
     List<LockRecord.Claim> dead = new ArrayList<>();
-    for (int i = 0; i <= LockRules.MOST_LOST; i++) {
+    for (int i = 0; i <= LockRules.MAX_LOST_ENTRIES; i++) {
       Holder holder = new Holder("%0120d".formatted(i), Line.LARGEST_COUNT, 5000);
       dead.addAll(request(1, "a").claims(holder, Line.LARGEST_COUNT, 1));
     }
@@ -125,9 +125,9 @@ class LockRulesTest {
     Decision decision = decide(new LockRecord(dead, Map.of(), List.of()), gone, requests);
 
     assertThat(decision.next().encode().length)
-        .isBetween(LockRules.CLAIM_BYTES, StoredRecord.MAX_BYTES);
+        .isBetween(LockRules.MAX_CLAIM_BYTES, StoredRecord.MAX_BYTES);
     assertThat(decision.next().lost())
-        .hasSize(LockRules.MOST_LOST)
+        .hasSize(LockRules.MAX_LOST_ENTRIES)
         .doesNotContainKey(dead.get(0).holder().node());
     assertThat(decision.positions()).containsEntry(999L, new QueuePosition.BucketFull());
   }
