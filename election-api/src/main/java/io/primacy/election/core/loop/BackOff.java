@@ -11,20 +11,20 @@ import java.util.concurrent.TimeUnit;
  */
 public final class BackOff {
 
-  private static final long LONGEST = TimeUnit.MINUTES.toNanos(1);
+  private static final long MAX_BACKOFF_NANOS = TimeUnit.MINUTES.toNanos(1);
   private static final int MAX_DOUBLINGS = 16;
 
   private final Timing timing;
   private int failures;
-  private long failureUntil;
-  private boolean coolsDown;
+  private long backOffUntil;
+  private boolean hasCoolDown;
   private long coolDownUntil;
 
   public BackOff(Timing timing) {
     this.timing = timing;
   }
 
-  public void failed(long now) {
+  public void recordFailure(long now) {
     failures++;
     restart(now);
   }
@@ -32,8 +32,9 @@ public final class BackOff {
   /** Restarts the current back-off period, without counting another failure. */
   public void restart(long now) {
     if (failures > 0) {
-      long first = timing.renewEvery().toNanos();
-      failureUntil = now + Math.min(LONGEST, first << Math.min(failures - 1, MAX_DOUBLINGS));
+      long initialNanos = timing.renewEvery().toNanos();
+      backOffUntil =
+          now + Math.min(MAX_BACKOFF_NANOS, initialNanos << Math.min(failures - 1, MAX_DOUBLINGS));
     }
   }
 
@@ -46,38 +47,38 @@ public final class BackOff {
   public void coolDown(long now, long nanos) {
     if (nanos > 0 && !(isCoolingDown(now) && coolDownUntil - now > nanos)) {
       coolDownUntil = now + nanos;
-      coolsDown = true;
+      hasCoolDown = true;
     }
   }
 
   /** Returns the candidacy, made ineligible while a back-off or cool-down lasts. */
   public Candidacy apply(Candidacy wanted, long now) {
-    return backsOff(now) || isCoolingDown(now) ? wanted.withEligible(false) : wanted;
+    return isBackingOff(now) || isCoolingDown(now) ? wanted.withEligible(false) : wanted;
   }
 
   /** Returns the earlier of {@code time} and the end of the back-off or cool-down. */
   public long earlier(long time, long now) {
-    long earliest = backsOff(now) ? Timer.earlier(time, failureUntil) : time;
+    long earliest = isBackingOff(now) ? Timer.earlier(time, backOffUntil) : time;
     return isCoolingDown(now) ? Timer.earlier(earliest, coolDownUntil) : earliest;
   }
 
   /** Ends the back-off and the cool-down now. */
   public void end() {
     failures = 0;
-    coolsDown = false;
+    hasCoolDown = false;
   }
 
   /** Returns the nanoseconds until the node may lead again; 0 if it may. */
   public long remaining(long now) {
     return Math.max(
-        backsOff(now) ? failureUntil - now : 0, isCoolingDown(now) ? coolDownUntil - now : 0);
+        isBackingOff(now) ? backOffUntil - now : 0, isCoolingDown(now) ? coolDownUntil - now : 0);
   }
 
-  private boolean backsOff(long now) {
-    return failures > 0 && now - failureUntil < 0;
+  private boolean isBackingOff(long now) {
+    return failures > 0 && now - backOffUntil < 0;
   }
 
   private boolean isCoolingDown(long now) {
-    return coolsDown && now - coolDownUntil < 0;
+    return hasCoolDown && now - coolDownUntil < 0;
   }
 }

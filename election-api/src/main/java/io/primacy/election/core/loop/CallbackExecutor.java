@@ -24,19 +24,19 @@ public final class CallbackExecutor implements Executor, AutoCloseable {
   private final Executor executor;
   private final String name;
   private final EventLoop loop;
-  private final Duration pause;
+  private final Duration retryDelay;
   private final AtomicBoolean warned = new AtomicBoolean();
   private volatile boolean closed;
 
   /**
    * @param name the prefix for the names of fallback threads
-   * @param pause the delay before a rejected task is submitted again
+   * @param retryDelay the delay before a rejected task is submitted again
    */
-  public CallbackExecutor(Executor executor, String name, EventLoop loop, Duration pause) {
+  public CallbackExecutor(Executor executor, String name, EventLoop loop, Duration retryDelay) {
     this.executor = executor;
     this.name = name;
     this.loop = loop;
-    this.pause = pause;
+    this.retryDelay = retryDelay;
   }
 
   @Override
@@ -45,7 +45,7 @@ public final class CallbackExecutor implements Executor, AutoCloseable {
     try {
       executor.execute(once);
     } catch (RuntimeException | Error e) {
-      if (!once.begun.get()) {
+      if (!once.started.get()) {
         runRejected(once, e);
       } else {
         LOG.log(Level.WARNING, "A callback failed", e); // The executor ran it directly.
@@ -53,21 +53,21 @@ public final class CallbackExecutor implements Executor, AutoCloseable {
     }
   }
 
-  private void runRejected(Once task, Throwable why) {
+  private void runRejected(Once task, Throwable rejection) {
     try {
       Threads.start(ThreadNames.rejectedCallback(name), task);
     } catch (OutOfMemoryError noThread) {
       if (closed) {
         task.run(); // The event loop has stopped, so this cannot block it.
       } else {
-        loop.schedule(pause, () -> execute(task));
+        loop.schedule(retryDelay, () -> execute(task));
       }
     }
     if (!warned.getAndSet(true)) { // Log last, because logging may block.
       LOG.log(
           Level.WARNING,
           "The callback executor rejected a task; rejected tasks run on their own threads",
-          why);
+          rejection);
     }
   }
 
@@ -88,7 +88,7 @@ public final class CallbackExecutor implements Executor, AutoCloseable {
   private static final class Once implements Runnable {
 
     private final Runnable task;
-    private final AtomicBoolean begun = new AtomicBoolean();
+    private final AtomicBoolean started = new AtomicBoolean();
 
     Once(Runnable task) {
       this.task = task;
@@ -96,7 +96,7 @@ public final class CallbackExecutor implements Executor, AutoCloseable {
 
     @Override
     public void run() {
-      if (!begun.getAndSet(true)) {
+      if (!started.getAndSet(true)) {
         task.run();
       }
     }

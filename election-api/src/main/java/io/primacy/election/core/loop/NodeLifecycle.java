@@ -11,15 +11,15 @@ import org.jspecify.annotations.Nullable;
  */
 public final class NodeLifecycle {
 
-  private final Supplier<String> node;
+  private final Supplier<String> nodeName;
   private volatile boolean closeRequested;
   private volatile boolean leaving;
   private volatile boolean closing;
   private volatile boolean closed;
   private volatile @Nullable ElectionException failure;
 
-  public NodeLifecycle(Supplier<String> node) {
-    this.node = node;
+  public NodeLifecycle(Supplier<String> nodeName) {
+    this.nodeName = nodeName;
   }
 
   /**
@@ -68,8 +68,8 @@ public final class NodeLifecycle {
     return failure;
   }
 
-  public void markFailed(ElectionException why) {
-    failure = why;
+  public void markFailed(ElectionException exception) {
+    failure = exception;
   }
 
   /** Returns the exception with which to reject calls, or empty while the node is running. */
@@ -78,6 +78,6 @@ public final class NodeLifecycle {
   }
 
   public ElectionException closedException() {
-    return new ElectionException("The elections of node '" + node.get() + "' are closed.");
+    return new ElectionException("The elections of node '" + nodeName.get() + "' are closed.");
   }
 }

@@ -14,13 +14,14 @@ public final class Serial implements Executor {
   /* True while user code runs, so that a blocking call can detect that it would wait for itself. */
   private static final ThreadLocal<Boolean> IN_USER_CODE = ThreadLocal.withInitial(() -> false);
 
-  private final Executor threads;
+  private final Executor executor;
   private final ArrayDeque<Runnable> tasks = new ArrayDeque<>(1); // Guarded by itself.
-  private final Runnable step = this::runNext; // Allocated up front, in case memory runs out.
+  private final Runnable runNextTask =
+      this::runNext; // Allocated up front, in case memory runs out.
   private boolean running; // Guarded by tasks.
 
-  public Serial(Executor threads) {
-    this.threads = threads;
+  public Serial(Executor executor) {
+    this.executor = executor;
   }
 
   public static boolean inUserCode() {
@@ -38,7 +39,7 @@ public final class Serial implements Executor {
     }
     boolean accepted = false;
     try {
-      threads.execute(step);
+      executor.execute(runNextTask);
       accepted = true;
     } finally {
       if (!accepted) {
@@ -68,7 +69,7 @@ public final class Serial implements Executor {
   /** Submits the next step. If the executor rejects it, the caller runs the step itself. */
   private boolean trySubmitNext() {
     try {
-      threads.execute(step);
+      executor.execute(runNextTask);
       return true;
     } catch (RuntimeException | Error e) {
       return false;
@@ -103,7 +104,7 @@ public final class Serial implements Executor {
   }
 
   /** Logs what user code threw. Never throws, even if memory has run out. */
-  public static void warn(String what, Throwable thrown) {
-    Threads.tryToLog(LOG, Level.WARNING, what, thrown);
+  public static void warn(String message, Throwable thrown) {
+    Threads.tryToLog(LOG, Level.WARNING, message, thrown);
   }
 }

@@ -22,7 +22,7 @@ public final class Timer {
   private final TimeSource time;
   private final Runnable action;
   private @Nullable Registration pending;
-  private long at;
+  private long dueNanos;
 
   public Timer(EventLoop loop, TimeSource time, Runnable action) {
     this.loop = loop;
@@ -41,7 +41,7 @@ public final class Timer {
   /** Sets the timer to a time on the monotonic clock; {@link #NEVER} turns it off. */
   public void set(long nanos) {
     if (pending != null) {
-      if (at == nanos) {
+      if (dueNanos == nanos) {
         return;
       }
       pending.close();
@@ -50,21 +50,21 @@ public final class Timer {
     if (nanos == NEVER) {
       return;
     }
-    at = nanos;
+    dueNanos = nanos;
     Duration delay = Duration.ofNanos(Math.max(0, nanos - time.nanoTime()));
     pending = loop.schedule(delay, this::run);
   }
 
   /** Sets the timer if it is off or set to a later time. */
   public void atLatest(long nanos) {
-    if (pending == null || nanos - at < 0) {
+    if (pending == null || nanos - dueNanos < 0) {
       set(nanos);
     }
   }
 
   /** Returns the time for which the timer was last scheduled. */
   public long at() {
-    return at;
+    return dueNanos;
   }
 
   private void run() {

@@ -20,21 +20,21 @@ import org.jspecify.annotations.Nullable;
  */
 final class UrgentLoop implements EventLoop {
 
-  private record Alarm(long at, Runnable task) {}
+  private record Alarm(long dueNanos, Runnable task) {}
 
   private final EventLoop loop;
   private final TimeSource time;
-  private final Consumer<Error> failed;
+  private final Consumer<Error> errorHandler;
   private final ArrayDeque<Runnable> tasks = new ArrayDeque<>(); // Guarded by this.
   private final List<Alarm> alarms = new ArrayList<>(); // Guarded by this; there are only a few.
 
   /**
-   * @param failed receives any error that caused a task to be lost
+   * @param errorHandler receives any error that caused a task to be lost
    */
-  UrgentLoop(EventLoop loop, TimeSource time, Consumer<Error> failed) {
+  UrgentLoop(EventLoop loop, TimeSource time, Consumer<Error> errorHandler) {
     this.loop = loop;
     this.time = time;
-    this.failed = failed;
+    this.errorHandler = errorHandler;
   }
 
   /** Takes the next urgent task, if one is due. */
@@ -45,7 +45,7 @@ final class UrgentLoop implements EventLoop {
     }
     long now = time.nanoTime();
     for (Alarm alarm : alarms) {
-      if (now - alarm.at >= 0) {
+      if (now - alarm.dueNanos >= 0) {
         alarms.remove(alarm);
         return alarm.task;
       }
@@ -61,7 +61,7 @@ final class UrgentLoop implements EventLoop {
       }
       loop.execute(() -> {});
     } catch (Error e) {
-      failed.accept(e);
+      errorHandler.accept(e);
       throw e;
     }
   }

@@ -105,14 +105,14 @@ class LoopPartsTest {
     Candidacy wanted = Candidacy.plain().withPriority(3);
     assertEquals(wanted, backOff.apply(wanted, loop.nanoTime()));
     for (long expected : new long[] {2_500, 5_000, 10_000, 20_000, 40_000, 60_000, 60_000}) {
-      backOff.failed(loop.nanoTime());
+      backOff.recordFailure(loop.nanoTime());
       loop.pass(Duration.ofMillis(expected).minusNanos(1));
       assertEquals(wanted.withEligible(false), backOff.apply(wanted, loop.nanoTime()));
       loop.pass(Duration.ofNanos(1));
       assertEquals(wanted, backOff.apply(wanted, loop.nanoTime()));
     }
     for (int i = 0; i < 100; i++) {
-      backOff.failed(loop.nanoTime());
+      backOff.recordFailure(loop.nanoTime());
     }
     assertEquals(
         loop.nanoTime() + 60_000_000_000L, backOff.earlier(Long.MAX_VALUE, loop.nanoTime()));
@@ -120,11 +120,11 @@ class LoopPartsTest {
 
   @Test
   void aContenderThatSucceededBeginsAnew() {
-    backOff.failed(loop.nanoTime());
-    backOff.failed(loop.nanoTime());
+    backOff.recordFailure(loop.nanoTime());
+    backOff.recordFailure(loop.nanoTime());
     backOff.reset();
     assertTrue(backOff.apply(Candidacy.plain(), loop.nanoTime()).eligible());
-    backOff.failed(loop.nanoTime());
+    backOff.recordFailure(loop.nanoTime());
     loop.pass(2_500);
     assertTrue(backOff.apply(Candidacy.plain(), loop.nanoTime()).eligible());
   }
@@ -133,7 +133,7 @@ class LoopPartsTest {
   void theEndOfABackOffIsATimeToWakeUpIfItIsEarlier() {
     long now = loop.nanoTime();
     assertEquals(Timer.NEVER, backOff.earlier(Timer.NEVER, now));
-    backOff.failed(now);
+    backOff.recordFailure(now);
     assertEquals(at(2_500), backOff.earlier(Timer.NEVER, now));
     assertEquals(at(2_500), backOff.earlier(at(3_000), now));
     assertEquals(at(900), backOff.earlier(at(900), now));
