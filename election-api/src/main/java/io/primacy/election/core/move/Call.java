@@ -30,14 +30,14 @@ final class Call {
   static final CompletableFuture<Void> DONE = completedFuture(null);
 
   private final Limit limit;
-  private final CompletableFuture<?> answer;
-  private final long end;
-  private final AtomicInteger requests = new AtomicInteger();
+  private final CompletableFuture<?> outcome;
+  private final long deadlineNanos;
+  private final AtomicInteger requestCount = new AtomicInteger();
 
-  private Call(Limit limit, CompletableFuture<?> answer) {
+  private Call(Limit limit, CompletableFuture<?> outcome) {
     this.limit = limit;
-    this.answer = answer;
-    this.end = limit.time.nanoTime() + limit.length.toNanos();
+    this.outcome = outcome;
+    this.deadlineNanos = limit.time.nanoTime() + limit.length.toNanos();
   }
 
   /**
@@ -58,14 +58,14 @@ final class Call {
 
     /** Runs the work as one call. Like a backend, reports a failure without wrapping it. */
     <T> CompletableFuture<T> call(Function<Call, CompletableFuture<T>> work) {
-      CompletableFuture<T> answer = new CompletableFuture<>();
-      Call call = new Call(this, answer);
+      CompletableFuture<T> outcome = new CompletableFuture<>();
+      Call call = new Call(this, outcome);
       try {
         work.apply(call)
             .whenComplete(
                 (result, failure) -> {
                   if (failure == null) {
-                    answer.complete(result);
+                    outcome.complete(result);
                   } else {
                     call.fail(cause(failure));
                   }
@@ -73,7 +73,7 @@ final class Call {
       } catch (RuntimeException e) {
         call.fail(e);
       }
-      return answer;
+      return outcome;
     }
 
     CompletableFuture<WriteOutcome> write(Function<Call, CompletableFuture<WriteOutcome>> work) {
@@ -83,8 +83,8 @@ final class Call {
 
   /** Sends a request, unless this call has completed or timed out. */
   <T> CompletableFuture<T> send(Supplier<CompletionStage<T>> request) {
-    int number = requests.incrementAndGet();
-    if (number > 1 && (answer.isDone() || limit.time.nanoTime() - end >= 0)) {
+    int number = requestCount.incrementAndGet();
+    if (number > 1 && (outcome.isDone() || limit.time.nanoTime() - deadlineNanos >= 0)) {
       return failedFuture(timeout());
     }
     if (number == (limit.trustsBackend ? 2 : 1)) {
@@ -97,15 +97,15 @@ final class Call {
   <T> CompletableFuture<T> join(CompletableFuture<T> shared) {
     if (limit.trustsBackend) {
       // No backend timeout covers this wait, so count it as a second request to start the timer.
-      requests.compareAndSet(0, 1);
+      requestCount.compareAndSet(0, 1);
     }
     return send(() -> shared);
   }
 
   private void startTimer() {
-    Duration left = Duration.ofNanos(Math.max(0, end - limit.time.nanoTime()));
-    Registration timer = limit.loop.schedule(left, () -> fail(timeout()));
-    answer.whenComplete((result, failure) -> timer.close());
+    Duration remaining = Duration.ofNanos(Math.max(0, deadlineNanos - limit.time.nanoTime()));
+    Registration timer = limit.loop.schedule(remaining, () -> fail(timeout()));
+    outcome.whenComplete((result, failure) -> timer.close());
   }
 
   private BackendException timeout() {
@@ -113,7 +113,7 @@ final class Call {
   }
 
   private void fail(Throwable cause) {
-    answer.completeExceptionally(cause);
+    outcome.completeExceptionally(cause);
     if (cause instanceof VirtualMachineError error) {
       // The error may have left a backend inconsistent. Rethrowing it on the event loop ends this
       // node's leaderships.

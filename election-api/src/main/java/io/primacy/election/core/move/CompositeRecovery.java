@@ -16,33 +16,33 @@ import java.util.stream.Stream;
 final class CompositeRecovery implements StoreRecovery {
 
   private final StorePair stores;
-  private final BooleanSupplier isComplete;
-  private final Optional<StoreRecovery> ofOld;
-  private final Optional<StoreRecovery> ofNext;
+  private final BooleanSupplier isMoveComplete;
+  private final Optional<StoreRecovery> oldRecovery;
+  private final Optional<StoreRecovery> newRecovery;
   // The delegate that inspect() has selected, until release() is called.
   private volatile Optional<StoreRecovery> current = Optional.empty();
 
-  private CompositeRecovery(StorePair stores, BooleanSupplier isComplete) {
+  private CompositeRecovery(StorePair stores, BooleanSupplier isMoveComplete) {
     this.stores = stores;
-    this.isComplete = isComplete;
-    this.ofOld = stores.old().raw().backend().recovery();
-    this.ofNext = stores.next().raw().backend().recovery();
+    this.isMoveComplete = isMoveComplete;
+    this.oldRecovery = stores.old().raw().backend().recovery();
+    this.newRecovery = stores.next().raw().backend().recovery();
   }
 
   /** Returns the combined recovery, or empty if neither store supports recovery. */
-  static Optional<StoreRecovery> of(StorePair stores, BooleanSupplier isComplete) {
-    CompositeRecovery both = new CompositeRecovery(stores, isComplete);
+  static Optional<StoreRecovery> of(StorePair stores, BooleanSupplier isMoveComplete) {
+    CompositeRecovery both = new CompositeRecovery(stores, isMoveComplete);
     return both.all().isEmpty() ? Optional.empty() : Optional.of(both);
   }
 
   private List<StoreRecovery> all() {
-    return Stream.concat(ofOld.stream(), ofNext.stream()).toList();
+    return Stream.concat(oldRecovery.stream(), newRecovery.stream()).toList();
   }
 
-  private Optional<StoreRecovery> needed() {
-    return ofOld
-        .filter(recovery -> !isComplete.getAsBoolean() && recovery.isNeeded())
-        .or(() -> ofNext.filter(StoreRecovery::isNeeded));
+  private Optional<StoreRecovery> neededRecovery() {
+    return oldRecovery
+        .filter(recovery -> !isMoveComplete.getAsBoolean() && recovery.isNeeded())
+        .or(() -> newRecovery.filter(StoreRecovery::isNeeded));
   }
 
   @Override
@@ -52,7 +52,7 @@ final class CompositeRecovery implements StoreRecovery {
 
   @Override
   public boolean isNeeded() {
-    return needed().isPresent();
+    return neededRecovery().isPresent();
   }
 
   @Override
@@ -68,16 +68,17 @@ final class CompositeRecovery implements StoreRecovery {
   public CompletionStage<Inspection> inspect() {
     current =
         current
-            .filter(recovery -> recovery.isNeeded() || needed().isEmpty())
-            .or(this::needed)
-            .or(() -> ofNext.filter(recovery -> isComplete.getAsBoolean()));
+            .filter(recovery -> recovery.isNeeded() || neededRecovery().isEmpty())
+            .or(this::neededRecovery)
+            .or(() -> newRecovery.filter(recovery -> isMoveComplete.getAsBoolean()));
     return current
         .map(StoreRecovery::inspect)
         .orElseGet(
             () ->
                 CompletableFuture.failedFuture(
                     BackendException.refused(
-                        MoveMessages.whichStore(stores.oldStore(), stores.nextStore()))));
+                        MoveMessages.whichStore(
+                            stores.describeOldStore(), stores.describeNewStore()))));
   }
 
   @Override

@@ -16,9 +16,9 @@ final class KeyListWriter {
   private final RecordKey listKey;
   private final RawStore store;
   private final MoveContext context;
-  private final Set<String> wanted = ConcurrentHashMap.newKeySet();
+  private final Set<String> requestedKeys = ConcurrentHashMap.newKeySet();
   private final SingleFlight writing = new SingleFlight();
-  private volatile KeyList known = KeyList.EMPTY;
+  private volatile KeyList lastSeen = KeyList.EMPTY;
 
   KeyListWriter(RecordKey listKey, RawStore store, MoveContext context) {
     this.listKey = listKey;
@@ -26,8 +26,8 @@ final class KeyListWriter {
     this.context = context;
   }
 
-  KeyList known() {
-    return known;
+  KeyList lastSeen() {
+    return lastSeen;
   }
 
   /**
@@ -35,22 +35,22 @@ final class KeyListWriter {
    * contains the key or is closed.
    */
   CompletableFuture<Void> add(RecordKey key) {
-    wanted.add(key.toString());
+    requestedKeys.add(key.toString());
     return writing.run(() -> context.inBackground(this::write));
   }
 
   private CompletableFuture<Void> write(Call call) {
-    KeyList before = known;
-    KeyList changed = before.with(wanted);
+    KeyList before = lastSeen;
+    KeyList changed = before.with(requestedKeys);
     if (before.closed() || changed.equals(before)) {
       return Call.DONE;
     }
     if (!changed.fits()) {
-      wanted.clear();
+      requestedKeys.clear();
       throw BackendException.refused(MoveMessages.tooManyRecords(listKey));
     }
     return store
         .put(call, listKey, before.version(), changed.encode())
-        .thenAccept(found -> known = KeyList.decode(found));
+        .thenAccept(found -> lastSeen = KeyList.decode(found));
   }
 }

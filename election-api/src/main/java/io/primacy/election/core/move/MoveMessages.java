@@ -15,14 +15,14 @@ final class MoveMessages {
 
   private MoveMessages() {}
 
-  static String destination(String newStore, Actor by) {
-    return newStore + ", at the request of " + by.name() + " (" + by.reason() + ")";
+  static String destination(String newStore, Actor actor) {
+    return newStore + ", at the request of " + actor.name() + " (" + actor.reason() + ")";
   }
 
   static String notHome(StoreState state) {
     return state.phase() == Phase.ARRIVING
         ? "This store is reserved for the elections in "
-            + other(state)
+            + describeOtherStore(state)
             + ", which have not all arrived. Set primacy.election.move-from until 'primacy move' has"
             + " finished."
         : movedAway(state);
@@ -32,12 +32,12 @@ final class MoveMessages {
     return switch (state.phase()) {
       case LEAVING ->
           "The elections are moving to "
-              + other(state)
+              + describeOtherStore(state)
               + ". Configure that store, with this one as primacy.election.move-from, and let 'primacy"
               + " move' finish.";
       case LEFT ->
           "The elections have moved to "
-              + other(state)
+              + describeOtherStore(state)
               + ". Configure that store: this one will not be used again.";
       default ->
           "The elections have moved to another store, and this record is a forwarding mark."
@@ -49,7 +49,7 @@ final class MoveMessages {
    * Sanitizes and truncates the description, which comes from the store and goes to a log or
    * terminal.
    */
-  private static String other(StoreState state) {
+  private static String describeOtherStore(StoreState state) {
     String text = state.otherStore().replaceAll("\\p{C}", "?");
     return text.length() <= 1000 ? text : text.substring(0, 1000) + "...";
   }
@@ -60,13 +60,13 @@ final class MoveMessages {
           "primacy.election.move-from names "
               + oldStore
               + ", which is itself waiting for the elections in "
-              + other(old)
+              + describeOtherStore(old)
               + ". Swap the two stores in the configuration, or finish that move first.";
       case WENT_ELSEWHERE ->
           "The elections have left "
               + oldStore
               + " for "
-              + other(old)
+              + describeOtherStore(old)
               + ", but primacy.election.provider names another store, or one that has lost its records: "
               + newStore
               + ". Configure the store to which they went.";
@@ -100,22 +100,24 @@ final class MoveMessages {
   }
 
   static String oldStoreFails(Throwable cause, String oldStore, StoreState next) {
-    String why = RecordUpdate.withoutFullStop(StoreFailures.why(cause));
-    return (why.contains(oldStore) ? why : "The old store, " + oldStore + ", fails: " + why)
+    String reason = RecordUpdate.withoutFullStop(StoreFailures.why(cause));
+    return (reason.contains(oldStore)
+            ? reason
+            : "The old store, " + oldStore + ", fails: " + reason)
         + (next.hasReceivedElections()
             ? ". The new store has received the elections of "
-                + other(next)
+                + describeOtherStore(next)
                 + ": if these are the right ones, remove primacy.election.move-from."
             : ".");
   }
 
-  static String unreadableState(String store, String why) {
+  static String unreadableState(String store, String reason) {
     return "The record "
         + StoreState.KEY
         + " in "
         + store
         + " cannot be read, because "
-        + why
+        + reason
         + ". It says whether the elections are in this store: restore it from a backup.";
   }
 
@@ -127,8 +129,8 @@ final class MoveMessages {
         + ". When all nodes are, run 'primacy move'.";
   }
 
-  static String notReady(String newStore, String why) {
-    return "This node is not ready to move to " + newStore + ", and will keep checking: " + why;
+  static String notReady(String newStore, String reason) {
+    return "This node is not ready to move to " + newStore + ", and will keep checking: " + reason;
   }
 
   static String arrived(String oldStore, String newStore) {
@@ -191,9 +193,9 @@ final class MoveMessages {
         + ". Tokens in the new store would not stay below 2^53.";
   }
 
-  static String interrupted(String why) {
+  static String interrupted(String reason) {
     return "A store of the move did not answer: "
-        + RecordUpdate.withoutFullStop(why)
+        + RecordUpdate.withoutFullStop(reason)
         + ". The elections continue as they are. Run the command again.";
   }
 

@@ -26,7 +26,7 @@ public final class MoveRules {
   static final long GAP = 1L << 40;
 
   /** Leaves half of the numbers that JSON represents exactly to the versions of the new store. */
-  static final long HIGHEST_BASE = 1L << 52;
+  static final long MAX_BASE = 1L << 52;
 
   /**
    * How far above a version the ceiling is set. Versions leap in some stores: this covers 16 leader
@@ -83,8 +83,8 @@ public final class MoveRules {
    * order. An abandoned store stays abandoned, even if it was restored from a backup.
    */
   public static StoreState latest(StoreState known, StoreState read) {
-    boolean returns = known.isAbandoned() && !read.isAbandoned();
-    return read.version() > known.version() && !returns ? read : known;
+    boolean undoesAbandonment = known.isAbandoned() && !read.isAbandoned();
+    return read.version() > known.version() && !undoesAbandonment ? read : known;
   }
 
   /** Returns a ceiling that lets nodes see this version, and many after it. */
@@ -100,7 +100,7 @@ public final class MoveRules {
    */
   public static OptionalLong base(StoreState old, long highest) {
     long base = Math.max(old.ceiling(), highest) + GAP;
-    return base <= HIGHEST_BASE ? OptionalLong.of(base) : OptionalLong.empty();
+    return base <= MAX_BASE ? OptionalLong.of(base) : OptionalLong.empty();
   }
 
   /**
@@ -137,9 +137,11 @@ public final class MoveRules {
   public static StoreState guardedOnlyIfUnused(
       StoreState state, String namespace, Set<String> paths) {
     String prefix = namespace + "/";
-    Set<String> own = Set.of(prefix + StoreState.KEY, prefix + RecoveryRecord.KEY);
+    Set<String> bookkeepingPaths = Set.of(prefix + StoreState.KEY, prefix + RecoveryRecord.KEY);
     return state.withGuard(
         state.isGuarded()
-            && paths.stream().filter(path -> path.startsWith(prefix)).allMatch(own::contains));
+            && paths.stream()
+                .filter(path -> path.startsWith(prefix))
+                .allMatch(bookkeepingPaths::contains));
   }
 }

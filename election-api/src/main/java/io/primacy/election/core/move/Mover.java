@@ -41,7 +41,7 @@ import java.util.function.IntConsumer;
 public final class Mover {
 
   /** How often a step is tried while a store does not answer. */
-  private static final int ATTEMPTS = Operations.CALL_TIMEOUTS_PER_CHANGE;
+  private static final int MAX_ATTEMPTS = Operations.CALL_TIMEOUTS_PER_CHANGE;
 
   /** The time limit of one attempt, in call timeouts. It can take several requests. */
   private static final int TIMEOUTS_PER_ATTEMPT = 4;
@@ -49,7 +49,7 @@ public final class Mover {
   /**
    * Bounds the steps of a move, which are repeated if another process changes a state meanwhile.
    */
-  private static final int MOST_STEPS = 20;
+  private static final int MAX_STEPS = 20;
 
   private final StorePair stores;
   private final TrackedStore old;
@@ -65,8 +65,8 @@ public final class Mover {
 
   /** See {@link Operations#pendingMove}. It changes nothing. */
   public CompletableFuture<StoreMove> inspect() {
-    return reported(
-        stage(false)
+    return translateFailure(
+        readStage(false)
             .thenCompose(
                 stage ->
                     switch (stage) {
@@ -84,8 +84,8 @@ public final class Mover {
   private StoreMove view(StoreMove.Phase phase, SourceScan scan) {
     return new StoreMove(
         phase,
-        stores.oldStore(),
-        stores.nextStore(),
+        stores.describeOldStore(),
+        stores.describeNewStore(),
         scan.records().size(),
         scan.readyNodes(),
         scan.unreadyNodes());
@@ -93,8 +93,8 @@ public final class Mover {
 
   /** See {@link Operations#move}. The progress is reported on the loop. */
   public CompletableFuture<Void> run(Actor by, boolean force, IntConsumer progress) {
-    String destination = MoveMessages.destination(stores.nextStore(), by);
-    return reported(proceed(new Request(destination, force, progress), MOST_STEPS));
+    String destination = MoveMessages.destination(stores.describeNewStore(), by);
+    return translateFailure(proceed(new Request(destination, force, progress), MAX_STEPS));
   }
 
   /**
@@ -106,12 +106,12 @@ public final class Mover {
     if (stepsLeft == 0) {
       return failedFuture(new BackendException("other processes keep changing " + StoreState.KEY));
     }
-    return stage(true)
+    return readStage(true)
         .thenCompose(
             stage ->
                 switch (stage) {
                   case PAIRED ->
-                      leave(request).thenCompose(done -> proceed(request, stepsLeft - 1));
+                      leaveOldStore(request).thenCompose(done -> proceed(request, stepsLeft - 1));
                   case UNDER_WAY ->
                       moveAll(request.progress)
                           .thenCompose(done -> proceed(request, stepsLeft - 1));
@@ -120,12 +120,12 @@ public final class Mover {
                 });
   }
 
-  private CompletableFuture<Stage> stage(boolean writes) {
-    return attempt(
+  private CompletableFuture<Stage> readStage(boolean forWriting) {
+    return withRetries(
         call ->
-            (writes ? old.confirm(call) : old.load(call, false))
-                .thenCompose(read -> stores.checkOldStore(call, writes))
-                .thenCompose(checked -> stores.checkNewStore(call, writes)));
+            (forWriting ? old.confirm(call) : old.load(call, false))
+                .thenCompose(read -> stores.checkOldStore(call, forWriting))
+                .thenCompose(checked -> stores.checkNewStore(call, forWriting)));
   }
 
   // ---- Up to the point of no return
@@ -133,33 +133,35 @@ public final class Mover {
   /*
    * Creating the placeholders takes a while, so the old store is scanned again before it is left.
    */
-  private CompletableFuture<Void> leave(Request request) {
+  private CompletableFuture<Void> leaveOldStore(Request request) {
     boolean force = request.force;
     return scan(true)
-        .thenCompose(first -> createPlaceholders(checked(first, force), force))
-        .thenCompose(reserved -> attempt(this::probe))
+        .thenCompose(first -> createPlaceholders(requireMovable(first, force), force))
+        .thenCompose(reserved -> withRetries(this::probe))
         .thenCompose(
             probe ->
                 scan(true)
                     .thenApply(
-                        second -> Math.max(probe, checked(second, force).highest(old.base()))))
+                        second ->
+                            Math.max(
+                                probe, requireMovable(second, force).highestCounter(old.base()))))
         .thenCompose(
             highest ->
-                attempt(
+                withRetries(
                     call ->
                         stores
                             .reservation()
                             .renewIfRecovered(call)
                             .thenCompose(checked -> passPointOfNoReturn(call, highest, request))))
-        .exceptionallyCompose(this::unlessAnotherProcessHasLeft);
+        .exceptionallyCompose(this::ignoreRefusalIfMoveBegan);
   }
 
-  private SourceScan checked(SourceScan scan, boolean force) {
+  private SourceScan requireMovable(SourceScan scan, boolean force) {
     if (!force && !scan.unreadyNodes().isEmpty()) {
       throw BackendException.refused(MoveMessages.unreadyNodes(scan.unreadyNodes()));
     }
-    if (scan.tooLarge().isPresent()) {
-      throw BackendException.refused(MoveMessages.tooLarge(scan.tooLarge().get()));
+    if (scan.findOversizedRecord().isPresent()) {
+      throw BackendException.refused(MoveMessages.tooLarge(scan.findOversizedRecord().get()));
     }
     return scan;
   }
@@ -180,7 +182,7 @@ public final class Mover {
                     placeholder -> {
                       if (placeholder.isEmpty() && !force) {
                         throw BackendException.refused(
-                            MoveMessages.existsInNewStore(key, stores.nextStore()));
+                            MoveMessages.existsInNewStore(key, stores.describeNewStore()));
                       }
                       return Optional.empty();
                     }));
@@ -217,11 +219,11 @@ public final class Mover {
   }
 
   /* Ignores a refusal if a concurrent command has begun the move, which can be the cause. */
-  private CompletableFuture<Void> unlessAnotherProcessHasLeft(Throwable failure) {
+  private CompletableFuture<Void> ignoreRefusalIfMoveBegan(Throwable failure) {
     if (!Call.isRefusal(failure)) {
       return failedFuture(failure);
     }
-    return attempt(old::confirm)
+    return withRetries(old::confirm)
         .thenCompose(state -> state.isAbandoned() ? Call.DONE : failedFuture(failure));
   }
 
@@ -229,13 +231,13 @@ public final class Mover {
 
   private CompletableFuture<?> moveAll(IntConsumer progress) {
     StoreState reserved = next.state();
-    return listedKeys(this::close)
+    return listedKeys(this::closeKeyList)
         .thenCompose(
             listed ->
-                attempt(this::wasNewStoreRecovered)
+                withRetries(this::wasNewStoreRecovered)
                     .thenCompose(hasLostWrites -> moveAll(listed, hasLostWrites, progress)))
         .thenCompose(
-            moved -> attempt(call -> next.change(call, reserved.home(old.state().ceiling()))));
+            moved -> withRetries(call -> next.change(call, reserved.home(old.state().ceiling()))));
   }
 
   /*
@@ -252,7 +254,7 @@ public final class Mover {
                         moved.isEmpty() && hasLostWrites
                             ? stores.transfer().copyAgain(call, key)
                             : completedFuture(moved));
-    return withAllOthers(listed).thenCompose(all -> walk(all, progress, step));
+    return withRootAndStoredKeys(listed).thenCompose(all -> walk(all, progress, step));
   }
 
   /*
@@ -266,7 +268,8 @@ public final class Mover {
             hasNewStoreOwnRecovery(call),
             (state, wasRecovered) -> {
               if (wasComplete && state.phase() == StoreState.Phase.ARRIVING && !wasRecovered) {
-                throw BackendException.refused(MoveMessages.newStoreLostWrites(stores.nextStore()));
+                throw BackendException.refused(
+                    MoveMessages.newStoreLostWrites(stores.describeNewStore()));
               }
               return wasRecovered;
             });
@@ -281,24 +284,25 @@ public final class Mover {
         .thenCombine(
             old.raw().readLatest(call, RecoveryRecord.KEY),
             (inNext, inOld) -> {
-              byte[] ofOld = last(inOld).map(StoredRecord::value).orElse(new byte[0]);
+              byte[] oldContent = lastContent(inOld).map(StoredRecord::value).orElse(new byte[0]);
               return MoveMark.recordIn(inNext)
-                  .filter(recovery -> !Arrays.equals(recovery.value(), ofOld))
+                  .filter(recovery -> !Arrays.equals(recovery.value(), oldContent))
                   .isPresent();
             });
   }
 
-  private CompletableFuture<KeyList> close(Call call, RecordKey list) {
-    return old.raw().readLatest(call, list).thenCompose(found -> close(call, list, found));
+  private CompletableFuture<KeyList> closeKeyList(Call call, RecordKey list) {
+    return old.raw().readLatest(call, list).thenCompose(found -> closeKeyList(call, list, found));
   }
 
-  private CompletableFuture<KeyList> close(Call call, RecordKey key, Optional<StoredRecord> found) {
+  private CompletableFuture<KeyList> closeKeyList(
+      Call call, RecordKey key, Optional<StoredRecord> found) {
     KeyList list = KeyList.decode(found);
     return list.closed()
         ? completedFuture(list)
         : old.raw()
             .put(call, key, list.version(), list.close().encode())
-            .thenCompose(present -> close(call, key, present));
+            .thenCompose(present -> closeKeyList(call, key, present));
   }
 
   /* A listed key gets a mark even without a record, because its creation may be under way. */
@@ -322,7 +326,7 @@ public final class Mover {
       return Call.DONE;
     }
     StoreState left = state.leaving(next.state(), next.state().base(), request.destination).left();
-    return attempt(call -> old.change(call, left)).thenRun(() -> {});
+    return withRetries(call -> old.change(call, left)).thenRun(() -> {});
   }
 
   // ---- Finding the records
@@ -335,39 +339,42 @@ public final class Mover {
   private CompletableFuture<SourceScan> scan(boolean latest) {
     Step<Optional<StoredRecord>> read = latest ? old.raw()::readLatest : old.raw()::read;
     return listedKeys((call, list) -> read.apply(call, list).thenApply(KeyList::decode))
-        .thenCompose(this::withAllOthers)
+        .thenCompose(this::withRootAndStoredKeys)
         .thenCompose(
             all ->
-                walk(all, count -> {}, (call, key) -> read.apply(call, key).thenApply(Mover::last)))
+                walk(
+                    all,
+                    count -> {},
+                    (call, key) -> read.apply(call, key).thenApply(Mover::lastContent)))
         .thenApply(records -> new SourceScan(records, next.state().id()));
   }
 
   /**
    * Returns a record's last content in the old store, even if a forwarding mark has replaced it.
    */
-  private static Optional<StoredRecord> last(Optional<StoredRecord> found) {
+  private static Optional<StoredRecord> lastContent(Optional<StoredRecord> found) {
     return MoveMark.forwardingIn(found)
         .filter(mark -> !mark.placeholder().isEmpty())
         .map(mark -> new StoredRecord(RawStore.version(found), mark.content()))
         .or(() -> MoveMark.recordIn(found));
   }
 
-  private CompletableFuture<Set<RecordKey>> listedKeys(Step<KeyList> get) {
+  private CompletableFuture<Set<RecordKey>> listedKeys(Step<KeyList> readList) {
     List<CompletableFuture<KeyList>> lists =
-        KeyList.ALL.stream().map(list -> attempt(call -> get.apply(call, list))).toList();
+        KeyList.ALL.stream().map(list -> withRetries(call -> readList.apply(call, list))).toList();
     return CompletableFuture.allOf(lists.toArray(CompletableFuture<?>[]::new))
         .thenApply(
             done -> {
               Set<RecordKey> keys = new LinkedHashSet<>();
               for (CompletableFuture<KeyList> list : lists) {
-                list.join().keys().forEach(text -> RawStore.key(text).ifPresent(keys::add));
+                list.join().keys().forEach(text -> RawStore.parseKey(text).ifPresent(keys::add));
               }
               return keys;
             });
   }
 
-  private CompletableFuture<List<RecordKey>> withAllOthers(Set<RecordKey> listed) {
-    return attempt(old.raw()::list)
+  private CompletableFuture<List<RecordKey>> withRootAndStoredKeys(Set<RecordKey> listed) {
+    return withRetries(old.raw()::list)
         .thenApply(
             stored -> {
               List<RecordKey> all = new ArrayList<>(listed);
@@ -385,39 +392,41 @@ public final class Mover {
 
   private CompletableFuture<Map<RecordKey, StoredRecord>> walk(
       Collection<RecordKey> keys, IntConsumer progress, Step<Optional<StoredRecord>> step) {
-    return new RecordWalk(key -> attempt(call -> step.apply(call, key)), progress, context.loop())
+    return new RecordWalk(
+            key -> withRetries(call -> step.apply(call, key)), progress, context.loop())
         .from(keys);
   }
 
-  private <T> CompletableFuture<T> attempt(Function<Call, CompletableFuture<T>> step) {
-    return attempt(step, ATTEMPTS);
+  private <T> CompletableFuture<T> withRetries(Function<Call, CompletableFuture<T>> step) {
+    return withRetries(step, MAX_ATTEMPTS);
   }
 
-  private <T> CompletableFuture<T> attempt(Function<Call, CompletableFuture<T>> step, int left) {
+  private <T> CompletableFuture<T> withRetries(
+      Function<Call, CompletableFuture<T>> step, int attemptsLeft) {
     return context
         .limit()
         .times(TIMEOUTS_PER_ATTEMPT)
         .call(step)
         .exceptionallyCompose(
             failure -> {
-              if (left == 1 || Call.isRefusal(failure)) {
+              if (attemptsLeft == 1 || Call.isRefusal(failure)) {
                 return failedFuture(failure);
               }
               CompletableFuture<Void> paused = new CompletableFuture<>();
               context
                   .loop()
                   .schedule(context.limit().length().dividedBy(4), () -> paused.complete(null));
-              return paused.thenCompose(over -> attempt(step, left - 1));
+              return paused.thenCompose(over -> withRetries(step, attemptsLeft - 1));
             });
   }
 
-  private static <T> CompletableFuture<T> reported(CompletableFuture<T> work) {
+  private static <T> CompletableFuture<T> translateFailure(CompletableFuture<T> work) {
     return work.exceptionally(
         failure -> {
           Throwable cause = Call.cause(failure);
-          String why = StoreFailures.why(cause);
+          String reason = StoreFailures.why(cause);
           throw new ElectionException(
-              Call.isRefusal(cause) ? why : MoveMessages.interrupted(why), cause);
+              Call.isRefusal(cause) ? reason : MoveMessages.interrupted(reason), cause);
         });
   }
 }

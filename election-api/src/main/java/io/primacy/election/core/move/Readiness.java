@@ -27,7 +27,7 @@ final class Readiness {
   private static final Logger LOG = System.getLogger(Readiness.class.getName());
 
   /** A check's timeout in call timeouts: one per request that reserves the store, plus a margin. */
-  private static final int REQUESTS = 6;
+  private static final int TIMEOUTS_PER_CHECK = 6;
 
   private final StorePair stores;
   private final MoveContext context;
@@ -84,7 +84,7 @@ final class Readiness {
     }
     context
         .limit()
-        .times(REQUESTS)
+        .times(TIMEOUTS_PER_CHECK)
         .call(this::checkNewStore)
         .thenAccept(
             stage -> {
@@ -110,17 +110,20 @@ final class Readiness {
   }
 
   private void report(@Nullable Throwable failure) {
-    Boolean before = isReady;
+    Boolean wasReady = isReady;
     isReady = failure == null;
-    if (isStopped || Boolean.valueOf(failure == null).equals(before)) {
+    if (isStopped || Boolean.valueOf(failure == null).equals(wasReady)) {
       return;
     }
     if (failure == null) {
       LOG.log(
-          Level.INFO, advice.complete(MoveMessages.ready(stores.oldStore(), stores.nextStore())));
+          Level.INFO,
+          advice.complete(
+              MoveMessages.ready(stores.describeOldStore(), stores.describeNewStore())));
     } else {
-      String why = StoreFailures.why(Call.cause(failure));
-      LOG.log(Level.WARNING, advice.complete(MoveMessages.notReady(stores.nextStore(), why)));
+      String reason = StoreFailures.why(Call.cause(failure));
+      LOG.log(
+          Level.WARNING, advice.complete(MoveMessages.notReady(stores.describeNewStore(), reason)));
     }
   }
 }

@@ -60,11 +60,11 @@ record RecordTransfer(RawStore old, RawStore next, MoveContext context) {
     return next.read(call, key)
         .thenCompose(
             found -> {
-              boolean isKnown =
+              boolean isConclusive =
                   MoveMark.recordIn(found).isPresent()
                       || mark.placeholder().isEmpty()
                       || context.safety().mayFill(found, mark);
-              return isKnown ? completedFuture(found) : next.readLatest(call, key);
+              return isConclusive ? completedFuture(found) : next.readLatest(call, key);
             })
         .thenCompose(found -> fill(call, key, mark, found));
   }

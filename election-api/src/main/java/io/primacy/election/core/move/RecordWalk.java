@@ -21,7 +21,7 @@ import java.util.function.IntConsumer;
  */
 final class RecordWalk {
 
-  private static final int AT_ONCE = 32;
+  private static final int MAX_IN_FLIGHT = 32;
 
   private final Function<RecordKey, CompletableFuture<Optional<StoredRecord>>> visit;
   private final IntConsumer progress;
@@ -30,7 +30,7 @@ final class RecordWalk {
   private final Set<RecordKey> seen = new HashSet<>();
   private final Map<RecordKey, StoredRecord> found = new LinkedHashMap<>();
   private final CompletableFuture<Map<RecordKey, StoredRecord>> result = new CompletableFuture<>();
-  private int underWay;
+  private int inFlight;
 
   /**
    * @param visit completes with the record, if there is one
@@ -47,18 +47,18 @@ final class RecordWalk {
 
   /** Completes with the records that exist, or with the first failure. */
   CompletableFuture<Map<RecordKey, StoredRecord>> from(Collection<RecordKey> keys) {
-    loop.execute(() -> proceed(keys));
+    loop.execute(() -> enqueueAndVisit(keys));
     return result;
   }
 
-  private void proceed(Collection<RecordKey> more) {
-    more.stream().filter(seen::add).forEach(waiting::add);
-    while (underWay < AT_ONCE && !waiting.isEmpty() && !result.isDone()) {
+  private void enqueueAndVisit(Collection<RecordKey> newKeys) {
+    newKeys.stream().filter(seen::add).forEach(waiting::add);
+    while (inFlight < MAX_IN_FLIGHT && !waiting.isEmpty() && !result.isDone()) {
       RecordKey key = waiting.remove();
-      underWay++;
+      inFlight++;
       visit
           .apply(key)
-          .thenAcceptAsync(record -> visited(key, record), loop)
+          .thenAcceptAsync(record -> onVisited(key, record), loop)
           .whenComplete(
               (done, failure) -> {
                 if (failure != null) {
@@ -66,17 +66,17 @@ final class RecordWalk {
                 }
               });
     }
-    if (underWay == 0) {
+    if (inFlight == 0) {
       result.complete(found);
     }
   }
 
-  private void visited(RecordKey key, Optional<StoredRecord> record) {
-    underWay--;
+  private void onVisited(RecordKey key, Optional<StoredRecord> record) {
+    inFlight--;
     if (record.isPresent()) {
       found.put(key, record.get());
       progress.accept(found.size());
     }
-    proceed(record.isPresent() ? References.of(key, record.get().value()) : Set.of());
+    enqueueAndVisit(record.isPresent() ? References.of(key, record.get().value()) : Set.of());
   }
 }

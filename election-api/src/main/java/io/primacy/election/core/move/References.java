@@ -26,7 +26,7 @@ final class References {
 
   static List<RecordKey> of(RecordKey key, byte[] content) {
     String name = key.name();
-    Stream<String> named =
+    Stream<String> paths =
         switch (key.kind()) {
           case RecordKinds.LISTS ->
               values(content, "name").map(election -> RecordKinds.ELECTIONS + "/" + election);
@@ -40,12 +40,12 @@ final class References {
           case RecordKinds.LOCKS -> Stream.concat(lockBuckets(name), sessions(content));
           default -> Stream.empty();
         };
-    return named.flatMap(text -> RawStore.key(text).stream()).toList();
+    return paths.flatMap(text -> RawStore.parseKey(text).stream()).toList();
   }
 
-  private static Stream<String> lockBuckets(String oneOfThem) {
+  private static Stream<String> lockBuckets(String bucketName) {
     String prefix =
-        RecordKinds.LOCKS + "/" + oneOfThem.substring(0, oneOfThem.lastIndexOf('.') + 1);
+        RecordKinds.LOCKS + "/" + bucketName.substring(0, bucketName.lastIndexOf('.') + 1);
     return IntStream.range(0, LockRecord.BUCKETS).mapToObj(bucket -> prefix + bucket);
   }
 

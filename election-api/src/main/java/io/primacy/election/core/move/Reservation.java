@@ -62,16 +62,21 @@ record Reservation(TrackedStore old, TrackedStore next, MoveContext context) {
             ? completedFuture(reserved)
             : next.change(call, reserved.withId(id)))
         .thenCompose(
-            present -> present.id().equals(id) ? forget(call, recovery) : renewIfRecovered(call));
+            present ->
+                present.id().equals(id)
+                    ? eraseRecoveryRecord(call, recovery)
+                    : renewIfRecovered(call));
   }
 
   /*
    * Erases the recovery record. Otherwise, lock fences would reject the sessions that arrive from
    * the old store, because they are below the recovery's floor.
    */
-  private CompletableFuture<Void> forget(Call call, Unattended recovery) {
-    byte[] none = MoveMark.placeholder(context.newId()).encode();
-    return next.raw().put(call, RecoveryRecord.KEY, recovery.version, none).thenRun(() -> {});
+  private CompletableFuture<Void> eraseRecoveryRecord(Call call, Unattended recovery) {
+    byte[] placeholder = MoveMark.placeholder(context.newId()).encode();
+    return next.raw()
+        .put(call, RecoveryRecord.KEY, recovery.version, placeholder)
+        .thenRun(() -> {});
   }
 
   /**

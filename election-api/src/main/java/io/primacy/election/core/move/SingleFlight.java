@@ -14,17 +14,17 @@ final class SingleFlight {
 
   /** Starts the work unless it is running. The result may be that of an earlier start. */
   CompletableFuture<Void> run(Supplier<CompletableFuture<?>> work) {
-    CompletableFuture<Void> own = new CompletableFuture<>();
-    CompletableFuture<Void> running = latest.updateAndGet(last -> last.isDone() ? own : last);
-    if (running == own) {
+    CompletableFuture<Void> candidate = new CompletableFuture<>();
+    CompletableFuture<Void> running = latest.updateAndGet(last -> last.isDone() ? candidate : last);
+    if (running == candidate) {
       Call.DONE
           .thenCompose(ready -> work.get())
           .whenComplete(
               (result, failure) -> {
                 if (failure == null) {
-                  own.complete(null);
+                  candidate.complete(null);
                 } else {
-                  own.completeExceptionally(Call.cause(failure));
+                  candidate.completeExceptionally(Call.cause(failure));
                 }
               });
     }

@@ -32,9 +32,9 @@ record SourceScan(Map<RecordKey, StoredRecord> records, String destination) {
 
   private List<String> nodes(Predicate<SessionRecord> test) {
     return records.entrySet().stream()
-        .filter(each -> each.getKey().kind().equals(RecordKinds.SESSIONS))
-        .filter(each -> session(each.getValue()).filter(test).isPresent())
-        .map(each -> each.getKey().name())
+        .filter(entry -> entry.getKey().kind().equals(RecordKinds.SESSIONS))
+        .filter(entry -> session(entry.getValue()).filter(test).isPresent())
+        .map(entry -> entry.getKey().name())
         .sorted()
         .toList();
   }
@@ -48,7 +48,7 @@ record SourceScan(Map<RecordKey, StoredRecord> records, String destination) {
     }
   }
 
-  Optional<RecordKey> tooLarge() {
+  Optional<RecordKey> findOversizedRecord() {
     return records.entrySet().stream()
         .filter(record -> record.getValue().value().length > MoveMark.LARGEST_CONTENT)
         .map(Map.Entry::getKey)
@@ -60,7 +60,7 @@ record SourceScan(Map<RecordKey, StoredRecord> records, String destination) {
    * no single version bounds the others, and a token reported by a resource can have raised an
    * epoch above all versions.
    */
-  long highest(long base) {
+  long highestCounter(long base) {
     return records.values().stream()
         .flatMapToLong(
             record -> LongStream.concat(LongStream.of(record.version() + base), counters(record)))

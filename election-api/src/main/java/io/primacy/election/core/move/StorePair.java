@@ -31,14 +31,14 @@ record StorePair(TrackedStore old, TrackedStore next, MoveContext context) {
   /** Returns the exception that explains why records cannot be used or moved in this stage. */
   BackendException refusal(Stage stage) {
     return BackendException.refused(
-        MoveMessages.wrongStage(stage, old.state(), oldStore(), nextStore()));
+        MoveMessages.wrongStage(stage, old.state(), describeOldStore(), describeNewStore()));
   }
 
-  String oldStore() {
+  String describeOldStore() {
     return old.raw().description();
   }
 
-  String nextStore() {
+  String describeNewStore() {
     return next.raw().description();
   }
 
@@ -46,9 +46,9 @@ record StorePair(TrackedStore old, TrackedStore next, MoveContext context) {
    * Checks that the old store is in use. With a misspelled address or namespace, a node would lead
    * there alone, beside the real leader.
    *
-   * @param writes whether to give the store its id, if it has none
+   * @param forWriting whether to give the store its id, if it has none
    */
-  CompletableFuture<Void> checkOldStore(Call call, boolean writes) {
+  CompletableFuture<Void> checkOldStore(Call call, boolean forWriting) {
     if (old.state().exists()) {
       return Call.DONE;
     }
@@ -56,9 +56,9 @@ record StorePair(TrackedStore old, TrackedStore next, MoveContext context) {
         .thenCompose(
             isUsed -> {
               if (!isUsed) {
-                throw BackendException.refused(MoveMessages.oldStoreIsEmpty(oldStore()));
+                throw BackendException.refused(MoveMessages.oldStoreIsEmpty(describeOldStore()));
               }
-              return writes
+              return forWriting
                   ? old.change(call, StoreState.inUse(context.newId(), old.raw().namespace()))
                       .thenRun(() -> {})
                   : Call.DONE;
@@ -68,49 +68,52 @@ record StorePair(TrackedStore old, TrackedStore next, MoveContext context) {
   /**
    * Reads the state of the new store, and completes with the stage.
    *
-   * @param writes whether to reserve the store, if it is unused
+   * @param forWriting whether to reserve the store, if it is unused
    */
-  CompletableFuture<Stage> checkNewStore(Call call, boolean writes) {
-    return (writes ? next.confirm(call) : next.load(call, false))
+  CompletableFuture<Stage> checkNewStore(Call call, boolean forWriting) {
+    return (forWriting ? next.confirm(call) : next.load(call, false))
         .thenCompose(
             found ->
                 stageWith(found) == Stage.UNPAIRED
-                    ? reserve(call, writes)
+                    ? reserve(call, forWriting)
                     : completedFuture(stageWith(found)))
-        .thenCompose(stage -> checkReservation(call, stage, writes).thenApply(checked -> stage));
+        .thenCompose(
+            stage -> checkReservation(call, stage, forWriting).thenApply(checked -> stage));
   }
 
-  private CompletableFuture<Void> checkReservation(Call call, Stage stage, boolean writes) {
+  private CompletableFuture<Void> checkReservation(Call call, Stage stage, boolean forWriting) {
     if (stage != Stage.PAIRED && stage != Stage.UNDER_WAY) {
       return Call.DONE;
     }
-    if (writes) {
+    if (forWriting) {
       return reservation().renewIfRecovered(call);
     }
     return stage == Stage.UNDER_WAY ? reservation().requireIntact(call) : Call.DONE;
   }
 
-  private CompletableFuture<Stage> reserve(Call call, boolean writes) {
+  private CompletableFuture<Stage> reserve(Call call, boolean forWriting) {
     return hasRecords(call, next.raw())
         .thenCompose(
             isUsed -> {
               if (isUsed) {
                 // The records can also be those of a move that has begun in the meantime.
-                return next.load(call, writes)
-                    .thenApply(now -> now.exists() ? stageWith(now) : Stage.NEW_STORE_IS_TAKEN);
+                return next.load(call, forWriting)
+                    .thenApply(
+                        reloaded ->
+                            reloaded.exists() ? stageWith(reloaded) : Stage.NEW_STORE_IS_TAKEN);
               }
-              return writes
+              return forWriting
                   ? next.change(
                           call,
-                          StoreState.reserved(context.newId(), old.state(), oldStore())
+                          StoreState.reserved(context.newId(), old.state(), describeOldStore())
                               .withGuard(context.isNode() && next.canBeRecovered()))
                       .thenApply(this::stageWith)
                   : completedFuture(Stage.UNPAIRED);
             });
   }
 
-  private Stage stageWith(StoreState ofNext) {
-    return MoveRules.stage(old.state(), ofNext, context.safety());
+  private Stage stageWith(StoreState nextState) {
+    return MoveRules.stage(old.state(), nextState, context.safety());
   }
 
   /*
@@ -121,7 +124,9 @@ record StorePair(TrackedStore old, TrackedStore next, MoveContext context) {
     RecordKey session = new RecordKey(RecordKinds.SESSIONS, context.backend().node());
     return store
         .read(call, References.ELECTION_LIST)
-        .thenCombine(store.read(call, session), (list, own) -> list.isPresent() || own.isPresent())
+        .thenCombine(
+            store.read(call, session),
+            (list, ownSession) -> list.isPresent() || ownSession.isPresent())
         .thenCompose(
             found ->
                 found ? completedFuture(true) : store.list(call).thenApply(all -> !all.isEmpty()));

@@ -36,12 +36,12 @@ final class TrackedStore {
   private final AtomicReference<StoreState> state = new AtomicReference<>(StoreState.NONE);
   private final AtomicLong base = new AtomicLong();
   private final AtomicBoolean isWatched = new AtomicBoolean();
-  private final AtomicBoolean isRetryDue = new AtomicBoolean();
+  private final AtomicBoolean isRetryScheduled = new AtomicBoolean();
   private volatile Runnable listener = () -> {};
   private volatile Registration watch = () -> {};
   private volatile boolean wasRead;
   private volatile boolean isConfirmed;
-  private volatile boolean isIgnored;
+  private volatile boolean isStopped;
 
   TrackedStore(RawStore raw, MoveContext context) {
     this.raw = raw;
@@ -64,7 +64,7 @@ final class TrackedStore {
   }
 
   /** Sets the listener that runs, on any thread, whenever the state has been read or written. */
-  void onAnswer(Runnable newListener) {
+  void setStateListener(Runnable newListener) {
     listener = newListener;
   }
 
@@ -89,7 +89,7 @@ final class TrackedStore {
         .exceptionallyCompose(
             failure ->
                 Call.isRefusal(failure) ? raw.read(call, StoreState.KEY) : failedFuture(failure))
-        .thenApply(this::learn)
+        .thenApply(this::updateCachedState)
         .thenApply(
             read -> {
               isConfirmed = true;
@@ -109,12 +109,12 @@ final class TrackedStore {
   }
 
   CompletableFuture<StoreState> reread(Call call) {
-    return raw.read(call, StoreState.KEY).thenApply(this::learn);
+    return raw.read(call, StoreState.KEY).thenApply(this::updateCachedState);
   }
 
   /** Reads the state with no risk of a stale result. Requires write permission. */
   CompletableFuture<StoreState> confirm(Call call) {
-    return raw.readLatest(call, StoreState.KEY).thenApply(this::learn);
+    return raw.readLatest(call, StoreState.KEY).thenApply(this::updateCachedState);
   }
 
   /** Writes a state conditionally, and completes with whichever state the store then contains. */
@@ -124,10 +124,10 @@ final class TrackedStore {
         .thenCompose(
             found ->
                 found.isEmpty() ? raw.put(call, StoreState.KEY, 0, value) : completedFuture(found))
-        .thenApply(this::learn);
+        .thenApply(this::updateCachedState);
   }
 
-  private StoreState learn(Optional<StoredRecord> found) {
+  private StoreState updateCachedState(Optional<StoredRecord> found) {
     StoreState read = decode(found);
     raiseBase(context.safety().base(read));
     state.updateAndGet(known -> MoveRules.latest(known, read));
@@ -164,26 +164,26 @@ final class TrackedStore {
   }
 
   private void refresh() {
-    if (isIgnored) {
+    if (isStopped) {
       return;
     }
     context
         .inBackground(
             call ->
                 raw.read(call, StoreState.KEY)
-                    .thenApply(this::learn)
+                    .thenApply(this::updateCachedState)
                     .thenCompose(read -> restoreIfDeleted(call, read)))
         .whenComplete(
             (read, failure) -> {
               // Retry without logging, because the core's own calls report an outage.
-              if (failure != null && !isRetryDue.getAndSet(true)) {
+              if (failure != null && !isRetryScheduled.getAndSet(true)) {
                 context.loop().schedule(context.limit().length(), this::retry);
               }
             });
   }
 
   private void retry() {
-    isRetryDue.set(false);
+    isRetryScheduled.set(false);
     refresh();
   }
 
@@ -193,21 +193,21 @@ final class TrackedStore {
    */
   private CompletableFuture<StoreState> restoreIfDeleted(Call call, StoreState read) {
     StoreState known = state();
-    boolean matters = known.base() > 0 || known.isAbandoned();
-    return !read.exists() && matters && context.isNode()
-        ? raw.put(call, StoreState.KEY, 0, known.encode()).thenApply(this::learn)
+    boolean mustPersist = known.base() > 0 || known.isAbandoned();
+    return !read.exists() && mustPersist && context.isNode()
+        ? raw.put(call, StoreState.KEY, 0, known.encode()).thenApply(this::updateCachedState)
         : completedFuture(read);
   }
 
   /** Stops following the state. */
-  void ignore() {
-    isIgnored = true;
+  void stopWatching() {
+    isStopped = true;
     watch.close();
   }
 
   void close() {
     try {
-      ignore();
+      stopWatching();
     } finally {
       raw.backend().close();
     }
@@ -233,22 +233,22 @@ final class TrackedStore {
     if (expected == 0) {
       return create(call, key, 0, value, purpose);
     }
-    long own = expected - base();
+    long rawVersion = expected - base();
     // A version from an earlier store must not match.
-    return raw.write(call, key, own > 0 ? own : RawStore.NO_VERSION, value, purpose);
+    return raw.write(call, key, rawVersion > 0 ? rawVersion : RawStore.NO_VERSION, value, purpose);
   }
 
   /* A placeholder that nothing has replaced by now counts as no record. */
   private CompletableFuture<WriteOutcome> create(
-      Call call, RecordKey key, long at, byte[] value, WritePurpose purpose) {
-    return raw.write(call, key, at, value, purpose)
+      Call call, RecordKey key, long expectedRawVersion, byte[] value, WritePurpose purpose) {
+    return raw.write(call, key, expectedRawVersion, value, purpose)
         .thenCompose(
             outcome -> {
               if (outcome instanceof WriteOutcome.Conflict conflict) {
                 long present = RawStore.version(conflict.current());
                 boolean isFree =
                     present == 0 || MoveMark.placeholderIn(conflict.current()).isPresent();
-                if (isFree && present != at) {
+                if (isFree && present != expectedRawVersion) {
                   return create(call, key, present, value, purpose);
                 }
               }
@@ -271,10 +271,10 @@ final class TrackedStore {
     if (mark.isPresent()) {
       return Optional.empty();
     }
-    long added = base();
-    return added == 0
+    long offset = base();
+    return offset == 0
         ? found
-        : found.map(record -> new StoredRecord(record.version() + added, record.value()));
+        : found.map(record -> new StoredRecord(record.version() + offset, record.value()));
   }
 
   WriteOutcome translate(WriteOutcome outcome) {
