@@ -38,12 +38,12 @@ final class EndedRun {
   private static final int MAX_BYTES = 1000;
 
   private final Supplier<List<Path>> directories;
-  private final String run;
+  private final String runId;
   private final CoreContext context;
 
-  EndedRun(Supplier<List<Path>> directories, String run, CoreContext context) {
+  EndedRun(Supplier<List<Path>> directories, String runId, CoreContext context) {
     this.directories = directories;
-    this.run = run;
+    this.runId = runId;
     this.context = context;
   }
 
@@ -52,9 +52,9 @@ final class EndedRun {
    * Call this only after the session has begun to close. Blocks for at most a call timeout, even if
    * the disk hangs.
    */
-  void note(String node, boolean mayStillWork) {
-    List<Path> all = directories.get();
-    if (all.isEmpty()) {
+  void recordEnd(String node, boolean mayStillWork) {
+    List<Path> voterDirectories = directories.get();
+    if (voterDirectories.isEmpty()) {
       return;
     }
     if (mayStillWork) {
@@ -65,10 +65,17 @@ final class EndedRun {
     }
     try {
       Thread writer =
-          Threads.start(ThreadNames.endedRun(node), () -> all.forEach(each -> write(each, node)));
+          Threads.start(
+              ThreadNames.endedRun(node),
+              () -> voterDirectories.forEach(each -> write(each, node)));
       writer.join(context.timing().callTimeout().toMillis());
       if (writer.isAlive()) {
-        warn("Cannot write " + FILE + " in " + all + ", because the disk is not responding");
+        warn(
+            "Cannot write "
+                + FILE
+                + " in "
+                + voterDirectories
+                + ", because the disk is not responding");
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
@@ -79,7 +86,7 @@ final class EndedRun {
 
   private void write(Path directory, String node) {
     try {
-      DataDirectory.replace(directory, FILE, (node + " " + run + "\n").getBytes(UTF_8));
+      DataDirectory.replace(directory, FILE, (node + " " + runId + "\n").getBytes(UTF_8));
     } catch (IOException e) {
       warn("Cannot write " + directory.resolve(FILE) + ": " + e + ". Free or repair the disk");
     }
@@ -93,9 +100,9 @@ final class EndedRun {
     for (Path directory : directories.get()) {
       Path file = directory.resolve(FILE);
       try {
-        Matcher note = CONTENT.matcher(new String(ShortFile.read(file, MAX_BYTES), UTF_8));
-        if (note.matches() && Names.isValid(note.group(1))) {
-          context.loop().execute(() -> close(note.group(1), note.group(2), isClosing));
+        Matcher content = CONTENT.matcher(new String(ShortFile.read(file, MAX_BYTES), UTF_8));
+        if (content.matches() && Names.isValid(content.group(1))) {
+          context.loop().execute(() -> closeSession(content.group(1), content.group(2), isClosing));
         } else {
           warn("Ignoring " + file + ", which names no node and run. Delete it");
         }
@@ -108,15 +115,16 @@ final class EndedRun {
   }
 
   /* A failure is not logged here, because the new session needs the same record and reports it. */
-  private void close(String node, String ended, BooleanSupplier isClosing) {
+  private void closeSession(String node, String endedRunId, BooleanSupplier isClosing) {
     if (!isClosing.getAsBoolean()) {
-      Duration pause = Duration.ofNanos(context.retryNanos());
+      Duration retryDelay = Duration.ofNanos(context.retryNanos());
       DeadSessionClosing.start(
           node,
-          ended,
+          endedRunId,
           context,
           outcome -> {},
-          why -> context.loop().schedule(pause, () -> close(node, ended, isClosing)));
+          failure ->
+              context.loop().schedule(retryDelay, () -> closeSession(node, endedRunId, isClosing)));
     }
   }
 

@@ -28,25 +28,25 @@ final class LastVoterWatch {
    * Polls the voters as long as {@code isWaiting} is true, and runs {@code onMajorityLost} after
    * each poll that finds too many of them stopped. Does nothing for an external store.
    */
-  void during(BooleanSupplier waits, Runnable whenGone) {
+  void watchWhile(BooleanSupplier isWaiting, Runnable onMajorityLost) {
     if (backend.hasEmbeddedVoters()) {
-      loop.schedule(INTERVAL, () -> check(waits, whenGone));
+      loop.schedule(INTERVAL, () -> check(isWaiting, onMajorityLost));
     }
   }
 
-  private void check(BooleanSupplier waits, Runnable whenGone) {
-    if (!waits.getAsBoolean()) {
+  private void check(BooleanSupplier isWaiting, Runnable onMajorityLost) {
+    if (!isWaiting.getAsBoolean()) {
       return;
     }
     backend
         .haveTooManyVotersStopped()
         .thenAccept(
-            gone ->
+            majorityLost ->
                 loop.execute(
                     () -> {
-                      during(waits, whenGone);
-                      if (gone && waits.getAsBoolean()) {
-                        whenGone.run();
+                      watchWhile(isWaiting, onMajorityLost);
+                      if (majorityLost && isWaiting.getAsBoolean()) {
+                        onMajorityLost.run();
                       }
                     }));
   }

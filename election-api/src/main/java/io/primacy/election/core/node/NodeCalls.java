@@ -32,9 +32,9 @@ final class NodeCalls {
    */
   <T> CompletionStage<T> call(Consumer<CompletableFuture<T>> task) {
     CompletableFuture<T> result = new CompletableFuture<>();
-    Optional<ElectionException> ended = lifecycle.whyEnded();
-    if (ended.isPresent()) {
-      result.completeExceptionally(ended.get());
+    Optional<ElectionException> endCause = lifecycle.whyEnded();
+    if (endCause.isPresent()) {
+      result.completeExceptionally(endCause.get());
     } else {
       submit(result, () -> runUnlessEnded(task, result));
     }
@@ -43,9 +43,9 @@ final class NodeCalls {
 
   private <T> void runUnlessEnded(
       Consumer<CompletableFuture<T>> task, CompletableFuture<T> result) {
-    Optional<ElectionException> ended = lifecycle.whyEnded();
-    if (ended.isPresent()) {
-      context.callbacks().execute(() -> result.completeExceptionally(ended.get()));
+    Optional<ElectionException> endCause = lifecycle.whyEnded();
+    if (endCause.isPresent()) {
+      context.callbacks().execute(() -> result.completeExceptionally(endCause.get()));
     } else {
       task.accept(result);
     }
@@ -76,7 +76,7 @@ final class NodeCalls {
     }
   }
 
-  void failAll(ElectionException why) {
-    List.copyOf(pending).forEach(call -> call.completeExceptionally(why));
+  void failAll(ElectionException cause) {
+    List.copyOf(pending).forEach(call -> call.completeExceptionally(cause));
   }
 }

@@ -51,22 +51,22 @@ final class NodeFailure {
   void handle(Error cause) {
     // Fail the session first: that allocates no memory, and makes every isHeld() return false.
     session.fail();
-    ElectionException why = markFailed(cause);
+    ElectionException failure = markFailed(cause);
     for (LocalElection election : elections.all()) {
-      election.participation().fail(why);
+      election.participation().fail(failure);
     }
-    String message = String.valueOf(why.getMessage());
+    String message = String.valueOf(failure.getMessage());
     session.publishFailure(message);
     callbacks.execute(
         () -> {
-          failed.complete(why);
-          calls.failAll(why);
+          failed.complete(failure);
+          calls.failAll(failure);
         });
     if (lifecycle.isCloseRequested()) {
       shutdown.closeResources();
     }
     try {
-      LOG.log(Level.ERROR, message, why);
+      LOG.log(Level.ERROR, message, failure);
     } catch (RuntimeException | LinkageError e) {
       // Rethrowing would repeat this method for ever, because a logger class that ran out of memory
       // during its initialization stays broken.
@@ -74,9 +74,9 @@ final class NodeFailure {
   }
 
   private ElectionException markFailed(Error cause) {
-    ElectionException why = lifecycle.failure();
-    if (why == null) {
-      why =
+    ElectionException failure = lifecycle.failure();
+    if (failure == null) {
+      failure =
           new ElectionException(
               "The elections of node '"
                   + session.node()
@@ -84,8 +84,8 @@ final class NodeFailure {
                   + cause
                   + ". Close them and open new ones, or restart the process.",
               cause);
-      lifecycle.markFailed(why);
+      lifecycle.markFailed(failure);
     }
-    return why;
+    return failure;
   }
 }

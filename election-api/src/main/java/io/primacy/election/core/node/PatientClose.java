@@ -15,24 +15,24 @@ import java.time.Duration;
  */
 final class PatientClose {
 
-  private final String run;
-  private final Duration limit;
+  private final String runId;
+  private final Duration timeout;
   private final CoreContext context;
-  private final Timer notice;
-  private boolean isOver;
+  private final Timer delayNoticeTimer;
+  private boolean isStopped;
   private boolean isDelayed;
   private volatile boolean hasGivenUp;
 
-  PatientClose(String run, Duration limit, Runnable whenDelayed, CoreContext context) {
-    this.run = run;
-    this.limit = limit;
+  PatientClose(String runId, Duration timeout, Runnable onDelay, CoreContext context) {
+    this.runId = runId;
+    this.timeout = timeout;
     this.context = context;
-    this.notice =
+    this.delayNoticeTimer =
         context.timer(
             () -> {
-              if (!isDelayed && !isOver) {
+              if (!isDelayed && !isStopped) {
                 isDelayed = true;
-                context.callbacks().execute(whenDelayed);
+                context.callbacks().execute(onDelay);
               }
             });
   }
@@ -41,28 +41,29 @@ final class PatientClose {
    * Returns the extended deadline for closing the session, and schedules {@code onDelay} for the
    * default deadline. Both are in nanoseconds on the monotonic clock.
    */
-  long begin(long usualEnd) {
-    notice.set(usualEnd);
-    return context.now() + limit.toNanos();
+  long begin(long defaultDeadline) {
+    delayNoticeTimer.set(defaultDeadline);
+    return context.now() + timeout.toNanos();
   }
 
   /**
    * Retries until the store shows no open session of this process, and then runs {@code onClosed}.
    */
-  void closeRecord(String node, Runnable closed) {
-    if (isOver) {
+  void closeRecord(String node, Runnable onClosed) {
+    if (isStopped) {
       return;
     }
-    notice.atLatest(context.now() + context.renewNanos());
+    delayNoticeTimer.atLatest(context.now() + context.renewNanos());
     DeadSessionClosing.start(
         node,
-        run,
+        runId,
         context,
-        outcome -> closed.run(),
-        why ->
+        outcome -> onClosed.run(),
+        failure ->
             context
                 .loop()
-                .schedule(Duration.ofNanos(context.retryNanos()), () -> closeRecord(node, closed)));
+                .schedule(
+                    Duration.ofNanos(context.retryNanos()), () -> closeRecord(node, onClosed)));
   }
 
   void giveUp() {
@@ -73,7 +74,7 @@ final class PatientClose {
     return hasGivenUp;
   }
 
-  void end() {
-    isOver = true;
+  void stop() {
+    isStopped = true;
   }
 }

@@ -17,15 +17,15 @@ final class StoreWarnings {
 
   private static final Logger LOG = System.getLogger(NodeScope.LOGGER_NAME);
 
-  private static final Duration CHECK_EVERY = Duration.ofDays(1);
-  private static final Duration RETRY_AFTER = Duration.ofMinutes(1);
+  private static final Duration CHECK_INTERVAL = Duration.ofDays(1);
+  private static final Duration RETRY_DELAY = Duration.ofMinutes(1);
 
   private final Supplier<String> node;
   private final NodeLifecycle lifecycle;
   private final CoreContext context;
   private boolean started;
   private boolean failureLogged;
-  private List<String> logged = List.of();
+  private List<String> loggedWarnings = List.of();
 
   StoreWarnings(Supplier<String> node, NodeLifecycle lifecycle, CoreContext context) {
     this.node = node;
@@ -51,17 +51,17 @@ final class StoreWarnings {
             node.get(),
             warnings -> {
               warnings.stream()
-                  .filter(warning -> !logged.contains(warning))
+                  .filter(warning -> !loggedWarnings.contains(warning))
                   .forEach(warning -> LOG.log(Level.WARNING, warning));
-              logged = warnings;
-              context.loop().schedule(CHECK_EVERY, this::check);
+              loggedWarnings = warnings;
+              context.loop().schedule(CHECK_INTERVAL, this::check);
             },
-            why -> {
+            failure -> {
               if (!failureLogged && !lifecycle.isClosing()) {
                 failureLogged = true;
-                LOG.log(Level.WARNING, why.getMessage() + " Retrying until it succeeds.");
+                LOG.log(Level.WARNING, failure.getMessage() + " Retrying until it succeeds.");
               }
-              context.loop().schedule(RETRY_AFTER, this::check);
+              context.loop().schedule(RETRY_DELAY, this::check);
             });
   }
 }
