@@ -35,7 +35,7 @@ class ManyRecordsTest {
       new SessionRecord(1, 1, "5f3a9c0d12e47b68", 4711, 10_000, false)
           .withNote(SessionRecord.AT, "1766383200000")
           .withNote("process", "1@payments-7d9f8b6c5d-x2x4z")
-          .knowingRecovery()
+          .withRecoverySupport()
           .encode();
 
   private final List<String> steps = new CopyOnWriteArrayList<>();

@@ -145,7 +145,7 @@ final class RecordRepair {
       // or lost its lease. Lock tokens derive from the record's version, so they keep rising.
       return LockRecord.EMPTY.encode();
     }
-    long max = Line.LARGEST_COUNT / 2;
+    long max = Line.MAX_COUNT / 2;
     long wallMillis = context.time().wallMillis();
     if (key.kind().equals(RecordKinds.SESSIONS)) {
       long highestUsed = Math.max(version, largestValue(text, "incarnation", max));

@@ -479,7 +479,7 @@ public record ElectionRules(
             .answer()
             .filter(given -> record.request().filter(r -> r.id().equals(given.id())).isPresent());
     if (answer.isPresent()) {
-      desired = desired.answered(answer.get().known().orElseThrow());
+      desired = desired.answered(answer.get().knownOutcome().orElseThrow());
     }
     List<Candidate> gone =
         otherCandidates(record, localNode).stream()

@@ -69,7 +69,7 @@ record HistoryRules(Function<String, Peer> peers, long now, long wallMillis) {
                         : peers
                             .apply(holder.node())
                             .session()
-                            .map(session -> session.lastSignOf(holder.incarnation()))
+                            .map(session -> session.lastRenewalOf(holder.incarnation()))
                             .orElse(OptionalLong.empty()))
             .orElseGet(record::leaderlessSince);
     long byWallClock =
@@ -81,6 +81,6 @@ record HistoryRules(Function<String, Peer> peers, long now, long wallMillis) {
 
   private Cause cause(String word, Optional<Actor> by, long leaderlessNanos) {
     long gap = Math.max(0, NANOSECONDS.toMillis(leaderlessNanos));
-    return new Cause(word, by, OptionalLong.of(Math.min(Line.LONGEST_MILLIS, gap)), wallMillis);
+    return new Cause(word, by, OptionalLong.of(Math.min(Line.MAX_MILLIS, gap)), wallMillis);
   }
 }

@@ -72,7 +72,7 @@ record NoteRules(
     if (failedEpoch > 0 && before.filter(record -> record.epoch() == failedEpoch).isPresent()) {
       notes = FailureNotes.withFailedToken(notes, failedEpoch);
     }
-    Notes all = FailureNotes.with(notes, after, node, incarnation, failure);
+    Notes all = FailureNotes.withFailure(notes, after, node, incarnation, failure);
     if (fits(all, before, after)) {
       return after.withNotes(all);
     }
@@ -80,8 +80,8 @@ record NoteRules(
     // would overwrite each other's notes for ever.
     return after.withNotes(
         Stream.of(
-                FailureNotes.with(notes, after, node, incarnation, Optional.empty()),
-                FailureNotes.withoutAny(notes))
+                FailureNotes.withFailure(notes, after, node, incarnation, Optional.empty()),
+                FailureNotes.withoutFailures(notes))
             .filter(fewer -> fits(fewer, before, after))
             .findFirst()
             .orElse(Notes.NONE));
@@ -113,7 +113,7 @@ record NoteRules(
         (confirmed && !workToPublish(record).equals(record.work()))
             || (confirmed && !policyToPublish(record).equals(record.notes().policy(record.epoch())))
             || localCandidate(record)
-                .filter(local -> !FailureNotes.of(record.notes(), local).equals(failure))
+                .filter(local -> !FailureNotes.failureOf(record.notes(), local).equals(failure))
                 .isPresent()
             || !coolDownToPublish(record).equals(record.notes().coolDown(node, incarnation));
     return outdated

@@ -144,7 +144,7 @@ final class StoredJobs implements JobHistory, RecordClient.Listener<JobsRecord> 
         context,
         present -> Optional.empty(),
         found -> {
-          Optional<Instant> at = found.content().flatMap(last -> last.until(key.name()));
+          Optional<Instant> at = found.content().flatMap(last -> last.uncertainUntil(key.name()));
           context.callbacks().execute(() -> result.complete(at));
         },
         error -> fail(result, error));

@@ -30,7 +30,7 @@ final class LockLimits {
 
   /** The holder with the longest encoding, for computing the worst-case size of a claim. */
   private static final Holder LARGEST_HOLDER =
-      new Holder("n".repeat(MAX_NODE_NAME_LENGTH), Line.LARGEST_COUNT - 1, Line.LONGEST_MILLIS);
+      new Holder("n".repeat(MAX_NODE_NAME_LENGTH), Line.MAX_COUNT - 1, Line.MAX_MILLIS);
 
   private LockLimits() {}
 
@@ -87,7 +87,7 @@ final class LockLimits {
     if (keys.size() <= MAX_UNCHECKED_KEYS) {
       return;
     }
-    long largest = Line.LARGEST_COUNT;
+    long largest = Line.MAX_COUNT;
     ClaimRequest claimRequest = new ClaimRequest(largest, keys, owner, largest);
     int bytes = LockRecord.bytes(claimRequest.claims(LARGEST_HOLDER, largest, largest));
     if (bytes > LockRules.MAX_CLAIM_BYTES) {

@@ -77,7 +77,7 @@ public record LockRecord(List<Claim> claims, Map<String, Long> lost, List<Line> 
           new Holder(in.requiredName("node"), in.count("session"), in.lease("lease", 1));
       long token = in.count("token");
       if (token == 0) {
-        throw in.wrong("token", "which is not a token");
+        throw in.invalidValue("token", "which is not a token");
       }
       return new Claim(
           unescape(in.get("key")),
@@ -87,7 +87,7 @@ public record LockRecord(List<Claim> claims, Map<String, Long> lost, List<Line> 
           token,
           in.number("at"),
           unescape(in.get("owner")),
-          Map.copyOf(in.rest()));
+          Map.copyOf(in.unreadValues()));
     }
   }
 

@@ -152,7 +152,7 @@ final class MoveMessages {
     return "The record "
         + key
         + " has more than "
-        + MoveMark.LARGEST_CONTENT
+        + MoveMark.MAX_CONTENT_BYTES
         + " bytes, so it cannot move. Make it smaller, or repair it if it is damaged.";
   }
 

@@ -35,7 +35,7 @@ record RecordTransfer(RawStore old, RawStore next, MoveContext context) {
       return complete(call, key, forwarding.get());
     }
     Optional<byte[]> content = MoveMark.recordIn(found).map(StoredRecord::value);
-    if (content.filter(bytes -> bytes.length > MoveMark.LARGEST_CONTENT).isPresent()) {
+    if (content.filter(bytes -> bytes.length > MoveMark.MAX_CONTENT_BYTES).isPresent()) {
       return CompletableFuture.failedFuture(BackendException.refused(MoveMessages.tooLarge(key)));
     }
     return (content.isPresent() ? reserve(call, key) : completedFuture(Optional.<String>empty()))

@@ -50,7 +50,7 @@ record SourceScan(Map<RecordKey, StoredRecord> records, String destination) {
 
   Optional<RecordKey> findOversizedRecord() {
     return records.entrySet().stream()
-        .filter(record -> record.getValue().value().length > MoveMark.LARGEST_CONTENT)
+        .filter(record -> record.getValue().value().length > MoveMark.MAX_CONTENT_BYTES)
         .map(Map.Entry::getKey)
         .findFirst();
   }

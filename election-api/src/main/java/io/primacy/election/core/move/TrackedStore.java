@@ -263,7 +263,7 @@ final class TrackedStore {
    * @throws BackendException if the record has moved away
    */
   Optional<StoredRecord> translate(Optional<StoredRecord> found) {
-    Optional<MoveMark> mark = MoveMark.in(found);
+    Optional<MoveMark> mark = MoveMark.parse(found);
     if (mark.isPresent() && mark.get().forwards()) {
       stateMayHaveChanged(Hint.UNKNOWN);
       throw BackendException.refused(MoveMessages.movedAway(state()));

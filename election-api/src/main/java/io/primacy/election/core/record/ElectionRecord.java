@@ -149,7 +149,7 @@ public record ElectionRecord(
     }
 
     /** Returns the outcome, or empty if only a newer release knows it. */
-    public Optional<HandoverOutcome> known() {
+    public Optional<HandoverOutcome> knownOutcome() {
       return Arrays.stream(HandoverOutcome.values())
           .filter(each -> each.name().equals(outcome))
           .findFirst();
@@ -262,7 +262,7 @@ public record ElectionRecord(
             .filter(old -> old.incarnation() == candidate.incarnation())
             .map(Candidate::arrival)
             // If the counter is exhausted, node names break the tie.
-            .orElse(Math.min(Line.LARGEST_COUNT, 1 + last));
+            .orElse(Math.min(Line.MAX_COUNT, 1 + last));
     List<Candidate> changed = new ArrayList<>(candidates);
     changed.removeIf(other -> other.node().equals(candidate.node()));
     changed.add(candidate.withArrival(arrival));
@@ -302,8 +302,8 @@ public record ElectionRecord(
   public ElectionRecord claimedBy(Candidate leader, long newEpoch, Cause cause) {
     return with(
         draft -> {
-          draft.leaderChanges(HandoverOutcome.OVERTAKEN);
-          draft.ledBy(leader, newEpoch, cause, true);
+          draft.answerOnLeaderChange(HandoverOutcome.OVERTAKEN);
+          draft.setLeader(leader, newEpoch, cause, true);
         });
   }
 
@@ -312,10 +312,10 @@ public record ElectionRecord(
       Candidate leader, long newEpoch, Cause cause, HandoverOutcome answer) {
     return with(
         draft -> {
-          draft.leaderChanges(answer);
-          draft.ledBy(leader, newEpoch, cause, false);
+          draft.answerOnLeaderChange(answer);
+          draft.setLeader(leader, newEpoch, cause, false);
           if (cause.word().equals(Cause.FAILBACK)) {
-            draft.failbacks = lastOf(failbacks, cause.wallMillis(), Failback.MOST_MOVES);
+            draft.failbacks = appendBounded(failbacks, cause.wallMillis(), Failback.MOST_MOVES);
           }
         });
   }
@@ -332,7 +332,7 @@ public record ElectionRecord(
   public ElectionRecord released(Cause cause) {
     return with(
         draft -> {
-          draft.leaderChanges(HandoverOutcome.OVERTAKEN);
+          draft.answerOnLeaderChange(HandoverOutcome.OVERTAKEN);
           draft.holder = Optional.empty();
           draft.addTransition(new Transition(epoch, Optional.empty(), leaderName(), cause));
         });
@@ -343,7 +343,7 @@ public record ElectionRecord(
    * no node can have written it, and a repair must be able to lower it.
    */
   public boolean isBehind(ElectionRecord other) {
-    return epoch < other.epoch && other.epoch <= Line.LARGEST_COUNT / 2;
+    return epoch < other.epoch && other.epoch <= Line.MAX_COUNT / 2;
   }
 
   /**
@@ -351,8 +351,8 @@ public record ElectionRecord(
    * the content, which somebody has restored on purpose, but has no leader and takes the later
    * epoch.
    */
-  public ElectionRecord caughtUpWith(ElectionRecord later, long ownLeaseMillis) {
-    return recreated(later.longestLease(ownLeaseMillis)).with(draft -> draft.epoch = later.epoch);
+  public ElectionRecord caughtUpWith(ElectionRecord later, long localLeaseMillis) {
+    return recreated(later.longestLease(localLeaseMillis)).with(draft -> draft.epoch = later.epoch);
   }
 
   /**
@@ -366,23 +366,23 @@ public record ElectionRecord(
   }
 
   /** Returns the longest lease of any process in this record, but at least {@code minMillis}. */
-  public long longestLease(long leastMillis) {
+  public long longestLease(long minMillis) {
     return Stream.concat(
             candidates.stream().map(Candidate::leaseMillis),
             holder.stream().map(Holder::leaseMillis))
-        .reduce(Math.max(leastMillis, recreationWaitMillis), Math::max);
+        .reduce(Math.max(minMillis, recreationWaitMillis), Math::max);
   }
 
   /**
    * Returns the record to write after this one was deleted. It has no leader, and makes candidates
    * wait until any earlier leader has noticed the deletion.
    */
-  public ElectionRecord recreated(long ownLeaseMillis) {
-    long longest = longestLease(ownLeaseMillis);
+  public ElectionRecord recreated(long localLeaseMillis) {
+    long longest = longestLease(localLeaseMillis);
     ElectionRecord copy =
         with(
             draft -> {
-              draft.leaderChanges(HandoverOutcome.OVERTAKEN);
+              draft.answerOnLeaderChange(HandoverOutcome.OVERTAKEN);
               draft.holder = Optional.empty();
               draft.recreationWaitMillis = longest;
               // No node writes an exhausted epoch, so the value is foreign and can be reset.
@@ -411,7 +411,7 @@ public record ElectionRecord(
         : with(
             draft -> {
               draft.directives = rest;
-              draft.cleared = lastOf(cleared, note, MAX_CLEARED);
+              draft.cleared = appendBounded(cleared, note, MAX_CLEARED);
             });
   }
 
@@ -442,8 +442,8 @@ public record ElectionRecord(
     return candidates.isEmpty() ? notes.retiredBy(epoch) : Optional.empty();
   }
 
-  public ElectionRecord withRequest(HandoverRequest asked) {
-    return with(draft -> draft.request = Optional.of(asked));
+  public ElectionRecord withRequest(HandoverRequest newRequest) {
+    return with(draft -> draft.request = Optional.of(newRequest));
   }
 
   /** Returns a copy with an answer to the pending request, if there is one. */
@@ -459,8 +459,8 @@ public record ElectionRecord(
    * Returns whether this record may be written over the current one. A record that is nearly full
    * accepts no growth, so that there is always room for the next leader.
    */
-  public boolean mayReplace(Optional<ElectionRecord> present) {
-    if (epoch >= Line.LARGEST_COUNT) {
+  public boolean mayReplace(Optional<ElectionRecord> current) {
+    if (epoch >= Line.MAX_COUNT) {
       return false;
     }
     int length = encode().length;
@@ -468,8 +468,8 @@ public record ElectionRecord(
       return true;
     }
     boolean sameLeader =
-        present.filter(now -> now.epoch == epoch && now.holder.equals(holder)).isPresent();
-    boolean grows = length > present.map(now -> now.encode().length).orElse(0);
+        current.filter(stored -> stored.epoch == epoch && stored.holder.equals(holder)).isPresent();
+    boolean grows = length > current.map(stored -> stored.encode().length).orElse(0);
     return length <= StoredRecord.MAX_BYTES && !(sameLeader && grows);
   }
 
@@ -481,13 +481,13 @@ public record ElectionRecord(
     String leader = holder.orElseThrow().node();
     // A leader that was not yet a candidate must not use the space that is reserved for later
     // leaders.
-    int limit = before.candidate(leader).isPresent() ? StoredRecord.MAX_BYTES : USABLE_BYTES;
-    List<Candidate> line = inPrecedence();
+    int maxBytes = before.candidate(leader).isPresent() ? StoredRecord.MAX_BYTES : USABLE_BYTES;
+    List<Candidate> succession = inPrecedence();
     ElectionRecord fitting = this;
-    for (int last = line.size() - 1; last >= 0; last--) {
-      String node = line.get(last).node();
+    for (int last = succession.size() - 1; last >= 0; last--) {
+      String node = succession.get(last).node();
       if (!node.equals(leader)) {
-        if (fitting.encode().length <= limit) {
+        if (fitting.encode().length <= maxBytes) {
           break;
         }
         fitting = fitting.withoutCandidate(node);
@@ -497,8 +497,8 @@ public record ElectionRecord(
   }
 
   /** Returns a message that says why {@link #mayReplace} rejects this record, and what to do. */
-  public String refusal(String key) {
-    return epoch >= Line.LARGEST_COUNT
+  public String refusalMessage(String key) {
+    return epoch >= Line.MAX_COUNT
         ? "The record " + key + " has the largest possible token, so no leader can follow."
         : "The record "
             + key
@@ -526,26 +526,26 @@ public record ElectionRecord(
   }
 
   private boolean hasNoNextToken() {
-    return epoch >= Line.LARGEST_COUNT - 1;
+    return epoch >= Line.MAX_COUNT - 1;
   }
 
   /**
    * Applies a change and returns the record to write, or empty if the change has no effect. If the
    * record is nearly full, the list of cleared directives is dropped to make room.
    */
-  public static Optional<ElectionRecord> changed(
-      RecordKey key, Optional<ElectionRecord> present, UnaryOperator<ElectionRecord> change) {
-    ElectionRecord before = present.orElse(EMPTY);
+  public static Optional<ElectionRecord> applyChange(
+      RecordKey key, Optional<ElectionRecord> current, UnaryOperator<ElectionRecord> change) {
+    ElectionRecord before = current.orElse(EMPTY);
     ElectionRecord after = change.apply(before);
     if (Objects.equals(after, before)) { // Usually the same object.
       return Optional.empty();
     }
     Optional<ElectionRecord> fitting =
         Stream.of(after, after.with(draft -> draft.cleared = List.of()))
-            .filter(content -> content.mayReplace(present))
+            .filter(content -> content.mayReplace(current))
             .findFirst();
     if (fitting.isEmpty()) {
-      throw new ElectionException(after.refusal(key.toString()));
+      throw new ElectionException(after.refusalMessage(key.toString()));
     }
     return fitting;
   }
@@ -562,10 +562,10 @@ public record ElectionRecord(
     return holder.map(Holder::node);
   }
 
-  private static <T> List<T> lastOf(List<T> all, T added, int most) {
+  private static <T> List<T> appendBounded(List<T> all, T added, int maxSize) {
     List<T> changed = new ArrayList<>(all);
     changed.add(added);
-    return changed.subList(Math.max(0, changed.size() - most), changed.size());
+    return changed.subList(Math.max(0, changed.size() - maxSize), changed.size());
   }
 
   /** Returns a changed copy of this record. */
@@ -624,7 +624,8 @@ public record ElectionRecord(
 
     private void answer(HandoverOutcome outcome) {
       request.ifPresent(
-          asked -> answers = lastOf(answers, new Answer(asked.id(), outcome), MAX_ANSWERS));
+          pending ->
+              answers = appendBounded(answers, new Answer(pending.id(), outcome), MAX_ANSWERS));
       request = Optional.empty();
     }
 
@@ -632,7 +633,7 @@ public record ElectionRecord(
      * Answers the pending request when the leader changes. If the outgoing leader was the target of
      * a requested handover and never confirmed, also corrects that request's answer to a failure.
      */
-    private void leaderChanges(HandoverOutcome outcome) {
+    private void answerOnLeaderChange(HandoverOutcome outcome) {
       int last = answers.size() - 1;
       boolean unconfirmed =
           holder.filter(leader -> !leader.confirmed()).isPresent()
@@ -640,7 +641,7 @@ public record ElectionRecord(
               && transitions.get(transitions.size() - 1).cause().answersRequest();
       if (unconfirmed
           && last >= 0
-          && answers.get(last).known().filter(HandoverOutcome::isDone).isPresent()) {
+          && answers.get(last).knownOutcome().filter(HandoverOutcome::isDone).isPresent()) {
         List<Answer> corrected = new ArrayList<>(answers);
         corrected.set(
             last, new Answer(answers.get(last).id(), HandoverOutcome.TARGET_DID_NOT_CONFIRM));
@@ -649,7 +650,7 @@ public record ElectionRecord(
       answer(outcome);
     }
 
-    private void ledBy(Candidate leader, long newEpoch, Cause cause, boolean confirmed) {
+    private void setLeader(Candidate leader, long newEpoch, Cause cause, boolean confirmed) {
       addTransition(
           new Transition(newEpoch, Optional.of(leader.node()), holder.map(Holder::node), cause));
       epoch = newEpoch;
@@ -660,7 +661,7 @@ public record ElectionRecord(
     }
 
     private void addTransition(Transition latest) {
-      transitions = lastOf(transitions, latest, MAX_TRANSITIONS);
+      transitions = appendBounded(transitions, latest, MAX_TRANSITIONS);
     }
   }
 }

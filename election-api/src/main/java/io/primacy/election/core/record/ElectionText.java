@@ -48,7 +48,7 @@ public final class ElectionText {
   private static final String CONFIRMED = "confirmed";
   private static final String ATTRIBUTE = "attribute.";
 
-  private static final int LARGEST_PRIORITY = 10_000;
+  private static final int MAX_PRIORITY = 10_000;
 
   private ElectionText() {}
 
@@ -60,11 +60,11 @@ public final class ElectionText {
     ElectionRecord record = new Decoder().decode(Line.decode(bytes));
     // A record that was edited by hand can contain characters that triple in size when escaped, so
     // check that a large record could be written back.
-    int written = bytes.length > StoredRecord.MAX_BYTES / 4 ? record.encode().length : 0;
-    if (written > StoredRecord.MAX_BYTES) {
+    int encodedLength = bytes.length > StoredRecord.MAX_BYTES / 4 ? record.encode().length : 0;
+    if (encodedLength > StoredRecord.MAX_BYTES) {
       throw new UnreadableRecordException(
           "a node would write it with "
-              + written
+              + encodedLength
               + " bytes; a store accepts at most "
               + StoredRecord.MAX_BYTES);
     }
@@ -105,7 +105,7 @@ public final class ElectionText {
     try {
       return new Actor(line.get("by"), line.get("reason"));
     } catch (IllegalArgumentException e) {
-      throw line.wrong("by", String.valueOf(e.getMessage()));
+      throw line.invalidValue("by", String.valueOf(e.getMessage()));
     }
   }
 
@@ -281,11 +281,11 @@ public final class ElectionText {
     private void decode(Line line, LineReader values) throws UnreadableRecordException {
       switch (line.word()) {
         case HEAD -> {
-          line.requireFirst(head);
+          line.rejectDuplicate(head);
           head = Optional.of(head(values));
         }
         case HOLDER -> {
-          line.requireFirst(holder);
+          line.rejectDuplicate(holder);
           holder = Optional.of(holder(values));
         }
         case CANDIDATE -> candidates.add(candidate(values));
@@ -298,18 +298,18 @@ public final class ElectionText {
           }
         }
         case REQUEST -> {
-          line.requireFirst(request);
+          line.rejectDuplicate(request);
           request = Optional.of(request(values));
         }
         case ANSWER -> {
           Answer answer = new Answer(values.get("id"), values.get("outcome"));
           answers.add(answer);
-          keep(values, ANSWER, answer.id());
+          keepUnknown(values, ANSWER, answer.id());
         }
         case FAILBACK -> {
           long at = values.number("at");
           failbacks.add(at);
-          keep(values, FAILBACK, at);
+          keepUnknown(values, FAILBACK, at);
         }
         case TRANSITION -> transitions.add(transition(values));
         default -> {
@@ -326,19 +326,19 @@ public final class ElectionText {
     }
 
     /** Saves the line's unread values, which come from a newer release, for the encoder. */
-    private void keep(LineReader line, Object... description) {
+    private void keepUnknown(LineReader line, Object... description) {
       List<Object> identity = identities.next(description);
-      if (!line.rest().isEmpty()) {
-        unknownValues.put(identity, Collections.unmodifiableMap(line.rest()));
+      if (!line.unreadValues().isEmpty()) {
+        unknownValues.put(identity, Collections.unmodifiableMap(line.unreadValues()));
       }
     }
 
     private Head head(LineReader line) throws UnreadableRecordException {
       Head found = new Head(line.count("epoch"), line.lease("reborn", 0));
-      if (found.epoch() == Line.LARGEST_COUNT) {
-        throw line.wrong("epoch", "which leaves no token for the next leader");
+      if (found.epoch() == Line.MAX_COUNT) {
+        throw line.invalidValue("epoch", "which leaves no token for the next leader");
       }
-      keep(line, HEAD);
+      keepUnknown(line, HEAD);
       return found;
     }
 
@@ -348,8 +348,8 @@ public final class ElectionText {
               line.requiredName("node"),
               line.count("incarnation"),
               line.lease("lease", 1),
-              !line.has(CONFIRMED) || line.either(CONFIRMED, "true", "false"));
-      keep(line, HOLDER, found.node(), found.incarnation());
+              !line.has(CONFIRMED) || line.flag(CONFIRMED, "true", "false"));
+      keepUnknown(line, HOLDER, found.node(), found.incarnation());
       return found;
     }
 
@@ -364,11 +364,11 @@ public final class ElectionText {
               node,
               line.count("incarnation"),
               line.lease("lease", 1),
-              (int) Math.max(-LARGEST_PRIORITY, Math.min(LARGEST_PRIORITY, priority)),
-              line.either("eligible", "true", "false"),
+              (int) Math.max(-MAX_PRIORITY, Math.min(MAX_PRIORITY, priority)),
+              line.flag("eligible", "true", "false"),
               line.count("arrival"),
               line.getAll(ATTRIBUTE));
-      keep(line, CANDIDATE, node, found.incarnation());
+      keepUnknown(line, CANDIDATE, node, found.incarnation());
       return found;
     }
 
@@ -379,7 +379,7 @@ public final class ElectionText {
     private Directive directive(Kind kind, LineReader line) throws UnreadableRecordException {
       long priority = kind == Kind.PRIORITY ? line.number("priority") : 0;
       if (priority < Candidacy.LOWEST || priority > Candidacy.HIGHEST) {
-        throw line.wrong("priority", "which is out of bounds");
+        throw line.invalidValue("priority", "which is out of bounds");
       }
       try {
         Directive found =
@@ -390,7 +390,7 @@ public final class ElectionText {
                 actor(line),
                 line.number("at"),
                 kind == Kind.PAUSE ? OptionalLong.of(line.number("until")) : OptionalLong.empty());
-        keep(line, kind, found.node(), found.setAt());
+        keepUnknown(line, kind, found.node(), found.setAt());
         return found;
       } catch (IllegalArgumentException e) {
         throw new UnreadableRecordException(
@@ -400,7 +400,7 @@ public final class ElectionText {
 
     private Cleared cleared(Kind kind, LineReader line) throws UnreadableRecordException {
       Cleared found = new Cleared(kind, line.name("node"), actor(line), line.number("at"));
-      keep(line, CLEARED, kind, found.node(), found.wallMillis());
+      keepUnknown(line, CLEARED, kind, found.node(), found.wallMillis());
       return found;
     }
 
@@ -413,16 +413,16 @@ public final class ElectionText {
               .filter(each -> RecordFormat.word(each).equals(want))
               .filter(each -> (each == HandoverRequest.Kind.HANDOVER) == target.isPresent())
               .findFirst()
-              .orElseThrow(() -> line.wrong("want", "which does not fit this target"));
+              .orElseThrow(() -> line.invalidValue("want", "which does not fit this target"));
       HandoverRequest found =
           new HandoverRequest(
               id,
               kind,
               target,
-              line.millis("cool-down", 0, HandoverRequest.LONGEST_COOL_DOWN.toMillis()),
+              line.millis("cool-down", 0, HandoverRequest.MAX_COOL_DOWN.toMillis()),
               Optional.of(actor(line)),
               line.number("at"));
-      keep(line, REQUEST, id);
+      keepUnknown(line, REQUEST, id);
       return found;
     }
 
@@ -440,10 +440,10 @@ public final class ElectionText {
                   line.get("cause").intern(),
                   line.has("by") ? Optional.of(actor(line)) : Optional.empty(),
                   line.has("gap")
-                      ? OptionalLong.of(line.millis("gap", 0, Line.LONGEST_MILLIS))
+                      ? OptionalLong.of(line.millis("gap", 0, Line.MAX_MILLIS))
                       : OptionalLong.empty(),
                   line.number("at")));
-      keep(line, TRANSITION, found.token(), found.node(), found.cause().wallMillis());
+      keepUnknown(line, TRANSITION, found.token(), found.node(), found.cause().wallMillis());
       return found;
     }
   }

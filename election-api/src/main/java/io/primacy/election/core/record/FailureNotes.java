@@ -33,7 +33,7 @@ public final class FailureNotes {
   private FailureNotes() {}
 
   /** Returns the failure of a candidate, unless an operator has cleared it. */
-  public static Optional<WorkFailure> of(Notes notes, Candidate candidate) {
+  public static Optional<WorkFailure> failureOf(Notes notes, Candidate candidate) {
     return find(notes, candidate)
         .filter(line -> Notes.actor(line).isEmpty())
         .flatMap(FailureNotes::decode);
@@ -41,10 +41,10 @@ public final class FailureNotes {
 
   /** Returns the operator who has cleared this particular failure, if any. */
   public static Optional<Actor> clearedBy(Notes notes, String node, WorkFailure failure) {
-    return failures(notes)
-        .filter(line -> Notes.has(line, "node", node))
-        .filter(line -> Notes.has(line, "count", failure.count()))
-        .filter(line -> Notes.has(line, "at", failure.at()))
+    return failureLines(notes)
+        .filter(line -> Notes.hasValue(line, "node", node))
+        .filter(line -> Notes.hasValue(line, "count", failure.count()))
+        .filter(line -> Notes.hasValue(line, "at", failure.at()))
         .findFirst()
         .flatMap(Notes::actor);
   }
@@ -53,13 +53,13 @@ public final class FailureNotes {
    * Returns the notes with the local node's failure set or removed. Keeps at most {@link
    * #MAX_FAILURES} failures, preferring the candidates that come first in the order of succession.
    */
-  public static Notes with(
+  public static Notes withFailure(
       Notes notes,
       ElectionRecord record,
       String node,
       long incarnation,
-      Optional<WorkFailure> own) {
-    if (own.isEmpty() && failures(notes).findAny().isEmpty()) {
+      Optional<WorkFailure> localFailure) {
+    if (localFailure.isEmpty() && failureLines(notes).findAny().isEmpty()) {
       return notes;
     }
     List<Line> kept =
@@ -67,7 +67,7 @@ public final class FailureNotes {
             .map(
                 each ->
                     each.node().equals(node) && each.incarnation() == incarnation
-                        ? own.map(failure -> encode(each, failure))
+                        ? localFailure.map(failure -> encode(each, failure))
                         : find(notes, each))
             .flatMap(Optional::stream)
             .limit(MAX_FAILURES)
@@ -79,7 +79,7 @@ public final class FailureNotes {
     return new Notes(lines);
   }
 
-  public static Notes withoutAny(Notes notes) {
+  public static Notes withoutFailures(Notes notes) {
     return notes.replace(FAILURE, Optional.empty()).replace(FAILED, Optional.empty());
   }
 
@@ -109,20 +109,20 @@ public final class FailureNotes {
     return notes.replace(FAILED, Optional.of(Notes.line(FAILED, "tokens", tokens)));
   }
 
-  private static Stream<Line> failures(Notes notes) {
+  private static Stream<Line> failureLines(Notes notes) {
     return notes.lines().stream().filter(line -> line.word().equals(FAILURE));
   }
 
   private static Optional<Line> find(Notes notes, Candidate candidate) {
-    return failures(notes)
-        .filter(line -> Notes.has(line, "node", candidate.node()))
-        .filter(line -> Notes.has(line, "incarnation", candidate.incarnation()))
+    return failureLines(notes)
+        .filter(line -> Notes.hasValue(line, "node", candidate.node()))
+        .filter(line -> Notes.hasValue(line, "incarnation", candidate.incarnation()))
         .findFirst();
   }
 
-  private static Line encode(Candidate node, WorkFailure failure) {
-    List<Object> values = new ArrayList<>(List.of("node", node.node()));
-    values.addAll(List.of("incarnation", node.incarnation(), "count", failure.count()));
+  private static Line encode(Candidate candidate, WorkFailure failure) {
+    List<Object> values = new ArrayList<>(List.of("node", candidate.node()));
+    values.addAll(List.of("incarnation", candidate.incarnation(), "count", failure.count()));
     values.addAll(List.of("at", failure.at(), "error", failure.error()));
     values.addAll(List.of("start", failure.lastStartFailed() ? FAILED : "succeeded"));
     failure.waitsUntil().ifPresent(until -> values.addAll(List.of("until", until)));
@@ -137,7 +137,7 @@ public final class FailureNotes {
               values.count("count"),
               values.number("at"),
               values.get("error"),
-              Notes.has(line, "start", FAILED),
+              Notes.hasValue(line, "start", FAILED),
               values.has("until")
                   ? OptionalLong.of(values.number("until"))
                   : OptionalLong.empty()));

@@ -32,20 +32,20 @@ public record HandoverRequest(
   }
 
   /** The longest allowed cool-down. To exclude a node for longer, an operator drains it. */
-  static final Duration LONGEST_COOL_DOWN = Duration.ofHours(1);
+  static final Duration MAX_COOL_DOWN = Duration.ofHours(1);
 
   /** Creates a request from the leader's own application. */
   public static HandoverRequest local(Kind kind, Optional<String> target, Duration coolDown) {
     return new HandoverRequest("", kind, target, coolDown.toMillis(), Optional.empty(), 0);
   }
 
-  public static Duration requireCoolDown(Duration coolDown) {
-    if (coolDown.isNegative() || coolDown.compareTo(LONGEST_COOL_DOWN) > 0) {
+  public static Duration requireValidCoolDown(Duration coolDown) {
+    if (coolDown.isNegative() || coolDown.compareTo(MAX_COOL_DOWN) > 0) {
       throw new IllegalArgumentException(
           "A cool-down of "
               + coolDown.toSeconds()
               + " s: write 0 to "
-              + LONGEST_COOL_DOWN.toMinutes()
+              + MAX_COOL_DOWN.toMinutes()
               + " min, or drain the node.");
     }
     return coolDown;

@@ -14,7 +14,7 @@ import java.util.regex.Pattern;
  *
  * @param ageMillis the time since this week began
  */
-public record InterruptionHistory(Week present, Week before, long ageMillis) {
+public record InterruptionHistory(Week currentWeek, Week previousWeek, long ageMillis) {
 
   /**
    * What was observed in a week.
@@ -26,7 +26,7 @@ public record InterruptionHistory(Week present, Week before, long ageMillis) {
 
     private static final Week EMPTY = new Week(0, 0);
 
-    private Week and(Week other) {
+    private Week merge(Week other) {
       return new Week(
           Math.max(longestMillis, other.longestMillis),
           Math.max(observedMillis, other.observedMillis));
@@ -54,40 +54,42 @@ public record InterruptionHistory(Week present, Week before, long ageMillis) {
    * @param longestLeaseMillis an interruption longer than three quarters of this lease is ignored,
    *     because no allowed lease would survive it
    */
-  public InterruptionHistory after(
+  public InterruptionHistory afterRenewal(
       long elapsedMillis, long interruptionMillis, long longestLeaseMillis) {
     boolean survivable = interruptionMillis <= longestLeaseMillis / 4 * 3;
     Week next =
         new Week(
-            Math.max(present.longestMillis, survivable ? interruptionMillis : 0),
-            present.observedMillis + Math.min(elapsedMillis, OBSERVED_PER_RENEWAL_MILLIS));
+            Math.max(currentWeek.longestMillis, survivable ? interruptionMillis : 0),
+            currentWeek.observedMillis + Math.min(elapsedMillis, OBSERVED_PER_RENEWAL_MILLIS));
     long age = ageMillis + elapsedMillis;
     return age < WEEK_MILLIS
-        ? new InterruptionHistory(next, before, age)
+        ? new InterruptionHistory(next, previousWeek, age)
         : new InterruptionHistory(Week.EMPTY, next, 0);
   }
 
   /** Merges this history with one that another process has recorded. */
-  public InterruptionHistory and(InterruptionHistory other) {
+  public InterruptionHistory merge(InterruptionHistory other) {
     return new InterruptionHistory(
-        present.and(other.present), before.and(other.before), Math.max(ageMillis, other.ageMillis));
+        currentWeek.merge(other.currentWeek),
+        previousWeek.merge(other.previousWeek),
+        Math.max(ageMillis, other.ageMillis));
   }
 
   /** Returns the longest interruption and the total observed time of both weeks. */
   public Interruptions interruptions() {
     return new Interruptions(
-        Duration.ofMillis(Math.max(present.longestMillis, before.longestMillis)),
-        Duration.ofMillis(present.observedMillis + before.observedMillis));
+        Duration.ofMillis(Math.max(currentWeek.longestMillis, previousWeek.longestMillis)),
+        Duration.ofMillis(currentWeek.observedMillis + previousWeek.observedMillis));
   }
 
-  String text() {
-    return present.longestMillis
+  String encode() {
+    return currentWeek.longestMillis
         + ":"
-        + present.observedMillis
+        + currentWeek.observedMillis
         + ":"
-        + before.longestMillis
+        + previousWeek.longestMillis
         + ":"
-        + before.observedMillis
+        + previousWeek.observedMillis
         + ":"
         + ageMillis;
   }
@@ -96,16 +98,16 @@ public record InterruptionHistory(Week present, Week before, long ageMillis) {
    * Parses the stored form. Returns {@link #NONE} for invalid text, which must not stop a session.
    */
   static InterruptionHistory parse(String text) {
-    Matcher found = TEXT.matcher(text);
-    return found.matches()
+    Matcher matcher = TEXT.matcher(text);
+    return matcher.matches()
         ? new InterruptionHistory(
-            new Week(number(found, 1), number(found, 2)),
-            new Week(number(found, 3), number(found, 4)),
-            number(found, 5))
+            new Week(number(matcher, 1), number(matcher, 2)),
+            new Week(number(matcher, 3), number(matcher, 4)),
+            number(matcher, 5))
         : NONE;
   }
 
-  private static long number(Matcher found, int group) {
-    return Long.parseLong(found.group(group));
+  private static long number(Matcher matcher, int group) {
+    return Long.parseLong(matcher.group(group));
   }
 }

@@ -22,7 +22,7 @@ public record JobUncertainty(LastRecovery recovery, Map<String, Long> intact) {
   private static final String INTACT = "intact";
 
   /** Returns the time of the last recovery that may have lost a run of this election's jobs. */
-  public Optional<Instant> until(String election) {
+  public Optional<Instant> uncertainUntil(String election) {
     return Optional.of(intact.getOrDefault(election, recovery.wallMillis()))
         .filter(millis -> millis > 0)
         .map(Instant::ofEpochMilli);
@@ -33,13 +33,13 @@ public record JobUncertainty(LastRecovery recovery, Map<String, Long> intact) {
    * uncertain.
    */
   public byte[] encode() {
-    return RecordSize.fitting(intact.size(), this::encode);
+    return RecordSize.encodeToFit(intact.size(), this::encode);
   }
 
-  private byte[] encode(int mostElections) {
+  private byte[] encode(int maxElections) {
     Line.Writer text = RecoveryRecord.write(recovery);
     intact.entrySet().stream()
-        .limit(mostElections)
+        .limit(maxElections)
         .forEach(
             each -> text.line(INTACT).put("election", each.getKey()).put("since", each.getValue()));
     return text.toBytes();

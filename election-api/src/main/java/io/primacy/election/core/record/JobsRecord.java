@@ -30,11 +30,14 @@ import java.util.TreeMap;
  * @param lines each job's line by job name, exactly as it was read, so that values from a newer
  *     release stay until the next run
  * @param runs the decoded last run of each job
- * @param others lines from a newer release
+ * @param unknownLines lines from a newer release
  * @param damage why the record cannot be used; empty if it can
  */
 public record JobsRecord(
-    Map<String, Line> lines, Map<String, JobRun> runs, List<Line> others, Optional<String> damage) {
+    Map<String, Line> lines,
+    Map<String, JobRun> runs,
+    List<Line> unknownLines,
+    Optional<String> damage) {
 
   /**
    * The format for nodes, which never rejects a record. Damage is reported in {@link #damage},
@@ -55,7 +58,7 @@ public record JobsRecord(
   public JobsRecord {
     lines = Collections.unmodifiableMap(new TreeMap<>(lines));
     runs = Collections.unmodifiableMap(new TreeMap<>(runs));
-    others = List.copyOf(others);
+    unknownLines = List.copyOf(unknownLines);
   }
 
   /**
@@ -78,12 +81,12 @@ public record JobsRecord(
                 newRuns.remove(oldest);
               });
     }
-    newLines.put(job, line(job, run));
+    newLines.put(job, encodeRun(job, run));
     newRuns.put(job, run);
-    return new JobsRecord(newLines, newRuns, others, Optional.empty());
+    return new JobsRecord(newLines, newRuns, unknownLines, Optional.empty());
   }
 
-  private static Line line(String job, JobRun run) {
+  private static Line encodeRun(String job, JobRun run) {
     Map<String, String> values = new LinkedHashMap<>();
     values.put("name", job);
     values.put("node", run.node());
@@ -113,7 +116,7 @@ public record JobsRecord(
   public byte[] encode() {
     Line.Writer text = new Line.Writer();
     lines.values().forEach(line -> text.line(line.word()).putAll(line.values()));
-    others.forEach(line -> text.line(line.word()).putAll(line.values()));
+    unknownLines.forEach(line -> text.line(line.word()).putAll(line.values()));
     byte[] bytes = text.toBytes();
     if (bytes.length > StoredRecord.MAX_BYTES) {
       throw new ElectionException(
@@ -137,11 +140,11 @@ public record JobsRecord(
   static JobsRecord decode(byte[] bytes) {
     Map<String, Line> lines = new TreeMap<>();
     Map<String, JobRun> runs = new TreeMap<>();
-    List<Line> others = new ArrayList<>();
+    List<Line> unknownLines = new ArrayList<>();
     try {
       for (Line line : Line.decode(bytes)) {
         if (!line.word().equals(WORD)) {
-          others.add(line);
+          unknownLines.add(line);
           continue;
         }
         LineReader values = new LineReader(line);
@@ -149,30 +152,30 @@ public record JobsRecord(
         if (lines.put(name, line) != null) {
           throw new UnreadableRecordException("it has two lines '" + WORD + "' of " + name);
         }
-        runs.put(name, run(values));
+        runs.put(name, decodeRun(values));
       }
-      return new JobsRecord(lines, runs, others, Optional.empty());
+      return new JobsRecord(lines, runs, unknownLines, Optional.empty());
     } catch (UnreadableRecordException e) {
       return new JobsRecord(
           Map.of(), Map.of(), List.of(), Optional.of(String.valueOf(e.getMessage())));
     }
   }
 
-  private static JobRun run(LineReader line) throws UnreadableRecordException {
+  private static JobRun decodeRun(LineReader line) throws UnreadableRecordException {
     return new JobRun(
         line.requiredName("node"),
         line.count("token"),
         line.count("at"),
-        result(line.get("result")),
-        line.millis("took", 0, Line.LARGEST_COUNT),
+        decodeResult(line.get("result")),
+        line.millis("took", 0, Line.MAX_COUNT),
         line.count("missed"),
         line.count("settled"),
         line.has("schedule") ? line.get("schedule") : "",
         line.has("next") ? line.count("next") : 0,
-        line.has("interrupted") && line.either("interrupted", "yes", "no"));
+        line.has("interrupted") && line.flag("interrupted", "yes", "no"));
   }
 
-  private static Result result(String word) {
+  private static Result decodeResult(String word) {
     for (Result result : Result.values()) {
       if (RecordFormat.word(result).equals(word)) {
         return result;

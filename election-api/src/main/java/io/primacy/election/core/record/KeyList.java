@@ -40,7 +40,7 @@ public record KeyList(long version, boolean closed, Set<String> keys) {
    * Returns the record key of the list to which a key belongs. Java specifies the hash code of a
    * string, so all nodes agree.
    */
-  public static RecordKey of(RecordKey key) {
+  public static RecordKey listKeyFor(RecordKey key) {
     return ALL.get(Math.floorMod(key.toString().hashCode(), ALL.size()));
   }
 

@@ -31,12 +31,12 @@ public record Line(String word, Map<String, String> values) {
    * The upper limit for counters. Normal counting never reaches it, and adding to it does not
    * overflow.
    */
-  public static final long LARGEST_COUNT = 1L << 62;
+  public static final long MAX_COUNT = 1L << 62;
 
   /**
    * The longest duration in a record: one day, which cannot overflow when converted to nanoseconds.
    */
-  public static final long LONGEST_MILLIS = 86_400_000;
+  public static final long MAX_MILLIS = 86_400_000;
 
   static final String MILLIS = "ms";
   private static final String UNESCAPED = "._-:/+@";
@@ -50,9 +50,9 @@ public record Line(String word, Map<String, String> values) {
   /** Writes the lines of a record. */
   public static final class Writer {
 
-    private static final int USUAL_LENGTH = 512;
+    private static final int INITIAL_CAPACITY = 512;
 
-    private final StringBuilder text = new StringBuilder(USUAL_LENGTH).append(FORMAT);
+    private final StringBuilder text = new StringBuilder(INITIAL_CAPACITY).append(FORMAT);
 
     public Writer line(String word) {
       text.append('\n').append(word);
@@ -60,22 +60,22 @@ public record Line(String word, Map<String, String> values) {
     }
 
     public Writer put(String key, String value) {
-      escape(value, begin(key));
+      escape(value, appendKey(key));
       return this;
     }
 
-    private StringBuilder begin(String key) {
+    private StringBuilder appendKey(String key) {
       escape(key, text.append(' '));
       return text.append('=');
     }
 
     public Writer put(String key, long number) {
-      begin(key).append(number);
+      appendKey(key).append(number);
       return this;
     }
 
     public Writer putMillis(String key, long millis) {
-      begin(key).append(millis).append(MILLIS);
+      appendKey(key).append(millis).append(MILLIS);
       return this;
     }
 
@@ -99,7 +99,7 @@ public record Line(String word, Map<String, String> values) {
       throw new UnreadableRecordException(
           "it has more than " + StoredRecord.MAX_BYTES + " bytes, the most that a store accepts");
     }
-    String[] texts = text(bytes).split("\n", -1);
+    String[] texts = decodeUtf8(bytes).split("\n", -1);
     if (!texts[0].equals(FORMAT)) {
       throw new UnreadableRecordException(
           "it begins with '" + shorten(texts[0]) + "' instead of '" + FORMAT + "'");
@@ -133,13 +133,13 @@ public record Line(String word, Map<String, String> values) {
   }
 
   /** Rejects this line if an earlier line with the same word has already been decoded. */
-  void requireFirst(Optional<?> earlier) throws UnreadableRecordException {
+  void rejectDuplicate(Optional<?> earlier) throws UnreadableRecordException {
     if (earlier.isPresent()) {
       throw new UnreadableRecordException("it has two lines '" + word + "'");
     }
   }
 
-  private static String text(byte[] bytes) throws UnreadableRecordException {
+  private static String decodeUtf8(byte[] bytes) throws UnreadableRecordException {
     try {
       return StandardCharsets.UTF_8.newDecoder().decode(ByteBuffer.wrap(bytes)).toString();
     } catch (CharacterCodingException e) {
@@ -195,7 +195,7 @@ public record Line(String word, Map<String, String> values) {
       }
       bytes[length++] = next;
     }
-    return text(Arrays.copyOf(bytes, length));
+    return decodeUtf8(Arrays.copyOf(bytes, length));
   }
 
   /** Shortens text for a message, and replaces line breaks and terminal control characters. */

@@ -11,19 +11,19 @@ import java.util.Optional;
 public final class LineReader {
 
   private final Line line;
-  private final Map<String, String> rest;
+  private final Map<String, String> unreadValues;
 
   /** Starts with all values unread. */
   public LineReader(Line line) {
     this.line = line;
-    this.rest = new LinkedHashMap<>(line.values());
+    this.unreadValues = new LinkedHashMap<>(line.values());
   }
 
   /**
    * Returns the unread values. Once all known keys have been read, these come from a newer release.
    */
-  public Map<String, String> rest() {
-    return rest;
+  public Map<String, String> unreadValues() {
+    return unreadValues;
   }
 
   /**
@@ -36,7 +36,7 @@ public final class LineReader {
             (key, value) -> {
               if (key.startsWith(prefix)) {
                 found.put(key.substring(prefix.length()), value);
-                rest.remove(key);
+                unreadValues.remove(key);
               }
             });
     return found;
@@ -51,7 +51,7 @@ public final class LineReader {
     if (value == null) {
       throw new UnreadableRecordException("line '" + line.word() + "' has no " + key);
     }
-    rest.remove(key);
+    unreadValues.remove(key);
     return value;
   }
 
@@ -62,7 +62,7 @@ public final class LineReader {
       return Optional.empty();
     }
     if (!Names.isValid(name)) {
-      throw wrong(key, "which is not a name");
+      throw invalidValue(key, "which is not a name");
     }
     return Optional.of(name.intern()); // Interned, because all records share a few names.
   }
@@ -80,39 +80,39 @@ public final class LineReader {
 
   /** Reads a counter, which must leave room for further increments. */
   public long count(String key) throws UnreadableRecordException {
-    String range = "which is not a number from 0 to " + Line.LARGEST_COUNT;
-    return number(key, get(key), 0, Line.LARGEST_COUNT, range);
+    String range = "which is not a number from 0 to " + Line.MAX_COUNT;
+    return number(key, get(key), 0, Line.MAX_COUNT, range);
   }
 
-  long millis(String key, long least, long most) throws UnreadableRecordException {
-    String range = "which is not a time from " + least + Line.MILLIS + " to " + most + Line.MILLIS;
+  long millis(String key, long min, long max) throws UnreadableRecordException {
+    String range = "which is not a time from " + min + Line.MILLIS + " to " + max + Line.MILLIS;
     String value = get(key);
     if (!value.endsWith(Line.MILLIS)) {
-      throw wrong(key, range);
+      throw invalidValue(key, range);
     }
     String digits = value.substring(0, value.length() - Line.MILLIS.length());
-    return number(key, digits, least, most, range);
+    return number(key, digits, min, max, range);
   }
 
   /**
    * Reads a lease in milliseconds. Rejects a lease above the configurable maximum, because other
    * nodes would have to wait that long.
    */
-  public long lease(String key, long least) throws UnreadableRecordException {
-    return millis(key, least, Timing.LONGEST_LEASE.toMillis());
+  public long lease(String key, long min) throws UnreadableRecordException {
+    return millis(key, min, Timing.LONGEST_LEASE.toMillis());
   }
 
   /** Reads a boolean that is stored as one of two words, and rejects any other word. */
-  boolean either(String key, String yes, String no) throws UnreadableRecordException {
+  boolean flag(String key, String trueWord, String falseWord) throws UnreadableRecordException {
     String value = get(key);
-    if (!value.equals(yes) && !value.equals(no)) {
-      throw wrong(key, "which is neither " + yes + " nor " + no);
+    if (!value.equals(trueWord) && !value.equals(falseWord)) {
+      throw invalidValue(key, "which is neither " + trueWord + " nor " + falseWord);
     }
-    return value.equals(yes);
+    return value.equals(trueWord);
   }
 
   /** Returns an exception that quotes the invalid value, followed by the reason. */
-  public UnreadableRecordException wrong(String key, String why) {
+  public UnreadableRecordException invalidValue(String key, String reason) {
     return new UnreadableRecordException(
         "line '"
             + line.word()
@@ -121,19 +121,19 @@ public final class LineReader {
             + "="
             + Line.shorten(String.valueOf(line.values().get(key)))
             + ", "
-            + why);
+            + reason);
   }
 
-  private long number(String key, String digits, long least, long most, String otherwise)
+  private long number(String key, String digits, long min, long max, String reason)
       throws UnreadableRecordException {
     try {
       long number = Long.parseLong(digits);
-      if (number >= least && number <= most) {
+      if (number >= min && number <= max) {
         return number;
       }
     } catch (NumberFormatException e) {
       // Fall through to the exception below.
     }
-    throw wrong(key, otherwise);
+    throw invalidValue(key, reason);
   }
 }

@@ -24,11 +24,11 @@ import java.util.regex.Pattern;
 public record MoveMark(boolean forwards, String placeholder, byte[] content) {
 
   /** The largest record that fits into a forwarding mark. */
-  public static final int LARGEST_CONTENT = StoredRecord.MAX_BYTES - 100;
+  public static final int MAX_CONTENT_BYTES = StoredRecord.MAX_BYTES - 100;
 
   private static final String MOVED = "MOVED TO ANOTHER STORE: DO NOT REPAIR";
   private static final String RESERVED = "MOVING INTO THIS STORE: DO NOT REPAIR";
-  private static final Pattern FORM =
+  private static final Pattern HEADER =
       Pattern.compile("(" + MOVED + "|" + RESERVED + ")\nplaceholder=(\\p{XDigit}{0,16})\n");
 
   public static MoveMark placeholder(String id) {
@@ -40,14 +40,14 @@ public record MoveMark(boolean forwards, String placeholder, byte[] content) {
   }
 
   /** Parses a stored record as a mark. Returns empty if the record is ordinary or absent. */
-  public static Optional<MoveMark> in(Optional<StoredRecord> found) {
+  public static Optional<MoveMark> parse(Optional<StoredRecord> stored) {
     // This runs for every response of the store, so rule out ordinary records cheaply: both marks
     // begin with 'M'.
-    if (found.isEmpty() || found.get().value().length == 0 || found.get().value()[0] != 'M') {
+    if (stored.isEmpty() || stored.get().value().length == 0 || stored.get().value()[0] != 'M') {
       return Optional.empty();
     }
-    String text = new String(found.get().value(), ISO_8859_1);
-    Matcher head = FORM.matcher(text);
+    String text = new String(stored.get().value(), ISO_8859_1);
+    Matcher head = HEADER.matcher(text);
     if (!head.lookingAt()) {
       return Optional.empty();
     }
@@ -55,17 +55,17 @@ public record MoveMark(boolean forwards, String placeholder, byte[] content) {
     return Optional.of(new MoveMark(head.group(1).equals(MOVED), head.group(2), content));
   }
 
-  public static Optional<MoveMark> forwardingIn(Optional<StoredRecord> found) {
-    return in(found).filter(MoveMark::forwards);
+  public static Optional<MoveMark> forwardingIn(Optional<StoredRecord> stored) {
+    return parse(stored).filter(MoveMark::forwards);
   }
 
-  public static Optional<MoveMark> placeholderIn(Optional<StoredRecord> found) {
-    return in(found).filter(mark -> !mark.forwards);
+  public static Optional<MoveMark> placeholderIn(Optional<StoredRecord> stored) {
+    return parse(stored).filter(mark -> !mark.forwards);
   }
 
   /** Returns the given record, or empty if it is a mark. */
-  public static Optional<StoredRecord> recordIn(Optional<StoredRecord> found) {
-    return in(found).isPresent() ? Optional.empty() : found;
+  public static Optional<StoredRecord> recordIn(Optional<StoredRecord> stored) {
+    return parse(stored).isPresent() ? Optional.empty() : stored;
   }
 
   public byte[] encode() {

@@ -72,7 +72,7 @@ public record Notes(List<Line> lines) {
         .flatMap(
             line ->
                 Stream.of(WorkState.values())
-                    .filter(state -> has(line, "state", RecordFormat.word(state)))
+                    .filter(state -> hasValue(line, "state", RecordFormat.word(state)))
                     .findFirst());
   }
 
@@ -91,15 +91,15 @@ public record Notes(List<Line> lines) {
   public Notes withPolicy(long epoch, Optional<Failback> policy) {
     Optional<Line> wanted =
         policy.map(
-            own ->
+            failback ->
                 line(
                     POLICY,
                     TOKEN,
                     epoch,
                     "hold-off",
-                    own.holdOff().toMillis() + Line.MILLIS,
+                    failback.holdOff().toMillis() + Line.MILLIS,
                     "moves-per-hour",
-                    own.movesPerHour()));
+                    failback.movesPerHour()));
     return wanted.filter(lines::contains).isPresent() ? this : replace(POLICY, wanted);
   }
 
@@ -108,7 +108,7 @@ public record Notes(List<Line> lines) {
     try {
       return Optional.of(
           new Failback(
-              Duration.ofMillis(values.millis("hold-off", 0, Line.LONGEST_MILLIS)),
+              Duration.ofMillis(values.millis("hold-off", 0, Line.MAX_MILLIS)),
               (int) Math.min(Failback.MOST_MOVES, values.count("moves-per-hour"))));
     } catch (UnreadableRecordException | ConfigurationException e) {
       return Optional.empty();
@@ -119,7 +119,7 @@ public record Notes(List<Line> lines) {
    * Returns the epoch of a one-off run that succeeded while a command was waiting for it. The
    * record may already have a later epoch.
    */
-  public OptionalLong finished() {
+  public OptionalLong finishedEpoch() {
     return lines.stream()
         .filter(line -> line.word().equals(FINISHED))
         .map(line -> line.values().getOrDefault(TOKEN, ""))
@@ -177,7 +177,7 @@ public record Notes(List<Line> lines) {
   }
 
   public Notes withRetirement(long epoch, Optional<Actor> by) {
-    return replace(RETIRED, by.map(actor -> signed(line(RETIRED, TOKEN, epoch), actor)));
+    return replace(RETIRED, by.map(actor -> withActor(line(RETIRED, TOKEN, epoch), actor)));
   }
 
   /**
@@ -222,8 +222,8 @@ public record Notes(List<Line> lines) {
             .map(
                 line ->
                     Set.of(COOL_DOWN, FailureNotes.FAILURE).contains(line.word())
-                            && has(line, "node", node)
-                        ? signed(line, by)
+                            && hasValue(line, "node", node)
+                        ? withActor(line, by)
                         : line)
             .toList());
   }
@@ -237,7 +237,7 @@ public record Notes(List<Line> lines) {
     return replace(
         line ->
             line.word().equals(COOL_DOWN)
-                && !has(
+                && !hasValue(
                     line,
                     "incarnation",
                     incarnations.getOrDefault(line.values().getOrDefault("node", ""), -1L)),
@@ -250,14 +250,14 @@ public record Notes(List<Line> lines) {
 
   private static boolean isCoolDown(Line line, String node, long incarnation) {
     return line.word().equals(COOL_DOWN)
-        && has(line, "node", node)
-        && has(line, "incarnation", incarnation);
+        && hasValue(line, "node", node)
+        && hasValue(line, "incarnation", incarnation);
   }
 
   private static Optional<CoolDown> decodeCoolDown(Line line) {
     try {
       return Optional.of(
-          new CoolDown(has(line, "cause", FAILURE), new LineReader(line).number("until")));
+          new CoolDown(hasValue(line, "cause", FAILURE), new LineReader(line).number("until")));
     } catch (UnreadableRecordException e) {
       return Optional.empty();
     }
@@ -276,7 +276,7 @@ public record Notes(List<Line> lines) {
 
   private Optional<Line> find(String word, long epoch) {
     return lines.stream()
-        .filter(line -> line.word().equals(word) && has(line, TOKEN, epoch))
+        .filter(line -> line.word().equals(word) && hasValue(line, TOKEN, epoch))
         .findFirst();
   }
 
@@ -297,11 +297,11 @@ public record Notes(List<Line> lines) {
     return changed.equals(lines) ? this : new Notes(changed);
   }
 
-  static boolean has(Line line, String key, Object value) {
+  static boolean hasValue(Line line, String key, Object value) {
     return value.toString().equals(line.values().get(key));
   }
 
-  private static Line signed(Line line, Actor by) {
+  private static Line withActor(Line line, Actor by) {
     Map<String, String> values = new LinkedHashMap<>(line.values());
     values.put("by", by.name());
     values.put("reason", by.reason());

@@ -40,10 +40,10 @@ public record RaiseRecord(
 
   /** Encodes the record, omitting the last entries of {@code versions} if it would be too long. */
   public byte[] encode() {
-    return RecordSize.fitting(versions.size(), this::encode);
+    return RecordSize.encodeToFit(versions.size(), this::encode);
   }
 
-  private byte[] encode(int mostVersions) {
+  private byte[] encode(int maxVersions) {
     Line.Writer text =
         new Line.Writer()
             .line(RAISED)
@@ -52,29 +52,29 @@ public record RaiseRecord(
             .put("at", wallMillis);
     gaps.forEach(gap -> text.line(GAP).put("highest", gap.highest).put("floor", gap.floor));
     versions.entrySet().stream()
-        .limit(mostVersions)
+        .limit(maxVersions)
         .forEach(
             each -> text.line(RECORD).put("path", each.getKey()).put("version", each.getValue()));
     return text.toBytes();
   }
 
   public static RaiseRecord decode(byte[] bytes) throws UnreadableRecordException {
-    Optional<LineReader> first = Optional.empty();
+    Optional<LineReader> header = Optional.empty();
     List<Gap> gaps = new ArrayList<>();
     Map<String, Long> versions = new LinkedHashMap<>();
     for (Line line : Line.decode(bytes)) {
       LineReader values = new LineReader(line);
       switch (line.word()) {
-        case RAISED -> first = Optional.of(values);
+        case RAISED -> header = Optional.of(values);
         case GAP -> gaps.add(new Gap(values.count("highest"), values.count("floor")));
         case RECORD -> versions.put(values.get("path"), values.count("version"));
         default -> {} // From a newer release.
       }
     }
-    if (first.isEmpty() || gaps.isEmpty()) {
+    if (header.isEmpty() || gaps.isEmpty()) {
       throw new UnreadableRecordException("it needs the lines '" + RAISED + "' and '" + GAP + "'");
     }
-    LineReader values = first.get();
+    LineReader values = header.get();
     return new RaiseRecord(
         values.get("server"), values.count("recoveries"), values.count("at"), gaps, versions);
   }

@@ -13,8 +13,8 @@ final class RecordSize {
    *
    * @param encoder encodes the record with the given number of entries
    */
-  static byte[] fitting(int entries, IntFunction<byte[]> encoder) {
-    int count = entries;
+  static byte[] encodeToFit(int entryCount, IntFunction<byte[]> encoder) {
+    int count = entryCount;
     byte[] bytes = encoder.apply(count);
     while (bytes.length > StoredRecord.MAX_BYTES && count > 0) {
       count = (int) ((long) count * StoredRecord.MAX_BYTES / bytes.length);

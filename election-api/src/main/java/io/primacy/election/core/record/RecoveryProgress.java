@@ -15,9 +15,9 @@ import java.util.stream.Collectors;
  *     session record
  * @param server the id of the server that is being recovered
  * @param serverName that server's name, in case another failover makes it a previous server
- * @param previous the other servers that may still be serving a leader
+ * @param previousServers the other servers that may still be serving a leader
  * @param cause the sign that the store may have lost writes
- * @param remembered the highest version that any process has reported seeing
+ * @param rememberedVersion the highest version that any process has reported seeing
  * @param evidence why no previous server can confirm a lease any more; once it is stored, the wait
  *     for the old leases begins
  * @param floor the floor; empty until that wait has ended
@@ -27,9 +27,9 @@ public record RecoveryProgress(
     String id,
     String server,
     String serverName,
-    Set<String> previous,
+    Set<String> previousServers,
     String cause,
-    long remembered,
+    long rememberedVersion,
     Optional<String> evidence,
     Optional<Floor> floor,
     boolean hasLoss) {
@@ -59,7 +59,7 @@ public record RecoveryProgress(
   private static final String LOSS = "loss";
 
   public RecoveryProgress {
-    previous = Collections.unmodifiableSet(new TreeSet<>(previous));
+    previousServers = Collections.unmodifiableSet(new TreeSet<>(previousServers));
   }
 
   /** Returns the evidence text which says that an operator has allowed the recovery. */
@@ -71,14 +71,22 @@ public record RecoveryProgress(
     return evidence.contains(ACCEPTED);
   }
 
-  public RecoveryProgress withRemembered(long version) {
+  public RecoveryProgress withRememberedVersion(long version) {
     return new RecoveryProgress(
-        id, server, serverName, previous, cause, version, evidence, floor, hasLoss);
+        id, server, serverName, previousServers, cause, version, evidence, floor, hasLoss);
   }
 
   public RecoveryProgress withEvidence(String found) {
     return new RecoveryProgress(
-        id, server, serverName, previous, cause, remembered, Optional.of(found), floor, hasLoss);
+        id,
+        server,
+        serverName,
+        previousServers,
+        cause,
+        rememberedVersion,
+        Optional.of(found),
+        floor,
+        hasLoss);
   }
 
   public RecoveryProgress withFloor(Floor chosen) {
@@ -86,9 +94,9 @@ public record RecoveryProgress(
         id,
         server,
         serverName,
-        previous,
+        previousServers,
         cause,
-        remembered,
+        rememberedVersion,
         evidence,
         Optional.of(chosen),
         hasLoss);
@@ -96,7 +104,7 @@ public record RecoveryProgress(
 
   public RecoveryProgress withLoss() {
     return new RecoveryProgress(
-        id, server, serverName, previous, cause, remembered, evidence, floor, true);
+        id, server, serverName, previousServers, cause, rememberedVersion, evidence, floor, true);
   }
 
   public byte[] encode() {
@@ -106,9 +114,9 @@ public record RecoveryProgress(
             .put("id", id)
             .put("server", server)
             .put("name", serverName)
-            .put("remembered", remembered)
+            .put("remembered", rememberedVersion)
             .put("cause", cause);
-    previous.forEach(name -> text.line(PREVIOUS).put("name", name));
+    previousServers.forEach(name -> text.line(PREVIOUS).put("name", name));
     evidence.ifPresent(found -> text.line(EVIDENCE).put("text", found));
     floor.ifPresent(
         chosen -> text.line(FLOOR).put("version", chosen.version).put("at", chosen.wallMillis));
@@ -119,16 +127,16 @@ public record RecoveryProgress(
   }
 
   public static RecoveryProgress decode(byte[] bytes) throws UnreadableRecordException {
-    Optional<LineReader> first = Optional.empty();
-    Set<String> previous = new TreeSet<>();
+    Optional<LineReader> header = Optional.empty();
+    Set<String> previousServers = new TreeSet<>();
     Optional<String> evidence = Optional.empty();
     Optional<Floor> floor = Optional.empty();
     boolean hasLoss = false;
     for (Line line : Line.decode(bytes)) {
       LineReader values = new LineReader(line);
       switch (line.word()) {
-        case RECOVERING -> first = Optional.of(values);
-        case PREVIOUS -> previous.add(values.get("name"));
+        case RECOVERING -> header = Optional.of(values);
+        case PREVIOUS -> previousServers.add(values.get("name"));
         case EVIDENCE -> evidence = Optional.of(values.get("text"));
         case FLOOR -> floor = Optional.of(new Floor(values.count("version"), values.count("at")));
         case LOSS -> hasLoss = true;
@@ -136,13 +144,13 @@ public record RecoveryProgress(
       }
     }
     LineReader values =
-        first.orElseThrow(
+        header.orElseThrow(
             () -> new UnreadableRecordException("it has no line '" + RECOVERING + "'"));
     return new RecoveryProgress(
         values.get("id"),
         values.get("server"),
         values.get("name"),
-        previous,
+        previousServers,
         values.get("cause"),
         values.count("remembered"),
         evidence,

@@ -26,7 +26,7 @@ import java.util.stream.Collectors;
  * @param open whether the session is open; a closed session proves that this incarnation leads
  *     nothing any more
  * @param notes informational values, and values from a newer release, which are preserved
- * @param others lines from a newer release, which are preserved
+ * @param unknownLines lines from a newer release, which are preserved
  */
 public record SessionRecord(
     long incarnation,
@@ -36,7 +36,7 @@ public record SessionRecord(
     long leaseMillis,
     boolean open,
     Map<String, String> notes,
-    List<Line> others) {
+    List<Line> unknownLines) {
 
   public static final RecordFormat<SessionRecord> FORMAT =
       new RecordFormat<>(SessionRecord::encode, SessionRecord::decode, SessionRecord::isBlocked);
@@ -114,13 +114,13 @@ public record SessionRecord(
   private static final String FIRST_INCARNATION = "floor";
 
   private static final String WORD = "session";
-  private static final int LONGEST_RUN = 120;
+  private static final int MAX_RUN_LENGTH = 120;
   private static final Pattern TIME = Pattern.compile("[1-9]\\d{0,17}");
   private static final Pattern REFUSED_WRITE = Pattern.compile("([^:,]{1,200}):(\\d{1,18})");
 
   public SessionRecord {
     notes = Collections.unmodifiableMap(new TreeMap<>(notes));
-    others = List.copyOf(others);
+    unknownLines = List.copyOf(unknownLines);
   }
 
   public SessionRecord(
@@ -164,11 +164,18 @@ public record SessionRecord(
 
   private SessionRecord closed(long newIncarnation, long newFirstIncarnation) {
     return new SessionRecord(
-        newIncarnation, newFirstIncarnation, run, sequence, leaseMillis, false, notes, others);
+        newIncarnation,
+        newFirstIncarnation,
+        run,
+        sequence,
+        leaseMillis,
+        false,
+        notes,
+        unknownLines);
   }
 
   /** Returns a copy which shows that its process takes part in recoveries of the store. */
-  public SessionRecord knowingRecovery() {
+  public SessionRecord withRecoverySupport() {
     return withNote(RECOVERS, run);
   }
 
@@ -176,7 +183,7 @@ public record SessionRecord(
    * Returns whether the process takes part in recoveries. The note is a run id rather than a flag,
    * because an older release would preserve a flag that the previous process had set.
    */
-  public boolean knowsRecovery() {
+  public boolean supportsRecovery() {
     return run.equals(notes.get(RECOVERS));
   }
 
@@ -196,7 +203,7 @@ public record SessionRecord(
   }
 
   /** Returns a copy that says whether its process closes other nodes' expired sessions. */
-  public SessionRecord sweeping(boolean sweeps) {
+  public SessionRecord withSweeping(boolean sweeps) {
     return sweeps ? withNote(SWEEPS, run) : withoutNote(SWEEPS);
   }
 
@@ -212,20 +219,20 @@ public record SessionRecord(
     return (run + ":" + store).equals(notes.get(MOVES_TO));
   }
 
-  public SessionRecord checkedIn(String recovery) {
-    return withNote(CHECKED_IN, recovery);
+  public SessionRecord withCheckIn(String recoveryId) {
+    return withNote(CHECKED_IN, recoveryId);
   }
 
-  public SessionRecord missingNothing(String recovery) {
-    return withNote(MISSES_NOTHING, recovery);
+  public SessionRecord withNothingMissing(String recoveryId) {
+    return withNote(MISSES_NOTHING, recoveryId);
   }
 
-  public boolean missesNothing(String recovery) {
-    return recovery.equals(notes.get(MISSES_NOTHING));
+  public boolean missesNothing(String recoveryId) {
+    return recoveryId.equals(notes.get(MISSES_NOTHING));
   }
 
-  public boolean hasCheckedIn(String recovery) {
-    return recovery.equals(notes.get(CHECKED_IN));
+  public boolean hasCheckedIn(String recoveryId) {
+    return recoveryId.equals(notes.get(CHECKED_IN));
   }
 
   /**
@@ -248,7 +255,7 @@ public record SessionRecord(
         leaseMillis,
         staysOpen,
         kept,
-        others);
+        unknownLines);
   }
 
   /**
@@ -256,7 +263,7 @@ public record SessionRecord(
    * state.
    */
   boolean isBlocked() {
-    return incarnation == Line.LARGEST_COUNT;
+    return incarnation == Line.MAX_COUNT;
   }
 
   public SessionRecord withNote(String key, String value) {
@@ -276,7 +283,7 @@ public record SessionRecord(
 
   private SessionRecord withNotes(Map<String, String> changed) {
     return new SessionRecord(
-        incarnation, firstIncarnation, run, sequence, leaseMillis, open, changed, others);
+        incarnation, firstIncarnation, run, sequence, leaseMillis, open, changed, unknownLines);
   }
 
   /**
@@ -306,22 +313,22 @@ public record SessionRecord(
   }
 
   /** Returns a copy with the time at which the previous session was last written. */
-  public SessionRecord after(OptionalLong lastSign) {
-    return lastSign.isEmpty()
+  public SessionRecord withPreviousRenewal(OptionalLong renewedAt) {
+    return renewedAt.isEmpty()
         ? this
-        : withNote(BEFORE, Long.toString(lastSign.getAsLong())).withNote(PROCESS_RUN, run);
+        : withNote(BEFORE, Long.toString(renewedAt.getAsLong())).withNote(PROCESS_RUN, run);
   }
 
   /**
    * Returns when a session of this node was last renewed, on the wall clock of the node; for
    * display only.
    *
-   * @param ofIncarnation this incarnation or an earlier one
+   * @param sessionIncarnation this incarnation or an earlier one
    */
-  public OptionalLong lastSignOf(long ofIncarnation) {
-    return incarnation == ofIncarnation
+  public OptionalLong lastRenewalOf(long sessionIncarnation) {
+    return incarnation == sessionIncarnation
         ? writtenAt()
-        : ofWriter(BEFORE).map(SessionRecord::time).orElse(OptionalLong.empty());
+        : processNote(BEFORE).map(SessionRecord::parseTime).orElse(OptionalLong.empty());
   }
 
   /** Returns a copy with the number of refused writes for each election of the process. */
@@ -343,7 +350,7 @@ public record SessionRecord(
   /** Returns how many writes of the process that wrote the record were refused, by election. */
   public Map<String, Long> refusedWrites() {
     return REFUSED_WRITE
-        .matcher(ofWriter(REFUSED_WRITES).orElse(""))
+        .matcher(processNote(REFUSED_WRITES).orElse(""))
         .results()
         .collect(
             Collectors.toMap(
@@ -354,7 +361,7 @@ public record SessionRecord(
   public SessionRecord withInterruptions(InterruptionHistory history) {
     return history.equals(InterruptionHistory.NONE)
         ? this
-        : withNote(INTERRUPTIONS, history.text());
+        : withNote(INTERRUPTIONS, history.encode());
   }
 
   /**
@@ -367,18 +374,18 @@ public record SessionRecord(
 
   /** Returns the process that wrote the record, for example {@code 4711@host-a}, if it is known. */
   public Optional<String> process() {
-    return ofWriter(PROCESS);
+    return processNote(PROCESS);
   }
 
   /** Returns the application of the process that wrote the record, if it is known. */
   public Optional<Application> application() {
     Set<String> schemas =
-        ofWriter(SCHEMA).map(all -> Set.copyOf(List.of(all.split(",", -1)))).orElse(Set.of());
-    return ofWriter(APPLICATION).map(name -> new Application(name, schemas));
+        processNote(SCHEMA).map(all -> Set.copyOf(List.of(all.split(",", -1)))).orElse(Set.of());
+    return processNote(APPLICATION).map(name -> new Application(name, schemas));
   }
 
   /** Returns a note about the process, unless an earlier process left that note behind. */
-  private Optional<String> ofWriter(String note) {
+  private Optional<String> processNote(String note) {
     return run.equals(notes.get(PROCESS_RUN))
         ? Optional.ofNullable(notes.get(note))
         : Optional.empty();
@@ -391,10 +398,10 @@ public record SessionRecord(
 
   /** Returns when the record was written, on the wall clock of its writer. */
   public OptionalLong writtenAt() {
-    return time(notes.getOrDefault(AT, ""));
+    return parseTime(notes.getOrDefault(AT, ""));
   }
 
-  private static OptionalLong time(String text) {
+  private static OptionalLong parseTime(String text) {
     return TIME.matcher(text).matches()
         ? OptionalLong.of(Long.parseLong(text))
         : OptionalLong.empty();
@@ -405,11 +412,11 @@ public record SessionRecord(
    * stop a session.
    */
   public byte[] encode() {
-    byte[] whole = encode(notes, others);
+    byte[] whole = encode(notes, unknownLines);
     return whole.length <= StoredRecord.MAX_BYTES ? whole : encode(Map.of(), List.of());
   }
 
-  private byte[] encode(Map<String, String> writtenNotes, List<Line> writtenOthers) {
+  private byte[] encode(Map<String, String> writtenNotes, List<Line> writtenLines) {
     Line.Writer text =
         new Line.Writer()
             .line(WORD)
@@ -420,26 +427,26 @@ public record SessionRecord(
             .putMillis("lease", leaseMillis)
             .put("state", open ? "open" : "closed")
             .putAll(writtenNotes);
-    writtenOthers.forEach(line -> text.line(line.word()).putAll(line.values()));
+    writtenLines.forEach(line -> text.line(line.word()).putAll(line.values()));
     return text.toBytes();
   }
 
   public static SessionRecord decode(byte[] bytes) throws UnreadableRecordException {
     Optional<LineReader> found = Optional.empty();
-    List<Line> others = new ArrayList<>();
+    List<Line> unknownLines = new ArrayList<>();
     for (Line line : Line.decode(bytes)) {
       if (line.word().equals(WORD)) {
-        line.requireFirst(found);
+        line.rejectDuplicate(found);
         found = Optional.of(new LineReader(line));
       } else {
-        others.add(line);
+        unknownLines.add(line);
       }
     }
     LineReader session =
         found.orElseThrow(() -> new UnreadableRecordException("it has no line '" + WORD + "'"));
     String run = session.get("run");
-    if (run.length() > LONGEST_RUN) {
-      throw session.wrong("run", "which is longer than " + LONGEST_RUN + " characters");
+    if (run.length() > MAX_RUN_LENGTH) {
+      throw session.invalidValue("run", "which is longer than " + MAX_RUN_LENGTH + " characters");
     }
     return new SessionRecord(
         session.count("incarnation"),
@@ -448,8 +455,8 @@ public record SessionRecord(
         session.count("sequence"),
         session.lease("lease", 1),
         // An unknown state is rejected, because it could mean that the session is open.
-        session.either("state", "open", "closed"),
-        session.rest(),
-        others);
+        session.flag("state", "open", "closed"),
+        session.unreadValues(),
+        unknownLines);
   }
 }

@@ -101,8 +101,8 @@ public record StoreState(
         version, newId, phase, origin, base, ceiling, from, to, otherStore, isGuarded);
   }
 
-  public StoreState withCeiling(long higher) {
-    return new StoreState(version, id, phase, origin, base, higher, from, to, otherStore);
+  public StoreState withCeiling(long newCeiling) {
+    return new StoreState(version, id, phase, origin, base, newCeiling, from, to, otherStore);
   }
 
   public StoreState leaving(StoreState next, long nextBase, String nextStore) {
@@ -160,6 +160,6 @@ public record StoreState(
         return phase;
       }
     }
-    throw values.wrong("phase", "which is not a phase of a move");
+    throw values.invalidValue("phase", "which is not a phase of a move");
   }
 }

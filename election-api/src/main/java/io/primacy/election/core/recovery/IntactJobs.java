@@ -52,7 +52,10 @@ record IntactJobs(RecoverySafety safety, SuspectRecords records, boolean isNothi
     Map<String, Long> intact = new LinkedHashMap<>();
     for (String election : withLeaderAsWitness(namespace)) {
       long until =
-          earlier.flatMap(found -> found.until(election)).map(Instant::toEpochMilli).orElse(0L);
+          earlier
+              .flatMap(found -> found.uncertainUntil(election))
+              .map(Instant::toEpochMilli)
+              .orElse(0L);
       intact.put(election, safety.remainingUncertainty(until));
     }
     return intact;

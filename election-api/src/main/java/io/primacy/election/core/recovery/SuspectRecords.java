@@ -162,7 +162,7 @@ public record SuspectRecords(
     SortedSet<String> paths = new TreeSet<>();
     for (String path : stored.keySet()) {
       SessionRecord session = sessions.get(path);
-      boolean isMark = MoveMark.in(Optional.ofNullable(stored.get(path))).isPresent();
+      boolean isMark = MoveMark.parse(Optional.ofNullable(stored.get(path))).isPresent();
       if (isOfKind(path, RecordKinds.SESSIONS)
           && !isMark
           && (session == null || !test.test(session))) {

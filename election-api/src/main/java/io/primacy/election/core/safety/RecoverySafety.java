@@ -50,8 +50,10 @@ public class RecoverySafety {
    * @param stored the highest version in the records
    */
   public boolean isCurrent(RecoveryProgress progress, Findings found, long stored) {
-    long expected = aboveRemembered(Math.max(stored, progress.remembered()), found.clock());
-    return progress.previous().containsAll(RecoveryProgress.storedNames(found.servers().previous()))
+    long expected = aboveRemembered(Math.max(stored, progress.rememberedVersion()), found.clock());
+    return progress
+            .previousServers()
+            .containsAll(RecoveryProgress.storedNames(found.servers().previous()))
         && found.remembered() <= expected;
   }
 

@@ -23,7 +23,7 @@ final class InterruptionMeter {
   private volatile InterruptionHistory history = InterruptionHistory.NONE;
 
   /**
-   * @param longestLeaseMillis see {@link InterruptionHistory#after}
+   * @param longestLeaseMillis see {@link InterruptionHistory#afterRenewal}
    */
   InterruptionMeter(long longestLeaseMillis) {
     this.longestLeaseMillis = longestLeaseMillis;
@@ -31,7 +31,7 @@ final class InterruptionMeter {
 
   /** Adds the interruptions that an earlier process of this node, or another node, has recorded. */
   void remember(SessionRecord recorded) {
-    history = history.and(recorded.interruptions());
+    history = history.merge(recorded.interruptions());
   }
 
   /**
@@ -61,7 +61,7 @@ final class InterruptionMeter {
     long due = Math.min(elapsed, intervalNanos);
     long interruption = now.nanos() - before.nanos() - due + suspended;
     history =
-        history.after(
+        history.afterRenewal(
             Math.max(0, TimeUnit.NANOSECONDS.toMillis(elapsed)),
             TimeUnit.NANOSECONDS.toMillis(interruption),
             longestLeaseMillis);

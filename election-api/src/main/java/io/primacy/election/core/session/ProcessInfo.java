@@ -36,9 +36,9 @@ public record ProcessInfo(
   SessionRecord addTo(SessionRecord record, OptionalLong previousLastWrite) {
     return record
         .writtenBy(name, application.get())
-        .after(previousLastWrite)
+        .withPreviousRenewal(previousLastWrite)
         .withRefusedWrites(refusedWrites.most())
-        .sweeping(sweeps.getAsBoolean())
+        .withSweeping(sweeps.getAsBoolean())
         .readyFor(movesTo.get());
   }
 

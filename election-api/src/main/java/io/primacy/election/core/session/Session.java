@@ -410,13 +410,13 @@ public final class Session implements RecordClient.Listener<SessionRecord> {
             leaseMillis,
             staysOpen,
             before.map(SessionRecord::notes).orElse(Map.of()),
-            before.map(SessionRecord::others).orElse(List.of()));
+            before.map(SessionRecord::unknownLines).orElse(List.of()));
     SessionRecord next =
         process
             .addTo(plain, current.previousLastWrite())
             .withInterruptions(pace.history())
             .withNote(SessionRecord.AT, Long.toString(context.time().wallMillis()));
-    return context.store().canBeRecovered() ? next.knowingRecovery() : next;
+    return context.store().canBeRecovered() ? next.withRecoverySupport() : next;
   }
 
   private Attempt attempt(Moment sentAt, long leaseMillis) {

@@ -33,7 +33,7 @@ public final class RecordUpdate<T> {
    * A version that no record has. A write that expects it has no effect and returns the present
    * record, even if the server lags behind.
    */
-  public static final long NO_VERSION = Line.LARGEST_COUNT;
+  public static final long NO_VERSION = Line.MAX_COUNT;
 
   /** An idempotent modification of a record's content. */
   public interface Change<T> {

@@ -115,8 +115,8 @@ class LockRulesTest {
   void theFullestRecordFitsIntoEveryStore() {
     List<LockRecord.Claim> dead = new ArrayList<>();
     for (int i = 0; i <= LockRules.MAX_LOST_ENTRIES; i++) {
-      Holder holder = new Holder("%0120d".formatted(i), Line.LARGEST_COUNT, 5000);
-      dead.addAll(request(1, "a").claims(holder, Line.LARGEST_COUNT, 1));
+      Holder holder = new Holder("%0120d".formatted(i), Line.MAX_COUNT, 5000);
+      dead.addAll(request(1, "a").claims(holder, Line.MAX_COUNT, 1));
     }
     Set<Holder> gone = dead.stream().map(LockRecord.Claim::holder).collect(Collectors.toSet());
     List<ClaimRequest> requests =

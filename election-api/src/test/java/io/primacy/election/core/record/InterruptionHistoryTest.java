@@ -16,12 +16,12 @@ class InterruptionHistoryTest {
 
   @Test
   void theLongestInterruptionIsForgottenAfterTheNextWeek() {
-    InterruptionHistory history = InterruptionHistory.NONE.after(DAY, 900, LONGEST_LEASE);
+    InterruptionHistory history = InterruptionHistory.NONE.afterRenewal(DAY, 900, LONGEST_LEASE);
     for (int day = 2; day < 14; day++) {
-      history = history.after(DAY, 40, LONGEST_LEASE);
+      history = history.afterRenewal(DAY, 40, LONGEST_LEASE);
       assertEquals(Duration.ofMillis(900), history.interruptions().longest(), "day " + day);
     }
-    history = history.after(DAY, 40, LONGEST_LEASE);
+    history = history.afterRenewal(DAY, 40, LONGEST_LEASE);
     assertEquals(Duration.ofMillis(40), history.interruptions().longest());
   }
 
@@ -29,8 +29,8 @@ class InterruptionHistoryTest {
   void anInterruptionThatNoLeaseSurvivesTeachesNothing() {
     InterruptionHistory history =
         InterruptionHistory.NONE
-            .after(10_000, 7_500, LONGEST_LEASE)
-            .after(10_000, 7_501, LONGEST_LEASE);
+            .afterRenewal(10_000, 7_500, LONGEST_LEASE)
+            .afterRenewal(10_000, 7_501, LONGEST_LEASE);
     assertEquals(Duration.ofMillis(7_500), history.interruptions().longest());
   }
 
@@ -45,7 +45,7 @@ class InterruptionHistoryTest {
   private static Duration observedInTenSeconds(int interval) {
     InterruptionHistory history = InterruptionHistory.NONE;
     for (int at = 0; at < 10_000; at += interval) {
-      history = history.after(interval, 1, LONGEST_LEASE);
+      history = history.afterRenewal(interval, 1, LONGEST_LEASE);
     }
     return history.interruptions().observed();
   }
@@ -54,14 +54,14 @@ class InterruptionHistoryTest {
   void aRestartLosesNothing() throws UnreadableRecordException {
     InterruptionHistory history = InterruptionHistory.NONE;
     for (int day = 0; day < 10; day++) {
-      history = history.after(DAY, 900 - day, LONGEST_LEASE);
+      history = history.afterRenewal(DAY, 900 - day, LONGEST_LEASE);
     }
     SessionRecord written = new SessionRecord(3, 2, "5eed", 17, 9, true).withInterruptions(history);
 
     SessionRecord read = SessionRecord.decode(written.encode());
 
     assertEquals(history, read.interruptions());
-    assertEquals(history, history.and(InterruptionHistory.NONE));
+    assertEquals(history, history.merge(InterruptionHistory.NONE));
     String text = new String(written.encode(), UTF_8);
     assertThat(text).contains(" interruptions=893:750:900:1750:259200000");
   }

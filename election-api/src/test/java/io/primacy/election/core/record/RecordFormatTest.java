@@ -310,7 +310,7 @@ class RecordFormatTest {
 
   @Test
   void theLargestArrivalNumberLeavesRoomForAnother() throws UnreadableRecordException {
-    String last = READABLE.replace("arrival=2", "arrival=" + Line.LARGEST_COUNT);
+    String last = READABLE.replace("arrival=2", "arrival=" + Line.MAX_COUNT);
     ElectionRecord record = ElectionRecord.decode(last.getBytes(UTF_8));
     Candidate entry = new Candidate("n3", 1, 9, 0, true, 0, Map.of());
 
@@ -354,9 +354,9 @@ class RecordFormatTest {
 
     assertEquals(
         Optional.of(HandoverOutcome.TARGET_DID_NOT_CONFIRM),
-        neverConfirmed.answerTo("r1").flatMap(Answer::known));
+        neverConfirmed.answerTo("r1").flatMap(Answer::knownOutcome));
     assertEquals(
         Optional.of(HandoverOutcome.HANDED_OVER),
-        followedByAnother.answerTo("r1").flatMap(Answer::known));
+        followedByAnother.answerTo("r1").flatMap(Answer::knownOutcome));
   }
 }

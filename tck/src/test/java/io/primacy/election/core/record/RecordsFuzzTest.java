@@ -242,7 +242,7 @@ class RecordsFuzzTest {
     }
     byte[] written = read.encode();
     SessionRecord again = SessionRecord.decode(written);
-    if (bytes.length < StoredRecord.MAX_BYTES / 4 || !again.others().isEmpty()) {
+    if (bytes.length < StoredRecord.MAX_BYTES / 4 || !again.unknownLines().isEmpty()) {
       assertEquals(read, again);
       assertEquals(unknown(bytes), unknown(written));
     }
@@ -275,11 +275,11 @@ class RecordsFuzzTest {
             asked ->
                 assertThat(asked.coolDownMillis())
                     .as("" + asked)
-                    .isLessThanOrEqualTo(HandoverRequest.LONGEST_COOL_DOWN.toMillis()));
+                    .isLessThanOrEqualTo(HandoverRequest.MAX_COOL_DOWN.toMillis()));
   }
 
   private static void requireCount(long count) {
-    assertThat(count).isGreaterThanOrEqualTo(0).isLessThanOrEqualTo(Line.LARGEST_COUNT);
+    assertThat(count).isGreaterThanOrEqualTo(0).isLessThanOrEqualTo(Line.MAX_COUNT);
   }
 
   private static void requireLease(long millis, long least) {
@@ -296,7 +296,7 @@ class RecordsFuzzTest {
     next.add(read);
     next.add(joined);
     long epoch = read.epoch() + 1;
-    if (epoch < Line.LARGEST_COUNT) { // Else an operator has to replace the record.
+    if (epoch < Line.MAX_COUNT) { // Else an operator has to replace the record.
       next.add(joined.claimedBy(N7, epoch, cause));
       next.add(joined.transferredTo(N7, epoch, cause, HandoverOutcome.HANDED_OVER));
     }

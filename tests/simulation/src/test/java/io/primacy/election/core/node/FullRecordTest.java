@@ -101,7 +101,7 @@ class FullRecordTest {
   private static ElectionRecord change(
       ElectionRecord record, UnaryOperator<ElectionRecord> change) {
     RecordKey key = new RecordKey("elections", "ledger");
-    return ElectionRecord.changed(key, Optional.of(record), change).orElseThrow();
+    return ElectionRecord.applyChange(key, Optional.of(record), change).orElseThrow();
   }
 
   @Test

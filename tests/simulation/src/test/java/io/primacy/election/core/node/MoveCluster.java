@@ -139,7 +139,7 @@ final class MoveCluster {
     private void sent(RecordKey key, byte[] value) {
       boolean isStep =
           (key.kind().equals(RecordKinds.MOVES) && value.length > 0)
-              || MoveMark.in(Optional.of(new StoredRecord(1, value))).isPresent();
+              || MoveMark.parse(Optional.of(new StoredRecord(1, value))).isPresent();
       if (writesLeft-- == 0 || (isStep && scheduler.chance(crashesAtSteps))) {
         kill();
       } else if (isStep && scheduler.chance(crashesAtSteps)) {

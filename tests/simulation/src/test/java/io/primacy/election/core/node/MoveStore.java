@@ -163,11 +163,11 @@ final class MoveStore {
       }
       long afterJump = (expected - first - JUMP) / leap;
       long version = afterJump > lastBeforeJump ? afterJump : (expected - first) / leap;
-      return version > 0 && shown(version) == expected ? version : Line.LARGEST_COUNT;
+      return version > 0 && shown(version) == expected ? version : Line.MAX_COUNT;
     }
 
     private Optional<StoredRecord> shown(Optional<StoredRecord> found) {
-      boolean isUnreadable = !knowsMoves && MoveMark.in(found).isPresent();
+      boolean isUnreadable = !knowsMoves && MoveMark.parse(found).isPresent();
       return found.map(
           record ->
               new StoredRecord(

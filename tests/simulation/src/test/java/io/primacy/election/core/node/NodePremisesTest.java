@@ -116,7 +116,7 @@ class NodePremisesTest extends ManualNodeFixture {
   @Test
   void noSessionFollowsTheLargestIncarnation() {
     putSession("n1", "closed");
-    store.put(SESSION, text(SESSION).replace("incarnation=3", "incarnation=" + Line.LARGEST_COUNT));
+    store.put(SESSION, text(SESSION).replace("incarnation=3", "incarnation=" + Line.MAX_COUNT));
     ledger.campaign(Candidacy.plain(), contender);
     pass(200);
     assertEquals(List.of(), granted);
@@ -125,7 +125,7 @@ class NodePremisesTest extends ManualNodeFixture {
 
   @Test
   void noLeaderFollowsTheLargestToken() {
-    store.put(LEDGER, "primacy/1\nelection epoch=" + (Line.LARGEST_COUNT - 1) + " reborn=0ms\n");
+    store.put(LEDGER, "primacy/1\nelection epoch=" + (Line.MAX_COUNT - 1) + " reborn=0ms\n");
     ledger.campaign(Candidacy.plain(), contender);
     pass(200);
     assertEquals(List.of(), granted);

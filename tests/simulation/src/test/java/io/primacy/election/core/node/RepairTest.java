@@ -189,7 +189,7 @@ class RepairTest {
         world.damage(
             SESSION,
             "primacy/1\nsession incarnation="
-                + Line.LARGEST_COUNT
+                + Line.MAX_COUNT
                 + " floor=1 run=- sequence=0 lease=9ms state=closed\n");
     world.n1.start();
     world.n1.campaign("ledger", Candidacy.plain());
@@ -249,7 +249,7 @@ class RepairTest {
   @Test
   void aRecordWithoutATokenForALeaderIsReplaced() {
     long before = world.token();
-    world.damage(LEDGER, "primacy/1\nelection epoch=" + (Line.LARGEST_COUNT - 1) + " reborn=0ms\n");
+    world.damage(LEDGER, "primacy/1\nelection epoch=" + (Line.MAX_COUNT - 1) + " reborn=0ms\n");
     world.run(6 * Simulation.LEASE);
     assertTrue(!world.isLed(), "there is a next token");
     long version = world.store.current(LEDGER).orElseThrow().version();

@@ -192,11 +192,11 @@ class StoredJobsTest extends ManualNodeFixture {
       JobRun run =
           new JobRun(
               "n".repeat(120),
-              Line.LARGEST_COUNT,
-              Line.LARGEST_COUNT,
+              Line.MAX_COUNT,
+              Line.MAX_COUNT,
               Result.UNFINISHED,
-              Line.LARGEST_COUNT,
-              Line.LARGEST_COUNT,
+              Line.MAX_COUNT,
+              Line.MAX_COUNT,
               1_000_000 + i);
       JobsRecord one = JobsRecord.EMPTY.with(long1 + (1000 + i), run, Set.of());
       text.append(new String(one.encode(), java.nio.charset.StandardCharsets.UTF_8).substring(9));

@@ -60,11 +60,11 @@ class RecordPremisesTest {
 
   @Test
   void aTokenThatCouldOverflowIsNeitherReadNorWritten() {
-    assertUnreadable(ELECTION.replace("epoch=7", "epoch=" + Line.LARGEST_COUNT));
+    assertUnreadable(ELECTION.replace("epoch=7", "epoch=" + Line.MAX_COUNT));
     assertUnreadable(ELECTION.replace("epoch=7", "epoch=" + Long.MAX_VALUE));
     assertFalse(
         ElectionRecord.EMPTY
-            .with(draft -> draft.epoch = Line.LARGEST_COUNT)
+            .with(draft -> draft.epoch = Line.MAX_COUNT)
             .mayReplace(Optional.empty()));
   }
 
@@ -84,7 +84,7 @@ class RecordPremisesTest {
 
   @Test
   void aRecoveredSessionConfirmsNoWriteAndMustCheckInAgain() {
-    SessionRecord checkedIn = SESSION.checkedIn("first").missingNothing("first");
+    SessionRecord checkedIn = SESSION.withCheckIn("first").withNothingMissing("first");
     assertTrue(checkedIn.hasCheckedIn("first"));
     assertFalse(checkedIn.hasCheckedIn("second"));
     assertEquals(new SessionRecord(500, 2, "run", 0, 8_000, true), checkedIn.recovered(500, true));

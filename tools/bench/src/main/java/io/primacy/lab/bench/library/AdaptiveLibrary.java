@@ -101,7 +101,7 @@ public record AdaptiveLibrary(Backend backend, String name, Duration longest)
 
   /** The session record of a node that has never led, but has observed leaders for a week. */
   SessionRecord record(Duration session) {
-    Week nothing = InterruptionHistory.NONE.present();
+    Week nothing = InterruptionHistory.NONE.currentWeek();
     Week week = new Week(longest.toMillis(), TimeUnit.DAYS.toMillis(7));
     return SessionRecord.fresh(session.toMillis())
         .withInterruptions(new InterruptionHistory(nothing, week, 0));
