@@ -24,50 +24,56 @@ import java.util.Set;
  *   <li>it assumes that writes were lost, because reports that nothing is missing may be outdated.
  * </ul>
  *
- * @param earlierFloors the timestamps of the floors that the first inspection found. Floors are
+ * @param earlierFloorTimes the timestamps of the floors that the first inspection found. Floors are
  *     identified by timestamp because their values differ between namespaces
  * @param hasBegun whether the latest recovery satisfies the command. If not, the command must begin
  *     one
  */
-record ForcedRecovery(Set<Long> earlierFloors, boolean hasBegun) {
+record ForcedRecovery(Set<Long> earlierFloorTimes, boolean hasBegun) {
 
   /** Returns the state after the command's first inspection. */
   static ForcedRecovery of(RecoveryRules first) {
     Set<Long> floors = new HashSet<>();
     first.records().recoveries().values().forEach(last -> floors.add(last.wallMillis()));
-    first.stored().flatMap(RecoveryProgress::floor).map(Floor::wallMillis).ifPresent(floors::add);
+    first
+        .storedProgress()
+        .flatMap(RecoveryProgress::floor)
+        .map(Floor::wallMillis)
+        .ifPresent(floors::add);
     return new ForcedRecovery(floors, false).after(first);
   }
 
   /** Returns the state after a further inspection. */
   ForcedRecovery after(RecoveryRules inspected) {
-    if (inspected.found().progress().isPresent()) {
+    if (inspected.findings().progress().isPresent()) {
       return new ForcedRecovery(
-          earlierFloors, inspected.progress().filter(this::counts).isPresent());
+          earlierFloorTimes, inspected.progress().filter(this::satisfiesCommand).isPresent());
     }
-    List<StoredRecord> notes = newNotes(inspected.records());
+    List<StoredRecord> recoveryRecords = newRecoveryRecords(inspected.records());
     // A finished recovery leaves one record in each namespace, and so none in an empty store.
     // Without a new record, the previous verdict therefore stands.
-    return notes.isEmpty()
+    return recoveryRecords.isEmpty()
         ? this
-        : new ForcedRecovery(earlierFloors, notes.stream().allMatch(ForcedRecovery::hasCounted));
+        : new ForcedRecovery(
+            earlierFloorTimes,
+            recoveryRecords.stream().allMatch(ForcedRecovery::hasSatisfiedCommand));
   }
 
-  private boolean counts(RecoveryProgress progress) {
-    return progress.floor().map(Floor::wallMillis).filter(earlierFloors::contains).isEmpty()
+  private boolean satisfiesCommand(RecoveryProgress progress) {
+    return progress.floor().map(Floor::wallMillis).filter(earlierFloorTimes::contains).isEmpty()
         && progress.evidence().filter(RecoveryProgress::isAcceptance).isPresent()
         && progress.hasLoss();
   }
 
-  private List<StoredRecord> newNotes(SuspectRecords records) {
+  private List<StoredRecord> newRecoveryRecords(SuspectRecords records) {
     return records.recoveries().entrySet().stream()
-        .filter(each -> !earlierFloors.contains(each.getValue().wallMillis()))
+        .filter(each -> !earlierFloorTimes.contains(each.getValue().wallMillis()))
         .flatMap(each -> Optional.ofNullable(records.stored().get(each.getKey())).stream())
         .toList();
   }
 
-  private static boolean hasCounted(StoredRecord note) {
-    return SuspectRecords.decode(note.value(), JobUncertainty::decode)
+  private static boolean hasSatisfiedCommand(StoredRecord recoveryRecord) {
+    return SuspectRecords.decode(recoveryRecord.value(), JobUncertainty::decode)
         .filter(ended -> RecoveryProgress.isAcceptance(ended.recovery().evidence()))
         .filter(ended -> ended.intact().isEmpty())
         .isPresent();

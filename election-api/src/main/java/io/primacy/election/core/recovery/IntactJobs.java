@@ -30,14 +30,14 @@ record IntactJobs(RecoverySafety safety, SuspectRecords records, boolean isNothi
     boolean isNothingMissing =
         !safety.isLossKnown(progress)
             && records
-                .sessionsUnless(
+                .sessionsNotMatching(
                     session -> !session.open() || safety.missesNothing(session, progress))
                 .isEmpty();
     return new IntactJobs(safety, records, isNothingMissing);
   }
 
   /** Returns the value of {@link JobUncertainty#intact} for one namespace. */
-  Map<String, Long> in(String namespace) {
+  Map<String, Long> intactElections(String namespace) {
     String path = namespace + "/" + RecoveryRecord.KEY;
     StoredRecord stored = records.stored().get(path);
     Optional<JobUncertainty> earlier =
@@ -50,7 +50,7 @@ record IntactJobs(RecoverySafety safety, SuspectRecords records, boolean isNothi
       return Map.of();
     }
     Map<String, Long> intact = new LinkedHashMap<>();
-    for (String election : withLeaderAsWitness(namespace)) {
+    for (String election : electionsWithSurvivingLeader(namespace)) {
       long until =
           earlier
               .flatMap(found -> found.uncertainUntil(election))
@@ -65,17 +65,17 @@ record IntactJobs(RecoverySafety safety, SuspectRecords records, boolean isNothi
    * Returns the elections whose leader still has its session open, and so can vouch for them.
    * Elections with jobs come first, because thousands of shards may not fit into the record.
    */
-  private List<String> withLeaderAsWitness(String namespace) {
-    String elections = namespace + "/" + RecordKinds.ELECTIONS + "/";
-    String jobs = namespace + "/" + RecordKinds.JOBS + "/";
-    return records.elections().tailMap(elections).entrySet().stream()
-        .takeWhile(each -> each.getKey().startsWith(elections))
+  private List<String> electionsWithSurvivingLeader(String namespace) {
+    String electionPrefix = namespace + "/" + RecordKinds.ELECTIONS + "/";
+    String jobsPrefix = namespace + "/" + RecordKinds.JOBS + "/";
+    return records.elections().tailMap(electionPrefix).entrySet().stream()
+        .takeWhile(each -> each.getKey().startsWith(electionPrefix))
         .filter(
             each ->
                 safety.hasLeaderAsWitness(
                     each.getValue().holder().flatMap(leader -> sessionOf(leader, namespace))))
-        .map(each -> each.getKey().substring(elections.length()))
-        .sorted(Comparator.comparing(name -> !records.stored().containsKey(jobs + name)))
+        .map(each -> each.getKey().substring(electionPrefix.length()))
+        .sorted(Comparator.comparing(name -> !records.stored().containsKey(jobsPrefix + name)))
         .toList();
   }
 

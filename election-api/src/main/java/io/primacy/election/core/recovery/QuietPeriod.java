@@ -17,10 +17,10 @@ import java.util.TreeSet;
  */
 final class QuietPeriod {
 
-  private Optional<String> recovery = Optional.empty(); // Empty until there is evidence.
+  private Optional<String> recoveryId = Optional.empty(); // Empty until there is evidence.
   private Map<String, String> renewals = Map.of();
-  private final Set<String> renewing = new TreeSet<>();
-  private long since;
+  private final Set<String> renewingSessions = new TreeSet<>();
+  private long startNanos;
 
   /**
    * Records an inspection.
@@ -28,31 +28,31 @@ final class QuietPeriod {
    * @param now a time after the inspection, and so after every write that it shows
    */
   void observe(RecoveryRules rules, long now) {
-    Optional<String> found =
+    Optional<String> currentId =
         rules
             .progress()
             .filter(progress -> progress.evidence().isPresent())
-            .filter(progress -> !rules.safety().hasOtherPrimary(rules.found().servers()))
+            .filter(progress -> !rules.safety().hasOtherPrimary(rules.findings().servers()))
             .map(RecoveryProgress::id);
     Map<String, String> latest = rules.records().renewals();
-    if (found.isEmpty() || !found.equals(recovery)) {
-      renewing.clear();
-      since = now;
+    if (currentId.isEmpty() || !currentId.equals(recoveryId)) {
+      renewingSessions.clear();
+      startNanos = now;
     } else if (!latest.equals(renewals)) {
       latest.forEach(
           (path, write) -> {
             if (!write.equals(renewals.get(path))) {
-              renewing.add(path);
+              renewingSessions.add(path);
             }
           });
-      since = now;
+      startNanos = now;
     }
-    recovery = found;
+    recoveryId = currentId;
     renewals = latest;
   }
 
-  void end() {
-    recovery = Optional.empty();
+  void reset() {
+    recoveryId = Optional.empty();
     renewals = Map.of();
   }
 
@@ -60,17 +60,17 @@ final class QuietPeriod {
    * Returns the length of the quiet period at the start of the last inspection. The result is
    * negative if the period began later.
    */
-  Duration until(long began) {
-    return Duration.ofNanos(began - since);
+  Duration lengthAt(long inspectionStartNanos) {
+    return Duration.ofNanos(inspectionStartNanos - startNanos);
   }
 
   /** Returns when the quiet period will reach this length, if nothing changes. */
-  long reaches(Duration length) {
-    return since + length.toNanos();
+  long timeOfReaching(Duration length) {
+    return startNanos + length.toNanos();
   }
 
   /** Returns the paths of the sessions whose renewals have restarted the quiet period. */
-  Set<String> renewing() {
-    return new TreeSet<>(renewing);
+  Set<String> renewingSessions() {
+    return new TreeSet<>(renewingSessions);
   }
 }

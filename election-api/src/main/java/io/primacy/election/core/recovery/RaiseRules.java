@@ -22,17 +22,17 @@ import java.util.TreeMap;
  * RecoveryRules recovery} would choose. Unlike a recovery, a raise changes no content and waits for
  * nothing. A pure function.
  *
- * @param last the stored record of earlier raises
+ * @param lastRaise the stored record of earlier raises
  * @param recoveries a number that changes with each recovery of the store
  * @param isRecovering whether a recovery is under way
  */
 public record RaiseRules(
-    RecoverySafety safety, Optional<RaiseRecord> last, long recoveries, boolean isRecovering) {
+    RecoverySafety safety, Optional<RaiseRecord> lastRaise, long recoveries, boolean isRecovering) {
 
   /**
    * How many raises are remembered. A process that misses more raises cannot notice a lost write.
    */
-  private static final int MOST_GAPS = 100;
+  private static final int MAX_GAPS = 100;
 
   /** Reads the stored record. A missing or damaged one counts as no raise. */
   public static RaiseRules of(
@@ -46,12 +46,12 @@ public record RaiseRules(
    * with all earlier losses.
    */
   private Optional<RaiseRecord> sinceLastRecovery() {
-    return last.filter(raise -> isRecovering || raise.recoveries() == recoveries);
+    return lastRaise.filter(raise -> isRecovering || raise.recoveries() == recoveries);
   }
 
   /** Returns the time of the last raise, on the clock of the server. */
   public Optional<Instant> raisedAt() {
-    return last.map(raise -> Instant.ofEpochMilli(raise.wallMillis()));
+    return lastRaise.map(raise -> Instant.ofEpochMilli(raise.wallMillis()));
   }
 
   /** Returns whether the versions have been raised on this server. */
@@ -66,12 +66,12 @@ public record RaiseRules(
         .removeIf(
             each ->
                 sinceLastRecovery()
-                    .filter(raise -> lacked(raise, each.getKey(), each.getValue()))
+                    .filter(raise -> wasMissingAtRaise(raise, each.getKey(), each.getValue()))
                     .isEmpty());
     return lost;
   }
 
-  private boolean lacked(RaiseRecord raise, String path, long remembered) {
+  private boolean wasMissingAtRaise(RaiseRecord raise, String path, long remembered) {
     Long before = raise.versions().get(path);
     return (before != null && safety.wasSkipped(remembered, before, raise.floor()))
         || raise.gaps().stream()
@@ -93,16 +93,16 @@ public record RaiseRules(
       String server, Map<String, StoredRecord> stored, VersionClock clock) {
     SuspectRecords records = SuspectRecords.of(stored);
     long now = clock.now().toEpochMilli();
-    long storedAt = records.writtenAt(now, raisedAt());
+    long storedAt = records.lastWriteMillis(now, raisedAt());
     long highest = records.highestVersion();
     long floor =
         safety.above(safety.highestCounter(highest, highestEpoch(records)), storedAt, clock);
-    if (floor + records.highestBase() >= RecoveryRules.LIMIT) {
+    if (floor + records.highestBase() >= RecoveryRules.TOKEN_LIMIT) {
       return Optional.empty();
     }
     List<Gap> gaps = new ArrayList<>(sinceLastRecovery().map(RaiseRecord::gaps).orElse(List.of()));
     gaps.add(new Gap(highest, floor));
-    List<Gap> latest = gaps.subList(Math.max(0, gaps.size() - MOST_GAPS), gaps.size());
+    List<Gap> latest = gaps.subList(Math.max(0, gaps.size() - MAX_GAPS), gaps.size());
     return Optional.of(new RaiseRecord(server, recoveries, now, latest, versions(records)));
   }
 
@@ -113,7 +113,7 @@ public record RaiseRules(
   private static long highestEpoch(SuspectRecords records) {
     return records.elections().entrySet().stream()
         .mapToLong(each -> each.getValue().epoch() - records.stateAt(each.getKey()).base())
-        .filter(epoch -> epoch + records.highestBase() < RecoveryRules.LIMIT / 2)
+        .filter(epoch -> epoch + records.highestBase() < RecoveryRules.TOKEN_LIMIT / 2)
         .max()
         .orElse(0);
   }

@@ -11,16 +11,16 @@ import java.util.stream.Collectors;
 /** Tells operators what happened to the store, how far its recovery is, and what they must do. */
 final class RecoveryMessages {
 
-  private static final int MOST_NAMES = 20;
+  private static final int MAX_NAMES = 20;
 
-  private static final String ACCEPT =
+  private static final String ACCEPT_ADVICE =
       "make sure that the previous server is stopped or read-only, and run 'primacy accept --reason old-server-stopped'.";
 
   /*
    * A copy of the database looks exactly like a failover. It needs separate advice, because its
    * "previous server" is production, which the operator must not stop.
    */
-  private static final String COPY =
+  private static final String COPY_ADVICE =
       " If this is only a copy for staging, tests or development, leave the original running, and"
           + " run 'primacy accept --reason copy' on the copy";
 
@@ -34,42 +34,43 @@ final class RecoveryMessages {
    */
   static String describe(
       String store, RecoveryRules rules, String cause, Decision next, Collection<String> renewing) {
-    return rules.found().title()
+    return rules.findings().title()
         + " may lack commits that Primacy relies on: "
         + rules.progress().map(RecoveryProgress::cause).orElse(cause)
         + ". "
         + RecoveryTexts.NO_LEADER
         + ". "
-        + step(store, rules, next, renewing);
+        + describeStep(store, rules, next, renewing);
   }
 
-  private static String step(
+  private static String describeStep(
       String store, RecoveryRules rules, Decision next, Collection<String> renewing) {
     if (next instanceof Decision.Blocked blocked) {
-      return obstacle(store, rules, blocked);
+      return describeObstacle(store, rules, blocked);
     }
     if (!(next instanceof Decision.Wait wait)) {
       return "A running node does that automatically if it is safe; without one, "
-          + ACCEPT
-          + COPY
+          + ACCEPT_ADVICE
+          + COPY_ADVICE
           + ".";
     }
     String waiting =
         "The recovery is under way, because %s. It waits %s for the last lease to run out."
             .formatted(
                 rules.progress().flatMap(RecoveryProgress::evidence).orElseThrow(),
-                seconds(wait.length()));
+                formatSeconds(wait.length()));
     return renewing.isEmpty()
         ? waiting
         : waiting
             + " The wait starts again with each renewal by "
-            + nodes(renewing)
+            + formatNodes(renewing)
             + ". If that goes on, restart these nodes: they have not noticed the recovery.";
   }
 
-  private static String obstacle(String store, RecoveryRules rules, Decision.Blocked blocked) {
+  private static String describeObstacle(
+      String store, RecoveryRules rules, Decision.Blocked blocked) {
     String forCopy =
-        COPY + ", or set primacy.election." + store + ".recovery = always for its nodes.";
+        COPY_ADVICE + ", or set primacy.election." + store + ".recovery = always for its nodes.";
     return switch (blocked.obstacle()) {
       case OTHER_PRIMARIES ->
           "That cannot happen while another server accepts writes: stop "
@@ -82,48 +83,48 @@ final class RecoveryMessages {
               + " this server has replaced it, as in a rollback, make sure that the other one is"
               + " stopped or read-only, and run 'primacy accept --force --reason other-server-stopped'. Do not start or restart"
               + " nodes before that: they could grant old tokens again.";
-      case MANUAL -> "The setting recovery is manual, so " + ACCEPT + forCopy;
+      case MANUAL -> "The setting recovery is manual, so " + ACCEPT_ADVICE + forCopy;
       case MOVE ->
           "Elections are moving between this store and another one, or have left this one, so the"
               + " lost commits may belong to the move. Stop all nodes of these elections, "
-              + ACCEPT
+              + ACCEPT_ADVICE
               + " Then complete the move with 'primacy move --force --reason recovered' before you start them."
               + " If this is only a copy for staging, tests or development, leave the original"
               + " running, drop Primacy's tables in the copy, and start without primacy.election.move-from.";
       case MISSING_NODES ->
           "The previous server could still be serving "
-              + nodes(blocked.names())
+              + formatNodes(blocked.names())
               + ", which did not check in here. The recovery continues when they do, or when that"
               + " server is seen to be read-only. A node that crashed or restarted never checks in; then "
-              + ACCEPT
+              + ACCEPT_ADVICE
               + forCopy;
       case OLD_NODES ->
           "An earlier release of Primacy, which would not wait for the recovery, runs as "
-              + nodes(blocked.names())
+              + formatNodes(blocked.names())
               + ". Stop these nodes, "
-              + ACCEPT
-              + COPY
+              + ACCEPT_ADVICE
+              + COPY_ADVICE
               + ".";
-      case MISSING_PERMISSION -> rules.found().missingPermission().orElseThrow();
+      case MISSING_PERMISSION -> rules.findings().missingPermission().orElseThrow();
       case NO_TOKENS_LEFT ->
           "The next fencing token would exceed 2^53. Check the clock of the server, which shows "
-              + rules.found().clock().now()
+              + rules.findings().clock().now()
               + ".";
     };
   }
 
-  private static String nodes(Collection<String> sessionPaths) {
+  private static String formatNodes(Collection<String> sessionPaths) {
     String names =
         sessionPaths.stream()
-            .limit(MOST_NAMES)
+            .limit(MAX_NAMES)
             .map(path -> path.split("/" + RecordKinds.SESSIONS + "/", 2))
             .map(parts -> parts[1] + " (namespace " + parts[0] + ")")
             .collect(Collectors.joining(", "));
-    int more = sessionPaths.size() - MOST_NAMES;
+    int more = sessionPaths.size() - MAX_NAMES;
     return more > 0 ? names + " and " + more + " more" : names;
   }
 
-  private static String seconds(Duration length) {
+  private static String formatSeconds(Duration length) {
     return Math.round(length.toMillis() / 100.0) / 10.0 + " s";
   }
 }

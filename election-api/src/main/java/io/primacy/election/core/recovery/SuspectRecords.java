@@ -56,10 +56,10 @@ public record SuspectRecords(
     SortedMap<String, StoredRecord> sorted = new TreeMap<>(records);
     return new SuspectRecords(
         sorted,
-        decoded(
+        decodeAll(
             sorted, RecordKinds.SESSIONS, bytes -> abridged(SessionRecord.decode(bytes)), sessions),
-        decoded(sorted, RecordKinds.ELECTIONS, ElectionRecord.FORMAT.decoder(), elections),
-        decoded(sorted, RecoveryRecord.KEY.kind(), RecoveryRecord.FORMAT.decoder(), recoveries),
+        decodeAll(sorted, RecordKinds.ELECTIONS, ElectionRecord.FORMAT.decoder(), elections),
+        decodeAll(sorted, RecoveryRecord.KEY.kind(), RecoveryRecord.FORMAT.decoder(), recoveries),
         states(records));
   }
 
@@ -120,18 +120,18 @@ public record SuspectRecords(
     return states.values().stream().mapToLong(StoreState::base).max().orElse(0);
   }
 
-  private <T> SortedMap<String, T> decoded(
+  private <T> SortedMap<String, T> decodeAll(
       Map<String, StoredRecord> records,
       String kind,
       RecordFormat.Decoder<T> decoder,
-      Map<String, T> known) {
+      Map<String, T> cached) {
     SortedMap<String, T> found = new TreeMap<>();
     records.forEach(
         (path, record) -> {
           if (isOfKind(path, kind)) {
             Optional<T> content =
                 record.equals(stored.get(path))
-                    ? Optional.ofNullable(known.get(path))
+                    ? Optional.ofNullable(cached.get(path))
                     : decode(record.value(), decoder);
             content.ifPresent(each -> found.put(path, each));
           }
@@ -158,7 +158,7 @@ public record SuspectRecords(
   }
 
   /** Returns the paths of the sessions that fail a test, and of those that cannot be read. */
-  SortedSet<String> sessionsUnless(Predicate<SessionRecord> test) {
+  SortedSet<String> sessionsNotMatching(Predicate<SessionRecord> test) {
     SortedSet<String> paths = new TreeSet<>();
     for (String path : stored.keySet()) {
       SessionRecord session = sessions.get(path);
@@ -192,13 +192,13 @@ public record SuspectRecords(
    * session holds only its current lease, but an election holds the longest lease of each
    * candidate.
    */
-  long longestLeaseMillis(Timing own) {
+  long longestLeaseMillis(Timing localTiming) {
     return LongStream.concat(
             sessions.values().stream()
                 .filter(SessionRecord::open)
                 .mapToLong(SessionRecord::leaseMillis),
             elections.values().stream().mapToLong(election -> election.longestLease(0)))
-        .reduce(own.lease().toMillis(), Math::max);
+        .reduce(localTiming.lease().toMillis(), Math::max);
   }
 
   long highestVersion() {
@@ -210,7 +210,7 @@ public record SuspectRecords(
    * later than now. A {@linkplain RaiseRules raise} counts as a write, although it changes no
    * timestamp.
    */
-  long writtenAt(long nowMillis, Optional<Instant> raisedAt) {
+  long lastWriteMillis(long nowMillis, Optional<Instant> raisedAt) {
     long latest =
         LongStream.concat(
                 sessions.values().stream().flatMapToLong(session -> session.writtenAt().stream()),

@@ -66,7 +66,7 @@ final class RaiseRulesTest {
 
   @Test
   void noFloorReachesTheLimitOfExactNumbers() {
-    records.put("a/jobs/huge", at(RecoveryRules.LIMIT - 1));
+    records.put("a/jobs/huge", at(RecoveryRules.TOKEN_LIMIT - 1));
     assertThat(FIRST.next("new", records, CLOCK)).isEmpty();
   }
 }
