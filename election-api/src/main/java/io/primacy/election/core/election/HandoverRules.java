@@ -250,7 +250,8 @@ record HandoverRules(ElectionRules rules) {
   /** Returns whether the candidate is alive and has renewed its session since the request. */
   private boolean hasRenewedSince(Candidate candidate, long requestedAt) {
     Peer peer = rules.peers().apply(candidate.node());
-    return peer.isAlive(candidate.incarnation(), rules.now()) && peer.lastSign() - requestedAt >= 0;
+    return peer.isAlive(candidate.incarnation(), rules.now())
+        && peer.lastWriteSeenAt() - requestedAt >= 0;
   }
 
   // ---- After the work has started to stop

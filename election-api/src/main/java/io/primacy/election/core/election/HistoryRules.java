@@ -48,7 +48,7 @@ record HistoryRules(Function<String, Peer> peers, long now, long wallMillis) {
         .holder()
         .map(holder -> peers.apply(holder.node()))
         .filter(Peer::seen)
-        .map(Peer::lastSign)
+        .map(Peer::lastWriteSeenAt)
         .filter(sign -> sign - vacancy.since() < 0)
         .orElse(state.leaderlessSince().orElse(vacancy.since()));
   }

@@ -99,7 +99,7 @@ final class WriteWindow {
   }
 
   private LockPace pace(Lease lease) {
-    return new LockPace(context.timing(), lease.last().lengthNanos());
+    return new LockPace(context.timing(), lease.lastRenewal().lengthNanos());
   }
 
   private void admitNextWriter() {

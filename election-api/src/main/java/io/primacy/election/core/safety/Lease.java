@@ -25,10 +25,10 @@ import org.jspecify.annotations.Nullable;
 public final class Lease {
 
   /** Two healthy clocks can differ by this much, because the wall clock is rounded and slewed. */
-  private static final long TOLERANCE = TimeUnit.MILLISECONDS.toNanos(100);
+  private static final long CLOCK_TOLERANCE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
   /** How far {@link TimeSource#uptimeNanos} can lag behind the real uptime. */
-  private static final long UPTIME_RESOLUTION = TimeUnit.MILLISECONDS.toNanos(10);
+  private static final long UPTIME_RESOLUTION_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
   /**
    * A moment on the clocks of this machine.
@@ -60,24 +60,24 @@ public final class Lease {
      * Returns how long the machine has been suspended since this moment, rounded up to be safe.
      * Empty if that is not known.
      */
-    OptionalLong suspendedUntil(TimeSource time) {
+    OptionalLong suspendedNanosSince(TimeSource time) {
       // The monotonic clock is read first, so that the result is never underestimated.
       long now = time.nanoTime();
       OptionalLong uptime = time.uptimeNanos();
       if (suspended.isEmpty() || uptime.isEmpty()) {
         return OptionalLong.empty();
       }
-      long length = uptime.getAsLong() + UPTIME_RESOLUTION - now - suspended.getAsLong();
+      long length = uptime.getAsLong() + UPTIME_RESOLUTION_NANOS - now - suspended.getAsLong();
       // A negative result means that the uptime comes from another machine.
       return length < 0 ? OptionalLong.empty() : OptionalLong.of(length);
     }
   }
 
   private final TimeSource time;
-  private final Runnable whenClocksDiffer;
+  private final Runnable onClockJump;
   private final AtomicReference<@Nullable Moment> expiry; // Null when the lease has expired.
   private volatile Statistics statistics; // Written by the event loop.
-  private volatile Renewal last; // Written by the event loop.
+  private volatile Renewal lastRenewal; // Written by the event loop.
 
   /** The last confirmed renewal: when it was sent, and the lease that it contains. */
   public record Renewal(Moment sent, long lengthNanos) {}
@@ -85,14 +85,14 @@ public final class Lease {
   /**
    * Starts a lease for a write that the store has confirmed.
    *
-   * @param whenClocksDiffer called on any thread, when the wall clock was set or the machine was
+   * @param onClockJump called on any thread, when the wall clock was set or the machine was
    *     suspended. A hypervisor that stops all clocks also sets the wall clock later, so only a
    *     renewal can show that no other node leads
    */
-  public Lease(TimeSource time, long lengthNanos, Moment start, Runnable whenClocksDiffer) {
+  public Lease(TimeSource time, long lengthNanos, Moment start, Runnable onClockJump) {
     this.time = time;
-    this.whenClocksDiffer = whenClocksDiffer;
-    this.last = new Renewal(start, lengthNanos);
+    this.onClockJump = onClockJump;
+    this.lastRenewal = new Renewal(start, lengthNanos);
     this.expiry = new AtomicReference<>(start.plus(lengthNanos));
     this.statistics = new Statistics(0, 0, 0, lengthNanos, lengthNanos);
   }
@@ -111,7 +111,9 @@ public final class Lease {
       }
       long monotonic = until.nanos() - time.nanoTime();
       long wall = TimeUnit.MILLISECONDS.toNanos(until.wallMillis() - time.wallMillis());
-      if (monotonic > 0 && monotonic - wall > TOLERANCE && correctForSuspension(until)) {
+      if (monotonic > 0
+          && monotonic - wall > CLOCK_TOLERANCE_NANOS
+          && correctForSuspension(until)) {
         continue;
       }
       long left = Math.min(monotonic, wall);
@@ -129,27 +131,28 @@ public final class Lease {
    * suspended, and restates its end on the wall clock. Returns false if that time is not known.
    */
   private boolean correctForSuspension(Moment until) {
-    OptionalLong suspended = until.suspendedUntil(time);
+    OptionalLong suspended = until.suspendedNanosSince(time);
     if (suspended.isEmpty()) {
       return false;
     }
     long length = suspended.getAsLong();
     long nanos = until.nanos() - length;
     long left = nanos - time.nanoTime();
-    Moment agreed =
+    Moment corrected =
         new Moment(
             nanos,
             time.wallMillis() + TimeUnit.NANOSECONDS.toMillis(left),
             OptionalLong.of(until.suspended().orElseThrow() + length));
-    if (expiry.compareAndSet(until, agreed)) { // Otherwise another thread has changed the expiry.
-      whenClocksDiffer.run();
+    if (expiry.compareAndSet(
+        until, corrected)) { // Otherwise another thread has changed the expiry.
+      onClockJump.run();
     }
     return true;
   }
 
   /** Returns the last confirmed renewal, even after the lease has ended. */
-  public Renewal last() {
-    return last;
+  public Renewal lastRenewal() {
+    return lastRenewal;
   }
 
   /**
@@ -165,14 +168,14 @@ public final class Lease {
       if (until == null || headroom == 0) {
         return false;
       }
-      if (sent.nanos() - last.sent().nanos() <= 0) {
+      if (sent.nanos() - lastRenewal.sent().nanos() <= 0) {
         return true; // This renewal has already been counted.
       }
       // A shorter lease never moves the expiry to an earlier time.
       Moment end = later.nanos() - until.nanos() < 0 ? until : later;
       if (expiry.compareAndSet(until, end)) {
-        long growth = Math.max(0, lengthNanos - last.lengthNanos());
-        last = new Renewal(sent, lengthNanos);
+        long growth = Math.max(0, lengthNanos - lastRenewal.lengthNanos());
+        lastRenewal = new Renewal(sent, lengthNanos);
         statistics = statistics.with(time.nanoTime() - sent.nanos(), headroom, growth);
         return true;
       }
@@ -193,7 +196,7 @@ public final class Lease {
    * {@link Renewals#REMEMBERED} renewals.
    */
   private record Statistics(
-      long count, long totalNanos, long lastNanos, long least, long leastBefore) {
+      long count, long totalNanos, long lastNanos, long minHeadroom, long previousMinHeadroom) {
 
     /**
      * Adds a renewal. If the lease has grown, earlier headrooms are raised by the same amount, to
@@ -205,8 +208,8 @@ public final class Lease {
           count + 1,
           totalNanos + latencyNanos,
           latencyNanos,
-          growthNanos + (newPeriod ? headroomNanos : Math.min(least, headroomNanos)),
-          growthNanos + (newPeriod ? least : leastBefore));
+          growthNanos + (newPeriod ? headroomNanos : Math.min(minHeadroom, headroomNanos)),
+          growthNanos + (newPeriod ? minHeadroom : previousMinHeadroom));
     }
 
     Renewals view() {
@@ -214,7 +217,7 @@ public final class Lease {
           count,
           Duration.ofNanos(totalNanos),
           Duration.ofNanos(lastNanos),
-          Duration.ofNanos(Math.min(least, leastBefore)));
+          Duration.ofNanos(Math.min(minHeadroom, previousMinHeadroom)));
     }
   }
 }

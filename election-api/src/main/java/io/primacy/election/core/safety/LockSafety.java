@@ -48,8 +48,8 @@ public class LockSafety {
    *
    * @param previous the number of its last attempt; 0 if there was none
    */
-  public long nextAttempt(long previous, long fresh) {
-    return fresh;
+  public long nextAttempt(long previous, long unused) {
+    return unused;
   }
 
   /**
@@ -77,10 +77,10 @@ public class LockSafety {
   /**
    * Returns whether later holders must fence off the generation of a claim that is removed.
    *
-   * @param ofThisSession whether the session that removes the claim has also made it
+   * @param madeByThisSession whether the session that removes the claim has also made it
    */
-  public boolean isLost(boolean ofThisSession, long generation, long presentGeneration) {
-    return !ofThisSession || generation != presentGeneration;
+  public boolean isLost(boolean madeByThisSession, long generation, long currentGeneration) {
+    return !madeByThisSession || generation != currentGeneration;
   }
 
   /**

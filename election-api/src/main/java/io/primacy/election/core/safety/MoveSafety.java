@@ -25,8 +25,8 @@ public class MoveSafety {
    * copied. That write may have been confirmed, so the stale copy must not be used.
    */
   public Optional<StoredRecord> toCarry(
-      Optional<StoredRecord> copied, Optional<StoredRecord> present) {
-    return present;
+      Optional<StoredRecord> copied, Optional<StoredRecord> current) {
+    return current;
   }
 
   /**
@@ -49,13 +49,13 @@ public class MoveSafety {
    * Returns whether a node may use a version from the old store. Only versions below the ceiling
    * are certain to be lower than all versions in the new store.
    */
-  public boolean isBelowCeiling(long version, StoreState old) {
-    return version < old.ceiling();
+  public boolean isBelowCeiling(long version, StoreState oldStore) {
+    return version < oldStore.ceiling();
   }
 
   /** Returns whether the forwarding marks of the old store point to this new store. */
-  public boolean isDestination(StoreState old, StoreState next) {
-    return old.isAbandoned() && old.to().equals(next.id());
+  public boolean isDestination(StoreState oldStore, StoreState newStore) {
+    return oldStore.isAbandoned() && oldStore.to().equals(newStore.id());
   }
 
   /**
@@ -79,8 +79,8 @@ public class MoveSafety {
    * Returns whether the old store shows that the move has not begun, in which case the new store
    * cannot have lost any of the move's writes.
    */
-  public boolean hasNotBegun(StoreState old) {
-    return !old.isAbandoned();
+  public boolean hasNotBegun(StoreState oldStore) {
+    return !oldStore.isAbandoned();
   }
 
   /**

@@ -26,7 +26,7 @@ import java.util.concurrent.TimeUnit;
  *     seen. That number changes if the record is deleted and created again
  * @param renewals how often its owner was seen to renew it, capped at about {@link
  *     #MAX_COUNTED_RENEWALS}
- * @param lastSign when its owner was last seen to write it
+ * @param lastWriteSeenAt when its owner was last seen to write it
  * @param damaged whether the present content cannot be read; the session is then not closed
  */
 public record Peer(
@@ -36,7 +36,7 @@ public record Peer(
     long versionSince,
     long firstIncarnationSince,
     int renewals,
-    long lastSign,
+    long lastWriteSeenAt,
     boolean damaged) {
 
   /** The count is capped, because it would overflow after some years. */
@@ -74,9 +74,9 @@ public record Peer(
     if (seen && newVersion == version) {
       return this;
     }
-    boolean sameFirst = seen && firstIncarnation(content) == firstIncarnation(session);
+    boolean sameFirstIncarnation = seen && firstIncarnation(content) == firstIncarnation(session);
     boolean renewed =
-        sameFirst
+        sameFirstIncarnation
             && content.isPresent()
             && session.isPresent()
             && content.get().open()
@@ -88,15 +88,22 @@ public record Peer(
         newVersion,
         content,
         now,
-        sameFirst ? firstIncarnationSince : now,
+        sameFirstIncarnation ? firstIncarnationSince : now,
         renewed ? 1 + Math.min(MAX_COUNTED_RENEWALS, renewals) : 0,
-        open || !seen ? now : lastSign,
+        open || !seen ? now : lastWriteSeenAt,
         false);
   }
 
   public Peer withDamage() {
     return new Peer(
-        seen, version, session, versionSince, firstIncarnationSince, renewals, lastSign, true);
+        seen,
+        version,
+        session,
+        versionSince,
+        firstIncarnationSince,
+        renewals,
+        lastWriteSeenAt,
+        true);
   }
 
   /**
@@ -120,9 +127,11 @@ public record Peer(
       long until = safety.expiresAt(firstIncarnationSince, holder.leaseMillis(), timing);
       return now - until >= 0 ? new Status.Gone() : new Status.PossiblyLeading(until, false);
     }
-    boolean ofHolder = found.incarnation() == holder.incarnation();
+    boolean isHoldersSession = found.incarnation() == holder.incarnation();
     long lease =
-        ofHolder ? found.leaseMillis() : Math.max(found.leaseMillis(), holder.leaseMillis());
+        isHoldersSession
+            ? found.leaseMillis()
+            : Math.max(found.leaseMillis(), holder.leaseMillis());
     long until = safety.expiresAt(versionSince, lease, timing);
     return now - until >= 0
         ? new Status.Expired(version, found.closedFor(holder.incarnation()))

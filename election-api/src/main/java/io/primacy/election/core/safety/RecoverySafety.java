@@ -49,12 +49,13 @@ public class RecoverySafety {
    *
    * @param stored the highest version in the records
    */
-  public boolean isCurrent(RecoveryProgress progress, Findings found, long stored) {
-    long expected = aboveRemembered(Math.max(stored, progress.rememberedVersion()), found.clock());
+  public boolean isCurrent(RecoveryProgress progress, Findings findings, long stored) {
+    long expected =
+        aboveRemembered(Math.max(stored, progress.rememberedVersion()), findings.clock());
     return progress
             .previousServers()
-            .containsAll(RecoveryProgress.storedNames(found.servers().previous()))
-        && found.remembered() <= expected;
+            .containsAll(RecoveryProgress.storedNames(findings.servers().previous()))
+        && findings.remembered() <= expected;
   }
 
   /**
@@ -151,10 +152,10 @@ public class RecoverySafety {
    * Returns whether an election's leader, which would have run its jobs, has an open session, and
    * is therefore among the processes that report lost writes.
    *
-   * @param ofLeader the session in which the recorded leader leads, if there is one
+   * @param leaderSession the session in which the recorded leader leads, if there is one
    */
-  public boolean hasLeaderAsWitness(Optional<SessionRecord> ofLeader) {
-    return ofLeader.filter(SessionRecord::open).isPresent();
+  public boolean hasLeaderAsWitness(Optional<SessionRecord> leaderSession) {
+    return leaderSession.filter(SessionRecord::open).isPresent();
   }
 
   /**

@@ -80,8 +80,8 @@ public class Safety {
   }
 
   /** Returns whether an open session belongs to a process that is known to be dead. */
-  public boolean isOfDeadProcess(SessionRecord session, String run) {
-    return session.run().equals(run);
+  public boolean isOfDeadProcess(SessionRecord session, String deadRunId) {
+    return session.run().equals(deadRunId);
   }
 
   /**
@@ -139,8 +139,8 @@ public class Safety {
   }
 
   /** Returns whether an operator's pause with this many nanoseconds left is in force. */
-  public boolean isInForce(long remaining) {
-    return remaining > 0;
+  public boolean isInForce(long remainingNanos) {
+    return remainingNanos > 0;
   }
 
   /**

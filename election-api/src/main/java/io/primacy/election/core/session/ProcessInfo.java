@@ -46,7 +46,8 @@ public record ProcessInfo(
   NodeView view(
       String node, SessionStatus status, Interruptions interruptions, CoreContext context) {
     Lease lease = status.lease();
-    long length = lease == null ? context.timing().lease().toNanos() : lease.last().lengthNanos();
+    long length =
+        lease == null ? context.timing().lease().toNanos() : lease.lastRenewal().lengthNanos();
     long left = lease == null ? 0 : lease.remainingNanos();
     boolean isOpen = status.state() == SessionView.State.OPEN && left > 0;
     long age = TimeUnit.NANOSECONDS.toMillis(Math.max(0, length - left));

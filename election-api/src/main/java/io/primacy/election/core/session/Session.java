@@ -422,7 +422,7 @@ public final class Session implements RecordClient.Listener<SessionRecord> {
   private Attempt attempt(Moment sentAt, long leaseMillis) {
     long sinceFirstAttempt = writes.addRenewalAttempt(sentAt);
     long atStake =
-        Math.min(TimeUnit.MILLISECONDS.toNanos(leaseMillis), lease().last().lengthNanos());
+        Math.min(TimeUnit.MILLISECONDS.toNanos(leaseMillis), lease().lastRenewal().lengthNanos());
     return rules().attempt(atStake, sinceFirstAttempt);
   }
 

@@ -106,7 +106,7 @@ final class SessionLog {
   String whyExpired(Lease lease) {
     StoreFailures failures = context.store().failures();
     return ExpiredLease.why(
-        lease.last(),
+        lease.lastRenewal(),
         Moment.now(context.time()),
         longestStallNanos,
         failures

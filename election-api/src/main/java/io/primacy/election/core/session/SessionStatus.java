@@ -73,7 +73,7 @@ public record SessionStatus(
     Lease valid = state == SessionView.State.OPEN ? lease : null;
     // The length is read before the remaining time, so that a concurrent renewal cannot make the
     // time since the last renewal look too long.
-    long length = valid == null ? 0 : valid.last().lengthNanos();
+    long length = valid == null ? 0 : valid.lastRenewal().lengthNanos();
     return new SessionView(
         state,
         incarnation,
