@@ -65,7 +65,7 @@ record HistoryRules(Function<String, Peer> peers, long now, long wallMillis) {
             .map(
                 holder ->
                     holder.node().equals(self.node())
-                        ? self.lastSignBefore()
+                        ? self.previousLastWrite()
                         : peers
                             .apply(holder.node())
                             .session()

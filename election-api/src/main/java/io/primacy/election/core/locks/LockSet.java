@@ -152,7 +152,7 @@ final class LockSet implements Locks {
     requests.add(request);
     request.start(reply);
     if (scope.host().ownSession().isEmpty()) {
-      scope.node().ownSession().want();
+      scope.node().ownSession().ensureOpen();
     }
     turns.follow();
   }

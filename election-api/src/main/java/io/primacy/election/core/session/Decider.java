@@ -15,17 +15,17 @@ public interface Decider {
    * Calls every decider even if one throws, because the remaining ones may have a leadership to
    * end. Then rethrows the first exception.
    */
-  static void decideAll(Collection<? extends Decider> all) {
-    RuntimeException thrown = null;
-    for (Decider one : List.copyOf(all)) {
+  static void decideAll(Collection<? extends Decider> deciders) {
+    RuntimeException firstFailure = null;
+    for (Decider decider : List.copyOf(deciders)) {
       try {
-        one.decide();
+        decider.decide();
       } catch (RuntimeException e) {
-        thrown = thrown == null ? e : thrown;
+        firstFailure = firstFailure == null ? e : firstFailure;
       }
     }
-    if (thrown != null) {
-      throw thrown;
+    if (firstFailure != null) {
+      throw firstFailure;
     }
   }
 }

@@ -15,36 +15,38 @@ final class ExpiredLease {
    * Describes the most probable cause of the expiry.
    *
    * @param last the last confirmed renewal
-   * @param longestStall the longest stall of the event loop since then
+   * @param longestStallNanos the longest stall of the event loop since then
    * @param failure why the store did not answer or refused, if that is known
    */
-  static String why(Lease.Renewal last, Moment now, long longestStall, Optional<String> failure) {
+  static String describeCause(
+      Lease.Renewal last, Moment now, long longestStallNanos, Optional<String> failure) {
     Moment start = last.sent();
     long lease = last.lengthNanos();
     long elapsed = now.nanos() - start.nanos();
-    long ahead = TimeUnit.MILLISECONDS.toNanos(now.wallMillis() - start.wallMillis()) - elapsed;
+    long wallClockLead =
+        TimeUnit.MILLISECONDS.toNanos(now.wallMillis() - start.wallMillis()) - elapsed;
     OptionalLong suspended =
         start.suspended().isPresent() && now.suspended().isPresent()
             ? OptionalLong.of(now.suspended().getAsLong() - start.suspended().getAsLong())
             : OptionalLong.empty();
     // A shorter disturbance would not have prevented the next renewal.
-    long disturbance = lease / 4;
-    if (suspended.orElse(0) > disturbance) {
+    long threshold = lease / 4;
+    if (suspended.orElse(0) > threshold) {
       return "the machine was suspended for " + millis(suspended.getAsLong());
     }
-    if (suspended.isEmpty() && elapsed < lease && ahead > disturbance) {
+    if (suspended.isEmpty() && elapsed < lease && wallClockLead > threshold) {
       return "the wall clock went "
-          + millis(ahead)
+          + millis(wallClockLead)
           + " ahead of the monotonic clock: it was set, or the machine was suspended";
     }
-    if (longestStall > disturbance) {
+    if (longestStallNanos > threshold) {
       return "this process did not run for "
-          + millis(longestStall)
+          + millis(longestStallNanos)
           + ". Check its memory and garbage collection, and the load of the machine";
     }
     return "the store confirmed no renewal for "
         + millis(elapsed)
-        + failure.map(why -> ". " + why).orElse("");
+        + failure.map(reason -> ". " + reason).orElse("");
   }
 
   private static String millis(long nanos) {

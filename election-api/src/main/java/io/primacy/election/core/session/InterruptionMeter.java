@@ -17,7 +17,7 @@ final class InterruptionMeter {
   private static final int WEIGHT = 16;
 
   private final long longestLeaseMillis;
-  private @Nullable Moment last; // When the last confirmed renewal was sent.
+  private @Nullable Moment lastSent; // When the last confirmed renewal was sent.
   private long intervalNanos; // From that renewal to the next.
   private long meanNanos;
   private volatile InterruptionHistory history = InterruptionHistory.NONE;
@@ -30,7 +30,7 @@ final class InterruptionMeter {
   }
 
   /** Adds the interruptions that an earlier process of this node, or another node, has recorded. */
-  void remember(SessionRecord recorded) {
+  void mergeHistory(SessionRecord recorded) {
     history = history.merge(recorded.interruptions());
   }
 
@@ -39,27 +39,27 @@ final class InterruptionMeter {
    *
    * @param nextNanos the time from sending it until the next one is due
    */
-  void confirmed(Moment sent, Moment now, long nextNanos) {
-    if (last != null && sent.nanos() - last.nanos() <= 0) {
+  void recordRenewal(Moment sent, Moment now, long nextNanos) {
+    if (lastSent != null && sent.nanos() - lastSent.nanos() <= 0) {
       return; // This renewal has already been counted.
     }
     meanNanos += (now.nanos() - sent.nanos() - meanNanos) / WEIGHT;
-    if (last != null) {
-      add(last, sent, now);
+    if (lastSent != null) {
+      recordInterruption(lastSent, sent, now);
     }
-    last = sent;
+    lastSent = sent;
     intervalNanos = nextNanos;
   }
 
-  private void add(Moment before, Moment sent, Moment now) {
+  private void recordInterruption(Moment previousSent, Moment sent, Moment now) {
     long suspended =
-        before.suspended().isPresent() && now.suspended().isPresent()
-            ? Math.max(0, now.suspended().getAsLong() - before.suspended().getAsLong())
+        previousSent.suspended().isPresent() && now.suspended().isPresent()
+            ? Math.max(0, now.suspended().getAsLong() - previousSent.suspended().getAsLong())
             : 0;
-    long elapsed = sent.nanos() - before.nanos();
+    long elapsed = sent.nanos() - previousSent.nanos();
     // If the renewal was sent early, only a slow answer counts as an interruption.
     long due = Math.min(elapsed, intervalNanos);
-    long interruption = now.nanos() - before.nanos() - due + suspended;
+    long interruption = now.nanos() - previousSent.nanos() - due + suspended;
     history =
         history.afterRenewal(
             Math.max(0, TimeUnit.NANOSECONDS.toMillis(elapsed)),

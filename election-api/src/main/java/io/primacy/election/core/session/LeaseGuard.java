@@ -26,11 +26,11 @@ public final class LeaseGuard {
 
   private final Lease lease;
   private final EventLoop loop;
-  private final Runnable check = retrying(this::check);
-  private final Runnable alarm = retrying(this::alarm);
+  private final Runnable checkTask = retryingOnOutOfMemory(this::check);
+  private final Runnable alarmTask = retryingOnOutOfMemory(this::alarm);
 
   private final Set<Consumer<EndReason>> watchers = new LinkedHashSet<>(); // Guarded by this.
-  private boolean isChecking; // Guarded by this.
+  private boolean checkScheduled; // Guarded by this.
   private volatile EndReason reason = EndReason.LEASE_EXPIRED;
 
   LeaseGuard(Lease lease, EventLoop loop) {
@@ -46,15 +46,15 @@ public final class LeaseGuard {
    */
   public synchronized Registration watch(Consumer<EndReason> watcher) {
     watchers.add(watcher);
-    if (!isChecking) {
+    if (!checkScheduled) {
       check();
     }
     return () -> remove(watcher);
   }
 
   /** Records why the lease has ended, and checks it at once, since it may have ended early. */
-  synchronized void ended(EndReason why) {
-    reason = why;
+  synchronized void ended(EndReason endReason) {
+    reason = endReason;
     check();
   }
 
@@ -64,16 +64,16 @@ public final class LeaseGuard {
   }
 
   private synchronized void check() {
-    isChecking = false;
+    checkScheduled = false;
     if (watchers.isEmpty()) {
       return;
     }
     long left = lease.remainingNanos();
     if (left > 0) {
-      loop.schedule(Duration.ofNanos(left), check);
-      isChecking = true;
+      loop.schedule(Duration.ofNanos(left), checkTask);
+      checkScheduled = true;
     } else {
-      loop.schedule(HEAD_START, alarm);
+      loop.schedule(HEAD_START, alarmTask);
     }
   }
 
@@ -92,7 +92,7 @@ public final class LeaseGuard {
     watchers.remove(watcher);
   }
 
-  private static Runnable retrying(Runnable step) {
+  private static Runnable retryingOnOutOfMemory(Runnable step) {
     return () -> {
       while (true) {
         try {

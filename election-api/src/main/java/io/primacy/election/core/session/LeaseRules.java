@@ -46,37 +46,42 @@ public record LeaseRules(Timing timing, Optional<Duration> shortest) {
    * The chosen lease and renewal interval.
    *
    * @param renewNanos the time from the next renewal to the one after it
-   * @param why why the lease has this length, for the log
+   * @param reason why the lease has this length, for the log
    */
-  public record Choice(long leaseMillis, long renewNanos, String why) {}
+  public record Choice(long leaseMillis, long renewNanos, String reason) {}
 
   public Choice choose(State state) {
-    long longest = timing.lease().toMillis();
-    long slowest = timing.renewEvery().toNanos();
+    long maxLeaseMillis = timing.lease().toMillis();
+    long maxInterval = timing.renewEvery().toNanos();
     if (shortest.isEmpty()) {
-      return new Choice(longest, slowest, "it is configured");
+      return new Choice(maxLeaseMillis, maxInterval, "it is configured");
     }
     if (!state.leads()) {
-      return new Choice(longest, slowest, "this node does not lead");
+      return new Choice(maxLeaseMillis, maxInterval, "this node does not lead");
     }
-    long usual = Math.min(USUAL_INTERVAL, shortest.get().toNanos() / INTERVALS_PER_LEASE);
-    long forCandidates = state.candidates() * NANOS_PER_CANDIDATE;
-    long forStore = state.renewalNanos() * INTERVAL_PER_LATENCY;
-    long interval = Math.min(slowest, Math.max(usual, Math.max(forCandidates, forStore)));
-    long safe = state.interruptions().lease(shortest.get(), timing.lease()).toMillis();
-    long limit = Math.min(longest, TimeUnit.NANOSECONDS.toMillis(interval * INTERVALS_PER_LEASE));
-    if (safe >= limit) {
+    long usualInterval = Math.min(USUAL_INTERVAL, shortest.get().toNanos() / INTERVALS_PER_LEASE);
+    long intervalForCandidates = state.candidates() * NANOS_PER_CANDIDATE;
+    long intervalForStore = state.renewalNanos() * INTERVAL_PER_LATENCY;
+    long interval =
+        Math.min(
+            maxInterval,
+            Math.max(usualInterval, Math.max(intervalForCandidates, intervalForStore)));
+    long leaseForInterruptions =
+        state.interruptions().lease(shortest.get(), timing.lease()).toMillis();
+    long leaseForInterval =
+        Math.min(maxLeaseMillis, TimeUnit.NANOSECONDS.toMillis(interval * INTERVALS_PER_LEASE));
+    if (leaseForInterruptions >= leaseForInterval) {
       return new Choice(
-          safe,
+          leaseForInterruptions,
           interval,
           "renewals were interrupted for at most "
               + state.interruptions().longest().toMillis()
               + " ms");
     }
     return new Choice(
-        limit,
+        leaseForInterval,
         interval,
-        forStore > forCandidates
+        intervalForStore > intervalForCandidates
             ? "a renewal takes " + TimeUnit.NANOSECONDS.toMillis(state.renewalNanos()) + " ms"
             : Plural.of(state.candidates(), "candidate reads", "candidates read")
                 + " each renewal");

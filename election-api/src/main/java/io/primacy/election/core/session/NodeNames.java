@@ -27,7 +27,7 @@ import java.util.function.Predicate;
  * name with a closed session is used, otherwise the lowest one with an expired session. Otherwise a
  * new name is used, so that a crash does not make the next process wait for a lease. That skips
  * sessions which may be abandoned, because this process has not seen them renewed. If there are
- * more than {@link #MOST_SKIPPED}, the search waits until they are renewed or expire. So even a
+ * more than {@link #MAX_SKIPPED}, the search waits until they are renewed or expire. So even a
  * crash loop leaves at most that many more session records than the peak number of processes.
  *
  * <p>Two processes can find the same name. The write that opens the session decides: it is
@@ -37,28 +37,28 @@ import java.util.function.Predicate;
 final class NodeNames {
 
   /** Limits the search if something fills the store with records. */
-  private static final int HIGHEST_NUMBER = 9_999;
+  private static final int MAX_NUMBER = 9_999;
 
-  private static final int MOST_SKIPPED = 8;
+  private static final int MAX_SKIPPED = 8;
 
   private final String application;
   private final CoreContext context;
-  private final BiConsumer<String, Peer> found;
+  private final BiConsumer<String, Peer> onNameFound;
   private final Timer timer;
   private final NavigableMap<Integer, Name> names = new TreeMap<>(); // By number.
   private final List<SkippedSession> skipped = new ArrayList<>();
   private boolean searching;
-  private long answeredAt;
+  private long lastAnswerAt;
 
   /**
    * Creates an idle instance, which does not access the store until {@link #search}.
    *
-   * @param found receives a free name and the last known state of its session record
+   * @param onNameFound receives a free name and the last known state of its session record
    */
-  NodeNames(String application, CoreContext context, BiConsumer<String, Peer> found) {
+  NodeNames(String application, CoreContext context, BiConsumer<String, Peer> onNameFound) {
     this.application = application;
     this.context = context;
-    this.found = found;
+    this.onNameFound = onNameFound;
     this.timer = context.timer(() -> read(1));
   }
 
@@ -95,18 +95,18 @@ final class NodeNames {
             answer -> {
               // A null answer means that the read has failed.
               if (searching && answer != null) {
-                answered(number, answer);
+                handleRead(number, answer);
               } else if (searching) {
-                readAgain();
+                scheduleRetry();
                 context.store().failures().log(Level.WARNING);
               }
             });
   }
 
-  private void answered(int number, Optional<StoredRecord> answer) {
+  private void handleRead(int number, Optional<StoredRecord> answer) {
     long now = context.now();
-    boolean outage = now - answeredAt > context.outageNanos();
-    answeredAt = now;
+    boolean outage = now - lastAnswerAt > context.outageNanos();
+    lastAnswerAt = now;
     if (outage) {
       names.clear(); // The store was down, so unchanged sessions say nothing about their processes.
     }
@@ -115,15 +115,15 @@ final class NodeNames {
       return;
     }
     names.put(number, names.getOrDefault(number, Name.UNSEEN).after(answer, now));
-    if (answer.isPresent() && number < HIGHEST_NUMBER) {
+    if (answer.isPresent() && number < MAX_NUMBER) {
       read(number + 1);
       return;
     }
     names.tailMap(number, false).clear();
-    lowestFree(now).ifPresentOrElse(this::finish, this::readAgain);
+    lowestFree(now).ifPresentOrElse(this::finish, this::scheduleRetry);
   }
 
-  private void readAgain() {
+  private void scheduleRetry() {
     timer.set(context.now() + context.retryNanos());
   }
 
@@ -136,7 +136,7 @@ final class NodeNames {
             skipped.add(new SkippedSession(key(other), name.session(), context));
           }
         });
-    found.accept(key(number).name(), requireNonNull(names.get(number)).session());
+    onNameFound.accept(key(number).name(), requireNonNull(names.get(number)).session());
   }
 
   /**
@@ -150,7 +150,7 @@ final class NodeNames {
   }
 
   private boolean maySkip() {
-    return names.values().stream().filter(Name::mayBeAbandoned).count() <= MOST_SKIPPED;
+    return names.values().stream().filter(Name::mayBeAbandoned).count() <= MAX_SKIPPED;
   }
 
   private Optional<Integer> lowest(Predicate<Name> condition) {

@@ -40,17 +40,18 @@ public final class Peers {
   private static final int DECISIONS_PER_TASK = 64;
 
   private final CoreContext context;
-  private final Consumer<SessionRecord> left;
+  private final Consumer<SessionRecord> onUnwatched;
   private final Map<String, Watch> watches = new HashMap<>();
-  private final Map<String, Peer> seen = new ConcurrentHashMap<>(); // By node, for other threads.
-  private final Set<Decider> undecided = new LinkedHashSet<>();
+  private final Map<String, Peer> snapshots =
+      new ConcurrentHashMap<>(); // By node, for other threads.
+  private final Set<Decider> pendingDecisions = new LinkedHashSet<>();
 
   /**
-   * @param left receives the last session record of each node that is not watched any more
+   * @param onUnwatched receives the last session record of each node that is not watched any more
    */
-  public Peers(CoreContext context, Consumer<SessionRecord> left) {
+  public Peers(CoreContext context, Consumer<SessionRecord> onUnwatched) {
     this.context = context;
-    this.left = left;
+    this.onUnwatched = onUnwatched;
   }
 
   /** Returns what this process has observed about a node. */
@@ -64,7 +65,7 @@ public final class Peers {
    * this machine. Any thread may call this.
    */
   public Optional<NodeView> view(String node) {
-    Peer peer = seen.get(node);
+    Peer peer = snapshots.get(node);
     if (peer == null) {
       return Optional.empty();
     }
@@ -81,7 +82,7 @@ public final class Peers {
 
   /** Returns the combined interruptions that the watched nodes have recorded. */
   public Interruptions interruptions() {
-    return seen.values().stream()
+    return snapshots.values().stream()
         .flatMap(peer -> peer.session().stream())
         .map(session -> session.interruptions().interruptions())
         .reduce(Interruptions.NONE, Interruptions::and);
@@ -107,8 +108,8 @@ public final class Peers {
         if (watch.elections.isEmpty()) {
           watch.close();
           watches.remove(node);
-          seen.remove(node);
-          watch.peer.session().ifPresent(left);
+          snapshots.remove(node);
+          watch.peer.session().ifPresent(onUnwatched);
         }
       }
     }
@@ -197,7 +198,7 @@ public final class Peers {
           peer.session().filter(found -> peer.isAlive(found.incarnation(), now)).isPresent();
       logIfClosed(content, now);
       peer = peer.after(version, content, now);
-      seen.put(record.key().name(), peer);
+      snapshots.put(record.key().name(), peer);
       // A routine renewal of a live node changes no decision, so it wakes no election.
       boolean plainRenewal = peer.renewals() > 1 && wasAlive;
       changed |= !plainRenewal;
@@ -216,9 +217,9 @@ public final class Peers {
     /** After an attempt to close the session, the elections decide again whatever its outcome. */
     @Override
     public void decide() {
-      boolean closed = closing && !record.isWriting();
-      closing &= !closed;
-      if (changed || closed) {
+      boolean closeFinished = closing && !record.isWriting();
+      closing &= !closeFinished;
+      if (changed || closeFinished) {
         decideAll();
       }
     }
@@ -247,17 +248,17 @@ public final class Peers {
    * few times even if hundreds of nodes change at once.
    */
   private void decideSoon(Set<Decider> elections) {
-    boolean underWay = !undecided.isEmpty();
-    undecided.addAll(elections);
-    if (!underWay) {
+    boolean batchScheduled = !pendingDecisions.isEmpty();
+    pendingDecisions.addAll(elections);
+    if (!batchScheduled) {
       decideNext();
     }
   }
 
   private void decideNext() {
-    List<Decider> next = undecided.stream().limit(DECISIONS_PER_TASK).toList();
-    next.forEach(undecided::remove);
-    if (!undecided.isEmpty()) {
+    List<Decider> next = pendingDecisions.stream().limit(DECISIONS_PER_TASK).toList();
+    next.forEach(pendingDecisions::remove);
+    if (!pendingDecisions.isEmpty()) {
       context.loop().execute(this::decideNext);
     }
     Decider.decideAll(next);

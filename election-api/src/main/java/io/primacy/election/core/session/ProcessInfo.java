@@ -37,7 +37,7 @@ public record ProcessInfo(
     return record
         .writtenBy(name, application.get())
         .withPreviousRenewal(previousLastWrite)
-        .withRefusedWrites(refusedWrites.most())
+        .withRefusedWrites(refusedWrites.highestCounts())
         .withSweeping(sweeps.getAsBoolean())
         .readyFor(movesTo.get());
   }
@@ -46,22 +46,25 @@ public record ProcessInfo(
   NodeView view(
       String node, SessionStatus status, Interruptions interruptions, CoreContext context) {
     Lease lease = status.lease();
-    long length =
+    long leaseNanos =
         lease == null ? context.timing().lease().toNanos() : lease.lastRenewal().lengthNanos();
-    long left = lease == null ? 0 : lease.remainingNanos();
-    boolean isOpen = status.state() == SessionView.State.OPEN && left > 0;
-    long age = TimeUnit.NANOSECONDS.toMillis(Math.max(0, length - left));
+    long remainingNanos = lease == null ? 0 : lease.remainingNanos();
+    boolean isOpen = status.state() == SessionView.State.OPEN && remainingNanos > 0;
+    long millisSinceRenewal =
+        TimeUnit.NANOSECONDS.toMillis(Math.max(0, leaseNanos - remainingNanos));
     return new NodeView(
         node,
         status.incarnation() > 0,
         0,
         status.incarnation(),
         isOpen,
-        Duration.ofNanos(length),
-        isOpen ? OptionalLong.of(context.time().wallMillis() - age) : OptionalLong.empty(),
+        Duration.ofNanos(leaseNanos),
+        isOpen
+            ? OptionalLong.of(context.time().wallMillis() - millisSinceRenewal)
+            : OptionalLong.empty(),
         application.get(),
         name.isEmpty() ? Optional.empty() : Optional.of(name),
-        refusedWrites.most(),
+        refusedWrites.highestCounts(),
         interruptions);
   }
 }

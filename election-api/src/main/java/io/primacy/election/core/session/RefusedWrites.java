@@ -28,7 +28,7 @@ public final class RefusedWrites {
   }
 
   /** Returns the counts of the elections with the most refused writes. */
-  Map<String, Long> most() {
+  Map<String, Long> highestCounts() {
     if (counts.isEmpty()) {
       return Map.of();
     }

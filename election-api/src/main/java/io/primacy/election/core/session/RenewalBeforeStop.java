@@ -42,8 +42,8 @@ final class RenewalBeforeStop {
   /** Runs the delayed stops. Called when a renewal is confirmed, or on timeout. */
   void runWaiting() {
     timeout.set(Timer.NEVER);
-    List<Runnable> all = List.copyOf(waiting);
+    List<Runnable> stops = List.copyOf(waiting);
     waiting.clear();
-    all.forEach(Runnable::run);
+    stops.forEach(Runnable::run);
   }
 }

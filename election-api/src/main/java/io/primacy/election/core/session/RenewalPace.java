@@ -43,7 +43,7 @@ public final class RenewalPace {
   }
 
   /** Updates {@link #choice} from the latest measurements. */
-  void chooseAgain() {
+  void updateChoice() {
     choice = chooser.choose(history().interruptions(), meter.meanRenewalNanos());
   }
 
@@ -58,13 +58,13 @@ public final class RenewalPace {
   }
 
   /** Measures a write that has just been confirmed. */
-  void confirmed(Moment sent, Moment now) {
-    meter.confirmed(sent, now, intervalNanos);
+  void recordRenewal(Moment sent, Moment now) {
+    meter.recordRenewal(sent, now, intervalNanos);
   }
 
   /** Adds the interruptions that an earlier process of this node, or another node, has recorded. */
-  void remember(SessionRecord recorded) {
-    meter.remember(recorded);
+  void mergeHistory(SessionRecord recorded) {
+    meter.mergeHistory(recorded);
   }
 
   /** Returns the interruptions so far. Any thread may call this. */

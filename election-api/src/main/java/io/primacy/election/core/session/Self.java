@@ -8,8 +8,8 @@ import java.util.OptionalLong;
  *
  * @param firstIncarnation the first incarnation in its session record, see {@code SessionRecord}
  * @param openedAt when the session was confirmed, on the monotonic clock
- * @param lastSignBefore when the previous session was last renewed, on the wall clock; for display
- *     only
+ * @param previousLastWrite when the previous session was last renewed, on the wall clock; for
+ *     display only
  * @param unbrokenSince the first incarnation of an unbroken series: since then, only this process
  *     has used the node's name, and no operator has fenced it
  */
@@ -19,7 +19,7 @@ public record Self(
     long firstIncarnation,
     long openedAt,
     long leaseMillis,
-    OptionalLong lastSignBefore,
+    OptionalLong previousLastWrite,
     long unbrokenSince) {
 
   public Self(

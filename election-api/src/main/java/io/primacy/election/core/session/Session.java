@@ -75,7 +75,7 @@ public final class Session implements RecordClient.Listener<SessionRecord> {
   private final Optional<NodeNames> names; // Only if this node has no configured name.
   private final Timer timer;
   private final SentWrites writes;
-  private final SessionLease current;
+  private final SessionLease sessionLease;
   private final RenewalPace pace;
   private final RenewalBeforeStop beforeStop;
   private final SessionLog log;
@@ -84,7 +84,7 @@ public final class Session implements RecordClient.Listener<SessionRecord> {
   // The input of the next decision, see SessionRules.State.
   private Goal goal = Goal.NOTHING;
   private Peer seen = Peer.UNSEEN;
-  private Optional<OtherProcess> other = Optional.empty();
+  private Optional<OtherProcess> otherProcess = Optional.empty();
   private boolean reading;
   private boolean mustRead;
   private long renewDue;
@@ -93,7 +93,7 @@ public final class Session implements RecordClient.Listener<SessionRecord> {
   private boolean ended;
   private boolean hasSentOpen; // Reset when the store confirms the close.
   private @Nullable LeaseGuard guard; // Watches the latest lease.
-  private EndReason whyLost = EndReason.LEASE_EXPIRED;
+  private EndReason lossReason = EndReason.LEASE_EXPIRED;
 
   // Written by the event loop, read by all threads.
   private volatile String node;
@@ -122,7 +122,7 @@ public final class Session implements RecordClient.Listener<SessionRecord> {
     this.record = recordOf(node);
     this.timer = context.timer(this::timerFired);
     this.writes = new SentWrites(context.timing().lease());
-    this.current = new SessionLease(context, writes);
+    this.sessionLease = new SessionLease(context, writes);
     this.beforeStop = new RenewalBeforeStop(context, this::renewSoon);
     this.log = new SessionLog(LOG, context);
   }
@@ -162,7 +162,7 @@ public final class Session implements RecordClient.Listener<SessionRecord> {
   // ---- For the elections of this node
 
   /** Starts to open a session if there is none. */
-  public void want() {
+  public void ensureOpen() {
     if (goal == Goal.NOTHING) {
       goal = Goal.SESSION;
     }
@@ -176,12 +176,12 @@ public final class Session implements RecordClient.Listener<SessionRecord> {
 
   /** Returns this node's identity if its session is open and its lease is valid. */
   public Optional<Self> self() {
-    return current.self(node);
+    return sessionLease.self(node);
   }
 
   /** Returns the lease of the open session. Call this only if {@link #self} is present. */
   public Lease lease() {
-    return requireNonNull(current.lease(), "no session is open");
+    return requireNonNull(sessionLease.lease(), "no session is open");
   }
 
   /**
@@ -190,12 +190,12 @@ public final class Session implements RecordClient.Listener<SessionRecord> {
    */
   public boolean mayBeOpenInStore() {
     boolean wasNeverAdmitted =
-        current.lease() == null
+        sessionLease.lease() == null
             && context
                 .store()
                 .failures()
                 .refusal()
-                .filter(why -> !RecoveryTexts.isRecovery(why))
+                .filter(message -> !RecoveryTexts.isRecovery(message))
                 .isPresent();
     return hasSentOpen && !wasNeverAdmitted;
   }
@@ -206,8 +206,8 @@ public final class Session implements RecordClient.Listener<SessionRecord> {
   }
 
   /** Returns why the last session was lost. */
-  public EndReason whyLost() {
-    return whyLost;
+  public EndReason lossReason() {
+    return lossReason;
   }
 
   /** Returns the guard of {@link #lease}. */
@@ -219,8 +219,8 @@ public final class Session implements RecordClient.Listener<SessionRecord> {
    * Keeps the interruptions that another node has measured, when this node stops watching it. If
    * nodes copied them from each other all the time, no interruption would ever be forgotten.
    */
-  public void inherit(SessionRecord ofOther) {
-    pace.remember(ofOther);
+  public void inheritInterruptions(SessionRecord peerSession) {
+    pace.mergeHistory(peerSession);
   }
 
   /** Renews the session once more before a leader stops its work, see {@link RenewalBeforeStop}. */
@@ -260,26 +260,26 @@ public final class Session implements RecordClient.Listener<SessionRecord> {
   private void publish() {
     status =
         goal == Goal.END || ended
-            ? new SessionStatus(SessionView.State.CLOSED, current.incarnation(), null, "")
+            ? new SessionStatus(SessionView.State.CLOSED, sessionLease.incarnation(), null, "")
             : SessionStatus.of(
-                current.incarnation(),
+                sessionLease.incarnation(),
                 isOpen(),
                 goal != Goal.NOTHING,
-                current.lease(),
-                other,
-                searchesName());
+                sessionLease.lease(),
+                otherProcess,
+                isSearchingForName());
   }
 
   /** Executes the next decision. Returns whether another one is due immediately. */
   private boolean step() {
-    pace.chooseAgain();
+    pace.updateChoice();
     Decision decision = rules().next(state());
     if (decision instanceof Decision.Wait wait) {
       timer.set(wait.until());
       return false;
     }
     if (decision instanceof Decision.Expire) {
-      lose(EndReason.LEASE_EXPIRED, log.whyExpired(lease()));
+      loseSession(EndReason.LEASE_EXPIRED, log.describeExpiry(lease()));
     } else if (decision instanceof Decision.End) {
       end();
     } else if (decision instanceof Decision.Read) {
@@ -290,8 +290,8 @@ public final class Session implements RecordClient.Listener<SessionRecord> {
       record.write(0, SessionRecord.fresh(context.leaseMillis()), WritePurpose.OPEN_SESSION);
     } else if (decision instanceof Decision.Open opening) {
       hasSentOpen = true;
-      current.opening(seen.session());
-      seen.session().ifPresent(pace::remember);
+      sessionLease.rememberPrevious(seen.session());
+      seen.session().ifPresent(pace::mergeHistory);
       write(opening.session(), true, opening.leaseMillis());
     } else if (decision instanceof Decision.Renew renewal) {
       write(renewal.session(), true, renewal.leaseMillis());
@@ -315,13 +315,13 @@ public final class Session implements RecordClient.Listener<SessionRecord> {
     OptionalLong promisedUntil = writes.promisedUntil();
     return new SessionRules.State(
         goal,
-        current.openSession(),
-        current.remainingNanos(),
-        current.lostIncarnation(),
+        sessionLease.openSession(),
+        sessionLease.remainingNanos(),
+        sessionLease.lostIncarnation(),
         seen,
-        other,
+        otherProcess,
         mustRead,
-        reading || record.isWriting() || searchesName(),
+        reading || record.isWriting() || isSearchingForName(),
         !record.isReadable(),
         renewDue,
         readDue,
@@ -331,10 +331,10 @@ public final class Session implements RecordClient.Listener<SessionRecord> {
   }
 
   private boolean isOpen() {
-    return current.openSession().isPresent();
+    return sessionLease.openSession().isPresent();
   }
 
-  private boolean searchesName() {
+  private boolean isSearchingForName() {
     return names.filter(NodeNames::isSearching).isPresent();
   }
 
@@ -342,15 +342,15 @@ public final class Session implements RecordClient.Listener<SessionRecord> {
    * Switches to the session record of a free name. If an earlier attempt to open a session under
    * the old name takes effect late, that session is never used and simply expires.
    */
-  private void rename(String free, Peer session) {
+  private void rename(String freeName, Peer session) {
     record.close();
-    record = recordOf(free);
+    record = recordOf(freeName);
     record.ignoreBefore(session.version());
-    node = free;
+    node = freeName;
     seen = session;
-    other = Optional.empty();
+    otherProcess = Optional.empty();
     mustRead = false;
-    current.forgetEarlierSessions();
+    sessionLease.forgetEarlierSessions();
     advance();
   }
 
@@ -379,7 +379,7 @@ public final class Session implements RecordClient.Listener<SessionRecord> {
    * is alive, so that a duplicate is reported quickly.
    */
   private long readPause() {
-    boolean mayBeAlive = other.filter(found -> !found.renewed()).isPresent();
+    boolean mayBeAlive = otherProcess.filter(found -> !found.renewed()).isPresent();
     return mayBeAlive
         ? context.retryNanos()
         : Math.min(context.renewNanos(), SessionLog.REPORT_EVERY_NANOS);
@@ -413,7 +413,7 @@ public final class Session implements RecordClient.Listener<SessionRecord> {
             before.map(SessionRecord::unknownLines).orElse(List.of()));
     SessionRecord next =
         process
-            .addTo(plain, current.previousLastWrite())
+            .addTo(plain, sessionLease.previousLastWrite())
             .withInterruptions(pace.history())
             .withNote(SessionRecord.AT, Long.toString(context.time().wallMillis()));
     return context.store().canBeRecovered() ? next.withRecoverySupport() : next;
@@ -421,9 +421,9 @@ public final class Session implements RecordClient.Listener<SessionRecord> {
 
   private Attempt attempt(Moment sentAt, long leaseMillis) {
     long sinceFirstAttempt = writes.addRenewalAttempt(sentAt);
-    long atStake =
+    long leaseAtStakeNanos =
         Math.min(TimeUnit.MILLISECONDS.toNanos(leaseMillis), lease().lastRenewal().lengthNanos());
-    return rules().attempt(atStake, sinceFirstAttempt);
+    return rules().attempt(leaseAtStakeNanos, sinceFirstAttempt);
   }
 
   // ---- Answers from the store
@@ -436,7 +436,7 @@ public final class Session implements RecordClient.Listener<SessionRecord> {
       writes.versionChanged();
     }
     if (content.filter(rules()::showsBreak).isPresent()) {
-      current.markBroken();
+      sessionLease.markIdentityLost();
     }
     Finding finding = rules().find(state(), content, changed, writes.sequences());
     if (finding instanceof Finding.Confirmed confirmed) {
@@ -447,12 +447,12 @@ public final class Session implements RecordClient.Listener<SessionRecord> {
       }
     } else if (finding instanceof Finding.Closed) {
       hasSentOpen = false;
-      current.abandon();
+      sessionLease.abandon();
     } else if (finding instanceof Finding.Replaced) {
-      lose(EndReason.FENCED, SessionLog.whyReplaced(content));
+      loseSession(EndReason.FENCED, SessionLog.describeReplacement(content));
     } else if (finding instanceof Finding.NoSession none) {
-      other = none.other();
-      log.otherProcess(node, other);
+      otherProcess = none.other();
+      log.reportOtherProcess(node, otherProcess);
     }
   }
 
@@ -472,12 +472,12 @@ public final class Session implements RecordClient.Listener<SessionRecord> {
   }
 
   private void opened(SessionRecord confirmed) {
-    boolean afterOtherProcess = other.filter(OtherProcess::renewed).isPresent();
-    other = Optional.empty();
-    whyLost = EndReason.LEASE_EXPIRED;
-    Lease lease = current.start(confirmed, () -> context.loop().execute(this::renewNow));
+    boolean afterOtherProcess = otherProcess.filter(OtherProcess::renewed).isPresent();
+    otherProcess = Optional.empty();
+    lossReason = EndReason.LEASE_EXPIRED;
+    Lease lease = sessionLease.start(confirmed, () -> context.loop().execute(this::renewNow));
     guard = new LeaseGuard(lease, context.guardLoop());
-    pace.confirmed(writes.sentAt(confirmed), Moment.now(context.time()));
+    pace.recordRenewal(writes.sentAt(confirmed), Moment.now(context.time()));
     if (lease.holds()) {
       publish();
       listener.opened();
@@ -486,8 +486,8 @@ public final class Session implements RecordClient.Listener<SessionRecord> {
   }
 
   private void renewed(SessionRecord confirmed) {
-    current.extend(confirmed);
-    pace.confirmed(writes.sentAt(confirmed), Moment.now(context.time()));
+    sessionLease.extend(confirmed);
+    pace.recordRenewal(writes.sentAt(confirmed), Moment.now(context.time()));
     log.renewed();
     writes.forgetBefore(confirmed);
     beforeStop.runWaiting();
@@ -496,10 +496,10 @@ public final class Session implements RecordClient.Listener<SessionRecord> {
     }
   }
 
-  private void lose(EndReason reason, String cause) {
-    current.abandon();
+  private void loseSession(EndReason reason, String cause) {
+    sessionLease.abandon();
     mustRead = true;
-    whyLost = reason;
+    lossReason = reason;
     if (guard != null) {
       guard.ended(reason);
     }
@@ -516,13 +516,13 @@ public final class Session implements RecordClient.Listener<SessionRecord> {
   /** Ends the lease and nothing else. Allocates no memory. */
   public void fail() {
     ended = true;
-    current.endLease();
+    sessionLease.endLease();
     if (guard != null) {
       guard.failed();
     }
   }
 
-  public void publishFailure(String why) {
-    status = new SessionStatus(SessionView.State.CLOSED, current.incarnation(), null, why);
+  public void publishFailure(String message) {
+    status = new SessionStatus(SessionView.State.CLOSED, sessionLease.incarnation(), null, message);
   }
 }

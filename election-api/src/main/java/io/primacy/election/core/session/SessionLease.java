@@ -83,20 +83,20 @@ final class SessionLease {
   }
 
   /** Remembers when the previous session was last written, before a new session replaces it. */
-  void opening(Optional<SessionRecord> previous) {
+  void rememberPrevious(Optional<SessionRecord> previous) {
     previousLastWrite = previous.map(SessionRecord::writtenAt).orElse(OptionalLong.empty());
   }
 
   /**
    * Starts the lease of a new session. It has already expired if the confirmation came too late.
    *
-   * @param whenClocksDiffer see {@link Lease#Lease}
+   * @param onClockJump see {@link Lease#Lease}
    */
-  Lease start(SessionRecord confirmed, Runnable whenClocksDiffer) {
+  Lease start(SessionRecord confirmed, Runnable onClockJump) {
     open = Optional.of(new OpenSession(confirmed.incarnation(), confirmed.firstIncarnation()));
     openedAt = context.now();
     unbrokenSince = Math.min(unbrokenSince, confirmed.incarnation());
-    lease = new Lease(context.time(), lengthNanos(confirmed), startOf(confirmed), whenClocksDiffer);
+    lease = new Lease(context.time(), lengthNanos(confirmed), startOf(confirmed), onClockJump);
     return lease;
   }
 
@@ -136,7 +136,7 @@ final class SessionLease {
   /**
    * Records that an operator has fenced this process, or that another process has used its name.
    */
-  void markBroken() {
+  void markIdentityLost() {
     unbrokenSince = Long.MAX_VALUE;
   }
 

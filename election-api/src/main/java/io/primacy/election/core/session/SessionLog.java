@@ -27,7 +27,7 @@ final class SessionLog {
   private final CoreContext context;
   private long longestStallNanos; // The longest stall since the last renewal.
   private long reportedLeaseMillis;
-  private long nextReportAt;
+  private long nextDuplicateReportAt;
 
   SessionLog(Logger log, CoreContext context) {
     this.log = log;
@@ -52,18 +52,18 @@ final class SessionLog {
     long chosen = choice.leaseMillis();
     if (Math.abs(chosen - reportedLeaseMillis) >= reportedLeaseMillis / 4) {
       String change = "from " + reportedLeaseMillis + " ms to " + chosen + " ms: ";
-      LEASE_LOG.log(Level.INFO, "The lease changes " + change + choice.why());
+      LEASE_LOG.log(Level.INFO, "The lease changes " + change + choice.reason());
       reportedLeaseMillis = chosen;
     }
   }
 
   /** Reports another process that keeps renewing the session of this node. */
-  void otherProcess(String node, Optional<OtherProcess> other) {
+  void reportOtherProcess(String node, Optional<OtherProcess> other) {
     long now = context.now();
     if (other.filter(OtherProcess::renewed).isEmpty()) {
-      nextReportAt = now;
-    } else if (now - nextReportAt >= 0) {
-      nextReportAt = now + REPORT_EVERY_NANOS;
+      nextDuplicateReportAt = now;
+    } else if (now - nextDuplicateReportAt >= 0) {
+      nextDuplicateReportAt = now + REPORT_EVERY_NANOS;
       log.log(
           Level.ERROR,
           "Node "
@@ -88,7 +88,7 @@ final class SessionLog {
         "Node " + node + " lost its session, and leads nothing until it has a new one: " + cause);
   }
 
-  static String whyReplaced(Optional<SessionRecord> content) {
+  static String describeReplacement(Optional<SessionRecord> content) {
     if (content.isEmpty()) {
       return "its session record was deleted from the store";
     }
@@ -103,9 +103,9 @@ final class SessionLog {
         + found.process().map(name -> " (" + name + ")").orElse("");
   }
 
-  String whyExpired(Lease lease) {
+  String describeExpiry(Lease lease) {
     StoreFailures failures = context.store().failures();
-    return ExpiredLease.why(
+    return ExpiredLease.describeCause(
         lease.lastRenewal(),
         Moment.now(context.time()),
         longestStallNanos,

@@ -17,11 +17,11 @@ import java.util.Set;
  * @param safety the checks that the safety proof relies on
  * @param run the run id of this process
  * @param takesFreeName whether the node has no configured name, so that it can take another one
- * @param outage a longer gap than this between two reads counts as an outage of the store
+ * @param outageNanos a longer gap than this between two reads counts as an outage of the store
  * @param now the current time on the monotonic clock
  */
 record SessionRules(
-    Timing timing, Safety safety, String run, boolean takesFreeName, long outage, long now) {
+    Timing timing, Safety safety, String run, boolean takesFreeName, long outageNanos, long now) {
 
   /** What the node wants. The goal only ever moves forward through this list. */
   enum Goal {
@@ -36,7 +36,7 @@ record SessionRules(
    * The input of one decision.
    *
    * @param open the open session of this process
-   * @param leaseLeft the remaining time of its lease; 0 when it is over
+   * @param leaseLeftNanos the remaining time of its lease; 0 when it is over
    * @param lostIncarnation the last session of this process that is over; 0 if none
    * @param seen what this process has observed in the session record
    * @param other another process that has written the record
@@ -48,15 +48,15 @@ record SessionRules(
    * @param unreadable whether the record cannot be read
    * @param renewDue when the session is to be renewed
    * @param readDue when the record is to be read again, if another process may use it
-   * @param accessibleFrom when the back-off after a failed call ends
+   * @param backoffUntil when the back-off after a failed call ends
    * @param wantedMillis the lease that the next write should contain
-   * @param promised the time until the last lease that an earlier write promised ends; not positive
-   *     if there is none
+   * @param promisedNanos the time until the last lease that an earlier write promised ends; not
+   *     positive if there is none
    */
   record State(
       Goal goal,
       Optional<OpenSession> open,
-      long leaseLeft,
+      long leaseLeftNanos,
       long lostIncarnation,
       Peer seen,
       Optional<OtherProcess> other,
@@ -65,9 +65,9 @@ record SessionRules(
       boolean unreadable,
       long renewDue,
       long readDue,
-      long accessibleFrom,
+      long backoffUntil,
       long wantedMillis,
-      long promised) {}
+      long promisedNanos) {}
 
   /** What to do next. */
   sealed interface Decision {
@@ -116,22 +116,23 @@ record SessionRules(
 
   /** Returns the next step. Store calls respect the back-off, and no wait outlasts the lease. */
   Decision next(State state) {
-    if (state.open().isPresent() && state.leaseLeft() <= 0) {
+    if (state.open().isPresent() && state.leaseLeftNanos() <= 0) {
       return new Decision.Expire();
     }
     if (state.open().isEmpty() && state.goal() == Goal.END) {
       return new Decision.End();
     }
-    Decision wanted = state.answerPending() ? new Decision.Wait(Timer.NEVER) : wanted(state);
-    if (!(wanted instanceof Decision.Wait) && now - state.accessibleFrom() < 0) {
-      wanted = new Decision.Wait(state.accessibleFrom());
+    Decision decision =
+        state.answerPending() ? new Decision.Wait(Timer.NEVER) : nextIgnoringBackoff(state);
+    if (!(decision instanceof Decision.Wait) && now - state.backoffUntil() < 0) {
+      decision = new Decision.Wait(state.backoffUntil());
     }
-    return state.open().isPresent() && wanted instanceof Decision.Wait wait
-        ? new Decision.Wait(Timer.earlier(wait.until(), now + state.leaseLeft()))
-        : wanted;
+    return state.open().isPresent() && decision instanceof Decision.Wait wait
+        ? new Decision.Wait(Timer.earlier(wait.until(), now + state.leaseLeftNanos()))
+        : decision;
   }
 
-  private Decision wanted(State state) {
+  private Decision nextIgnoringBackoff(State state) {
     if (state.open().isPresent()) {
       return whileOpen(state, state.open().get());
     }
@@ -198,7 +199,7 @@ record SessionRules(
     if (alive.isPresent()) {
       return alive.get().hasLeft(record)
           ? record.versionSince()
-          : expiresAt(alive.get().silentSince(record), alive.get().last());
+          : expiresAt(alive.get().silentSince(record), alive.get().lastSession());
     }
     return record
         .session()
@@ -219,7 +220,7 @@ record SessionRules(
   }
 
   private long leaseMillis(State state) {
-    return safety.leaseMillis(state.wantedMillis(), state.promised());
+    return safety.leaseMillis(state.wantedMillis(), state.promisedNanos());
   }
 
   /**
@@ -230,15 +231,15 @@ record SessionRules(
    * @param sent the sequence numbers of this process's writes that can still be confirmed
    */
   Finding find(State before, Optional<SessionRecord> content, boolean changed, Set<Long> sent) {
-    Optional<SessionRecord> own =
+    Optional<SessionRecord> localSession =
         content.filter(session -> session.run().equals(run) && session.open());
-    Optional<SessionRecord> confirmed = own.filter(s -> sent.contains(s.sequence()));
+    Optional<SessionRecord> confirmed = localSession.filter(s -> sent.contains(s.sequence()));
     if (before.open().isPresent()) {
       long incarnation = before.open().get().incarnation();
       return confirmed
           .filter(session -> session.incarnation() == incarnation)
           .<Finding>map(Finding.Confirmed::new)
-          .orElseGet(() -> closedAsWanted(before, content));
+          .orElseGet(() -> closedOrReplaced(before, content));
     }
     return confirmed
         .filter(session -> session.incarnation() > before.lostIncarnation())
@@ -246,7 +247,7 @@ record SessionRules(
         .orElseGet(
             () ->
                 new Finding.NoSession(
-                    OtherProcess.after(before.other(), content, run, changed, outage, now)));
+                    OtherProcess.after(before.other(), content, run, changed, outageNanos, now)));
   }
 
   /**
@@ -261,7 +262,7 @@ record SessionRules(
     return ofOtherProcess || session.fencedBy().isPresent();
   }
 
-  private Finding closedAsWanted(State before, Optional<SessionRecord> content) {
+  private Finding closedOrReplaced(State before, Optional<SessionRecord> content) {
     boolean closedByThisProcess =
         content.filter(session -> session.run().equals(run) && !session.open()).isPresent();
     return closedByThisProcess && before.goal() == Goal.END

@@ -26,7 +26,7 @@ public record SessionStatus(
       boolean wanted,
       @Nullable Lease lease,
       Optional<OtherProcess> other,
-      boolean searchesName) {
+      boolean searchingForName) {
     if (open) {
       return new SessionStatus(SessionView.State.OPEN, incarnation, lease, "");
     }
@@ -37,7 +37,7 @@ public record SessionStatus(
       return new SessionStatus(
           SessionView.State.REFUSED, incarnation, null, duplicateProcessMessage(other));
     }
-    if (searchesName) {
+    if (searchingForName) {
       return new SessionStatus(
           SessionView.State.OPENING, incarnation, null, "looking for a free node name");
     }
@@ -49,7 +49,7 @@ public record SessionStatus(
   }
 
   static String duplicateProcessMessage(Optional<OtherProcess> other) {
-    SessionRecord last = other.orElseThrow().last();
+    SessionRecord last = other.orElseThrow().lastSession();
     return "another process runs as this node ("
         + last.process().map(process -> process + ", ").orElse("")
         + "incarnation "
@@ -67,18 +67,18 @@ public record SessionStatus(
   public SessionView view(Optional<String> failure, Optional<String> refusal) {
     boolean needsStore = state == SessionView.State.OPEN || state == SessionView.State.OPENING;
     String details =
-        Stream.concat(Stream.of(detail), failure.filter(why -> needsStore).stream())
+        Stream.concat(Stream.of(detail), failure.filter(message -> needsStore).stream())
             .filter(part -> !part.isEmpty())
             .collect(Collectors.joining(". "));
-    Lease valid = state == SessionView.State.OPEN ? lease : null;
+    Lease openLease = state == SessionView.State.OPEN ? lease : null;
     // The length is read before the remaining time, so that a concurrent renewal cannot make the
     // time since the last renewal look too long.
-    long length = valid == null ? 0 : valid.lastRenewal().lengthNanos();
+    long length = openLease == null ? 0 : openLease.lastRenewal().lengthNanos();
     return new SessionView(
         state,
         incarnation,
-        valid == null ? Duration.ZERO : Duration.ofNanos(valid.remainingNanos()),
-        valid == null ? Renewals.NONE : valid.renewals(),
+        openLease == null ? Duration.ZERO : Duration.ofNanos(openLease.remainingNanos()),
+        openLease == null ? Renewals.NONE : openLease.renewals(),
         details,
         needsStore ? refusal : Optional.empty(),
         Interruptions.NONE,

@@ -33,7 +33,7 @@ public final class SessionSweeper {
   private final Timer timer;
   private Sweep sweep = Sweep.START;
   private boolean isRunning;
-  private boolean isWorking;
+  private boolean lastSweepSucceeded;
   private int failures;
 
   /**
@@ -69,7 +69,7 @@ public final class SessionSweeper {
    * part of the ring (see {@link Sweep}).
    */
   public boolean isWorking() {
-    return isWorking;
+    return lastSweepSucceeded;
   }
 
   private void scan() {
@@ -85,12 +85,12 @@ public final class SessionSweeper {
           .ask(
               "for open sessions",
               any -> sessions.get().after(self.get(), sweep.limit()),
-              ring -> scanned(sessions.get(), ring),
-              this::failed);
+              ring -> handleScan(sessions.get(), ring),
+              this::handleFailure);
     }
   }
 
-  private void scanned(SharedSessions sessions, Map<String, StoredRecord> ring) {
+  private void handleScan(SharedSessions sessions, Map<String, StoredRecord> ring) {
     sweep = sweep.after(ring, context.safety(), context.timing(), context.now());
     closeNext(sessions, sweep.expired().iterator());
   }
@@ -98,7 +98,7 @@ public final class SessionSweeper {
   /** Closes the sessions one at a time, so that a renewal never waits behind hundreds of writes. */
   private void closeNext(SharedSessions sessions, Iterator<Sweep.Watched> expired) {
     if (!expired.hasNext() || node.get().isEmpty()) {
-      isWorking = true;
+      lastSweepSucceeded = true;
       failures = 0;
       scanLater();
       return;
@@ -119,10 +119,10 @@ public final class SessionSweeper {
                         + ", so that a recovery of the store will not wait for it");
               }
             },
-            this::failed);
+            this::handleFailure);
   }
 
-  private void failed(ElectionException failure) {
+  private void handleFailure(ElectionException failure) {
     startOver();
     LOG.log(
         ++failures == FAILURES_BEFORE_WARNING ? Level.WARNING : Level.DEBUG,
@@ -132,7 +132,7 @@ public final class SessionSweeper {
 
   private void startOver() {
     sweep = Sweep.START;
-    isWorking = false;
+    lastSweepSucceeded = false;
     scanLater();
   }
 

@@ -20,13 +20,13 @@ final class SkippedSession {
   private static final Logger LOG = System.getLogger(SkippedSession.class.getName());
 
   /** After this many checks, the session is left to the next process that skips it. */
-  private static final int MOST_LOOKS = 10;
+  private static final int MAX_CHECKS = 10;
 
   private final RecordKey key;
   private final CoreContext context;
   private final Timer timer;
   private Peer seen;
-  private int looks;
+  private int checks;
   private boolean isStopped;
 
   /** Begins to watch the session. */
@@ -45,12 +45,12 @@ final class SkippedSession {
                         answer -> {
                           // A null answer means that the read has failed.
                           if (answer == null) {
-                            lookAfterALease(context.now());
+                            scheduleCheckAfterLease(context.now());
                           } else {
-                            answer.ifPresent(this::found);
+                            answer.ifPresent(this::handleRead);
                           }
                         }));
-    lookAfterALease(seen.versionSince());
+    scheduleCheckAfterLease(seen.versionSince());
   }
 
   void stop() {
@@ -58,18 +58,18 @@ final class SkippedSession {
     timer.set(Timer.NEVER);
   }
 
-  private void lookAfterALease(long since) {
-    if (!isStopped && looks++ < MOST_LOOKS) {
+  private void scheduleCheckAfterLease(long since) {
+    if (!isStopped && checks++ < MAX_CHECKS) {
       seen.session()
           .filter(SessionRecord::open)
           .ifPresent(open -> timer.set(context.expiresAt(since, open.leaseMillis())));
     }
   }
 
-  private void found(StoredRecord record) {
+  private void handleRead(StoredRecord record) {
     // This read comes a lease after the version was seen, so an unchanged session has expired.
     if (record.version() == seen.version()) {
-      close();
+      closeExpiredSession();
       return;
     }
     seen =
@@ -78,27 +78,33 @@ final class SkippedSession {
             SessionRecord.FORMAT.decoder().tryDecode(record.value()),
             context.now());
     if (!context.safety().isAliveAfter(seen.renewals())) {
-      lookAfterALease(seen.versionSince());
+      scheduleCheckAfterLease(seen.versionSince());
     }
   }
 
-  private void close() {
+  private void closeExpiredSession() {
     if (!isStopped) {
       SessionRecord expired = seen.session().orElseThrow();
       byte[] closed = expired.closedFor(expired.incarnation()).encode();
       context
           .store()
-          .write(key, seen.version(), closed, WritePurpose.SWEEP_SESSION, false, this::written);
+          .write(
+              key,
+              seen.version(),
+              closed,
+              WritePurpose.SWEEP_SESSION,
+              false,
+              this::handleCloseOutcome);
     }
   }
 
-  private void written(WriteOutcome outcome) {
+  private void handleCloseOutcome(WriteOutcome outcome) {
     if (outcome instanceof WriteOutcome.Committed) {
       LOG.log(
           Level.INFO,
           "Closed the expired session of node " + key.name() + ", so its name is free again");
     } else {
-      lookAfterALease(context.now());
+      scheduleCheckAfterLease(context.now());
     }
   }
 }

@@ -24,14 +24,14 @@ import java.util.Optional;
 record Sweep(Map<String, Watched> watched, List<Watched> expired, int limit) {
 
   /** Reading a few sessions more than needed saves a round when the next node dies. */
-  private static final int SPARE = 3;
+  private static final int SPARE_SESSIONS = 3;
 
   /** The factor by which the limit grows if a scan does not reach the next sweeping node. */
   private static final int GROWTH = 16;
 
-  private static final int HIGHEST_LIMIT = 4_096;
+  private static final int MAX_LIMIT = 4_096;
 
-  static final Sweep START = new Sweep(Map.of(), List.of(), 1 + SPARE);
+  static final Sweep START = new Sweep(Map.of(), List.of(), 1 + SPARE_SESSIONS);
 
   /**
    * An open session.
@@ -59,9 +59,9 @@ record Sweep(Map<String, Watched> watched, List<Watched> expired, int limit) {
         (path, stored) ->
             observe(path, stored, safety, now).ifPresent(each -> seen.put(path, each)));
     List<Watched> due = new ArrayList<>();
-    int length = 0;
+    int scanned = 0;
     for (String path : ring.keySet()) {
-      length++;
+      scanned++;
       Watched each = seen.get(path);
       if (each == null) {
         continue; // The record is damaged, or marks a move to another store.
@@ -69,14 +69,14 @@ record Sweep(Map<String, Watched> watched, List<Watched> expired, int limit) {
       if (now - safety.expiresAt(each.since, each.session.leaseMillis(), timing) >= 0) {
         due.add(each);
       } else if (safety.sweepsOnwards(each.session, each.wasRenewed)) {
-        return new Sweep(seen, due, Math.min(HIGHEST_LIMIT, length + SPARE));
+        return new Sweep(seen, due, Math.min(MAX_LIMIT, scanned + SPARE_SESSIONS));
       }
     }
     // A first scan cannot show a renewal, so it never finds the next sweeping node. It must not
     // raise the limit, or all nodes would begin with a long scan.
     boolean isFirst = watched.isEmpty() && !seen.isEmpty();
-    boolean isTooShort = length >= limit && !isFirst;
-    return new Sweep(seen, due, Math.min(HIGHEST_LIMIT, isTooShort ? limit * GROWTH : limit));
+    boolean isTooShort = scanned >= limit && !isFirst;
+    return new Sweep(seen, due, Math.min(MAX_LIMIT, isTooShort ? limit * GROWTH : limit));
   }
 
   private Optional<Watched> observe(String path, StoredRecord stored, Safety safety, long now) {

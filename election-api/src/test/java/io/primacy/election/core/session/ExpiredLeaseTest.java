@@ -38,7 +38,7 @@ class ExpiredLeaseTest {
         suspended == null ? OptionalLong.empty() : OptionalLong.of(7 + suspended * 1_000_000);
     assertEquals(
         cause,
-        ExpiredLease.why(
+        ExpiredLease.describeCause(
             new Lease.Renewal(new Moment(-5, 1_000, before), LEASE),
             new Moment(-5 + monotonic * 1_000_000, 1_000 + wall, after),
             standstill * 1_000_000,

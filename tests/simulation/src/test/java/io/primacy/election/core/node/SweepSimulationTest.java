@@ -138,7 +138,7 @@ class SweepSimulationTest {
     SharedDatabase shared = new SharedDatabase(1, Safety.CHECKS);
     List<Instance> lockers =
         IntStream.range(0, 80).mapToObj(i -> shared.open("app" + i % 3, "n" + i, LEASE)).toList();
-    lockers.forEach(each -> each.node.call(done -> each.node.ownSession().want()));
+    lockers.forEach(each -> each.node.call(done -> each.node.ownSession().ensureOpen()));
 
     shared.run(5 * LEASE);
 

@@ -102,7 +102,7 @@ class SessionRulesTest {
 
   private static void checker(State state, Decision decision) {
     boolean open = state.open().isPresent();
-    boolean expired = open && state.leaseLeft() == 0;
+    boolean expired = open && state.leaseLeftNanos() == 0;
     boolean ended = !open && state.goal() == Goal.END;
     require(expired == decision instanceof Decision.Expire, "lease", state, decision);
     require(ended == decision instanceof Decision.End, "end", state, decision);
@@ -111,13 +111,13 @@ class SessionRulesTest {
     }
     if (decision instanceof Decision.Wait wait) {
       require(wait.until() - NOW > 0, "waits for the past", state, decision);
-      require(!open || wait.until() <= NOW + state.leaseLeft(), "oversleeps", state, decision);
+      require(!open || wait.until() <= NOW + state.leaseLeftNanos(), "oversleeps", state, decision);
       boolean mayRest = state.goal() == Goal.NOTHING || state.answerPending();
       require(open || mayRest || wait.until() != Timer.NEVER, "gives up", state, decision);
       return;
     }
     require(!state.answerPending(), "does not wait for the answer", state, decision);
-    require(state.accessibleFrom() <= NOW, "does not pause", state, decision);
+    require(state.backoffUntil() <= NOW, "does not pause", state, decision);
     require(open || state.goal() == Goal.SESSION, "does what nobody wants", state, decision);
     if (decision instanceof Decision.Renew || decision instanceof Decision.Close) {
       boolean closes = decision instanceof Decision.Close;
@@ -162,9 +162,9 @@ class SessionRulesTest {
             : decision instanceof Decision.Renew renewal
                 ? renewal.leaseMillis()
                 : ((Decision.Close) decision).leaseMillis();
-    require(lease * MILLI >= state.promised(), "breaks a promise", state, decision);
+    require(lease * MILLI >= state.promisedNanos(), "breaks a promise", state, decision);
     require(lease >= state.wantedMillis(), "shortens the lease", state, decision);
-    boolean longer = lease > state.wantedMillis() && (lease - 1) * MILLI >= state.promised();
+    boolean longer = lease > state.wantedMillis() && (lease - 1) * MILLI >= state.promisedNanos();
     require(!longer, "lengthens the lease", state, decision);
   }
 
@@ -177,7 +177,7 @@ class SessionRulesTest {
     boolean recent = state.seen().versionSince() == NOW;
     if (state.other().isPresent() && state.other().get().isAlive()) {
       boolean left = record.isPresent() && !record.get().open() && record.get().sequence() == 2;
-      return !left && (recent || state.other().get().answeredSince() == NOW);
+      return !left && (recent || state.other().get().storeAvailableSince() == NOW);
     }
     return record.isPresent() && record.get().open() && recent;
   }
@@ -238,7 +238,7 @@ class SessionRulesTest {
     Draft(State state) {
       goal = state.goal();
       open = state.open();
-      leaseLeft = state.leaseLeft();
+      leaseLeft = state.leaseLeftNanos();
       lostIncarnation = state.lostIncarnation();
       seen = state.seen();
       other = state.other();
@@ -247,9 +247,9 @@ class SessionRulesTest {
       unreadable = state.unreadable();
       renewDue = state.renewDue();
       readDue = state.readDue();
-      accessibleFrom = state.accessibleFrom();
+      accessibleFrom = state.backoffUntil();
       wantedMillis = state.wantedMillis();
-      promised = state.promised();
+      promised = state.promisedNanos();
     }
 
     State state() {
@@ -314,7 +314,7 @@ class SessionRulesTest {
     all = each(all, times, (draft, from) -> draft.accessibleFrom = from);
     List<State> changing = new ArrayList<>(all); // Those that can lead to a write.
     changing.removeIf(state -> state.answerPending() || state.mustRead() || state.unreadable());
-    changing.removeIf(state -> state.readDue() != LONG_AGO || state.accessibleFrom() != LONG_AGO);
+    changing.removeIf(state -> state.readDue() != LONG_AGO || state.backoffUntil() != LONG_AGO);
     changing.replaceAll(state -> with(state, draft -> draft.wantedMillis = SHORT_LEASE));
     List<Long> promises = List.of(0L, SHORT_LEASE * MILLI, LEASE * MILLI - 1);
     all.addAll(each(changing, promises, (draft, left) -> draft.promised = left));
