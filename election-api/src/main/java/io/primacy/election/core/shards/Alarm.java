@@ -13,7 +13,7 @@ final class Alarm {
   private final GroupContext context;
   private final Runnable task;
   private @Nullable Registration pending;
-  private long at;
+  private long dueAtNanos;
 
   Alarm(GroupContext context, Runnable task) {
     this.context = context;
@@ -23,12 +23,12 @@ final class Alarm {
   /** Schedules the task for a time on the monotonic clock, unless it is already due by then. */
   void atLatest(long nanos) {
     if (pending != null) {
-      if (at - nanos <= 0) {
+      if (dueAtNanos - nanos <= 0) {
         return;
       }
       pending.close();
     }
-    at = nanos;
+    dueAtNanos = nanos;
     Duration delay = Duration.ofNanos(Math.max(0, nanos - context.time().nanoTime()));
     pending = context.schedule(delay, this::run);
   }

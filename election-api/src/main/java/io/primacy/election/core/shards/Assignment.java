@@ -54,7 +54,7 @@ final class Assignment {
   private static final double STANDBY_SLACK = 1.25;
 
   /** Smaller differences in load are rounding errors. */
-  private static final double ROUNDING = 1e-9;
+  private static final double EPSILON = 1e-9;
 
   private final Map<String, Member> members;
   private final Map<String, Integer> weights;
@@ -115,7 +115,7 @@ final class Assignment {
    * Prepares a rebalance by making the future owner of each shard its standby, so that this node is
    * already a candidate when the shard moves. No shard moves yet.
    */
-  static Map<String, Place> prepare(
+  static Map<String, Place> prepareRebalance(
       Map<String, Member> members,
       Map<String, Integer> weights,
       Map<String, Place> before,
@@ -164,8 +164,8 @@ final class Assignment {
           }
         });
     Map<String, Long> loads = loads(owners);
-    List<String> without = weights.keySet().stream().filter(s -> !owners.containsKey(s)).toList();
-    place(without, loads, owners);
+    List<String> unowned = weights.keySet().stream().filter(s -> !owners.containsKey(s)).toList();
+    place(unowned, loads, owners);
     if (rebalance && members.size() > 1) {
       balance(owners, loads);
     }
@@ -186,7 +186,7 @@ final class Assignment {
                   comparingDouble((String shard) -> loadAfter(shard, fullest, emptiest, loads))
                       .thenComparing(byHash(emptiest)));
       if (best.isEmpty()
-          || loadAfter(best.get(), fullest, emptiest, loads) > load(loads, fullest, 0) - ROUNDING) {
+          || loadAfter(best.get(), fullest, emptiest, loads) > load(loads, fullest, 0) - EPSILON) {
         return;
       }
       String shard = best.get();
@@ -222,34 +222,39 @@ final class Assignment {
       Map<String, String> before,
       Map<String, Long> loads,
       double mean) {
-    Map<String, Long> present = new TreeMap<>();
+    Map<String, Long> currentLoads = new TreeMap<>();
     members.keySet().stream()
         .filter(node -> canStandBy(node, owner))
-        .forEach(node -> present.put(node, loads.get(node)));
-    if (present.isEmpty()) {
+        .forEach(node -> currentLoads.put(node, loads.get(node)));
+    if (currentLoads.isEmpty()) {
       return Map.of();
     }
-    Map<String, Long> filled = new TreeMap<>(present);
-    Map<String, String> fresh = new HashMap<>();
-    place(shards, filled, fresh);
-    double limit = Math.max(highest(filled), STANDBY_SLACK * mean);
+    Map<String, Long> loadsAfterFailure = new TreeMap<>(currentLoads);
+    Map<String, String> fromScratch = new HashMap<>();
+    place(shards, loadsAfterFailure, fromScratch);
+    double limit = Math.max(highestLoad(loadsAfterFailure), STANDBY_SLACK * mean);
     // Keep all existing standbys if possible, else those that fit below the limit, else none.
-    for (double most : new double[] {Double.POSITIVE_INFINITY, limit}) {
-      filled = new TreeMap<>(present);
+    for (double maxLoad : new double[] {Double.POSITIVE_INFINITY, limit}) {
+      loadsAfterFailure = new TreeMap<>(currentLoads);
       Map<String, String> kept = new HashMap<>();
       for (String shard : heaviestFirst(shards)) {
         String node = before.get(shard);
-        if (node != null && filled.containsKey(node) && load(filled, node, weight(shard)) <= most) {
-          filled.merge(node, (long) weight(shard), Long::sum);
+        if (node != null
+            && loadsAfterFailure.containsKey(node)
+            && load(loadsAfterFailure, node, weight(shard)) <= maxLoad) {
+          loadsAfterFailure.merge(node, (long) weight(shard), Long::sum);
           kept.put(shard, node);
         }
       }
-      place(shards.stream().filter(shard -> !kept.containsKey(shard)).toList(), filled, kept);
-      if (highest(filled) <= limit) {
+      place(
+          shards.stream().filter(shard -> !kept.containsKey(shard)).toList(),
+          loadsAfterFailure,
+          kept);
+      if (highestLoad(loadsAfterFailure) <= limit) {
         return kept;
       }
     }
-    return fresh;
+    return fromScratch;
   }
 
   /** A standby must be in a different zone from the owner, unless all members share one zone. */
@@ -299,12 +304,12 @@ final class Assignment {
     return loads;
   }
 
-  private double highest(Map<String, Long> loads) {
+  private double highestLoad(Map<String, Long> loads) {
     return loads.keySet().stream().mapToDouble(node -> load(loads, node, 0)).max().orElse(0);
   }
 
-  private double load(Map<String, Long> loads, String node, int more) {
-    return (double) (requireNonNull(loads.get(node)) + more) / member(node).capacity();
+  private double load(Map<String, Long> loads, String node, int extraWeight) {
+    return (double) (requireNonNull(loads.get(node)) + extraWeight) / member(node).capacity();
   }
 
   private int weight(String shard) {

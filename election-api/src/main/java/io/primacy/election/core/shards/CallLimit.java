@@ -23,7 +23,7 @@ final class CallLimit {
 
   private final Executor serial;
   private final ArrayDeque<Waiting> waiting = new ArrayDeque<>();
-  private int running;
+  private int runningWeight;
 
   private record Waiting(BooleanSupplier takesOver, Consumer<Runnable> call) {}
 
@@ -49,17 +49,17 @@ final class CallLimit {
   void runWaiting() {
     while (!waiting.isEmpty()) {
       int weight = waiting.element().takesOver().getAsBoolean() ? TAKEOVER_WEIGHT : 1;
-      if (running + weight > MAX_WEIGHT) {
+      if (runningWeight + weight > MAX_WEIGHT) {
         return;
       }
-      running += weight;
+      runningWeight += weight;
       Consumer<Runnable> next = waiting.remove().call();
-      serial.execute(() -> next.accept(() -> answered(weight)));
+      serial.execute(() -> next.accept(() -> release(weight)));
     }
   }
 
-  private void answered(int weight) {
-    running -= weight;
+  private void release(int weight) {
+    runningWeight -= weight;
     runWaiting();
   }
 }

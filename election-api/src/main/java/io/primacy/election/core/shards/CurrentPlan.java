@@ -42,7 +42,7 @@ final class CurrentPlan {
 
   /** Starts to follow the record. The listener must pass each answer to {@link #update}. */
   void follow(PlanListener listener) {
-    record = context.follow(group.name(), listener);
+    record = context.followPlan(group.name(), listener);
   }
 
   void close() {
@@ -101,10 +101,11 @@ final class CurrentPlan {
       Plan found = Plan.decode(content);
       // A different shard count is the record's fault only if the previous plan matched this node's
       // configuration. Otherwise this node is misconfigured, and LocalShards refuses to join.
-      if (plan.filter(last -> last.isFor(group)).isPresent() && !found.isFor(group)) {
+      if (plan.filter(last -> last.matchesShardCount(group)).isPresent()
+          && !found.matchesShardCount(group)) {
         reject("it distributes " + Plural.of(found.count(), "shard"));
       } else {
-        warnOfDropped(found);
+        warnOfDroppedShards(found);
         plan = Optional.of(found);
       }
     } catch (Plan.UnreadablePlanException e) {
@@ -116,7 +117,7 @@ final class CurrentPlan {
    * Warns if the new plan drops shards that this node is configured with. The plan applies anyway,
    * because a planner with an outdated shard list cannot be told from a deliberate removal.
    */
-  private void warnOfDropped(Plan next) {
+  private void warnOfDroppedShards(Plan next) {
     if (group.numbered()) {
       return;
     }
@@ -141,14 +142,14 @@ final class CurrentPlan {
     }
   }
 
-  private void reject(String why) {
+  private void reject(String reason) {
     unreadable = true;
     LOG.log(
         Level.ERROR,
         "The record plans/"
             + group.name()
             + " is not a plan of this group: "
-            + why
+            + reason
             + ". All shards stay where they are. Upgrade this node if a newer release wrote the"
             + " record; otherwise delete it, and the planner writes it again.");
   }

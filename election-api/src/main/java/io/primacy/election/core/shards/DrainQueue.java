@@ -17,14 +17,14 @@ final class DrainQueue {
     void advance();
   }
 
-  private final int limit;
+  private final int maxConcurrentDrains;
   private final GroupContext context;
   private final Membership membership;
   private final Set<Waiter> waiting = new LinkedHashSet<>();
   private int draining;
 
-  DrainQueue(int limit, GroupContext context, Membership membership) {
-    this.limit = limit;
+  DrainQueue(int maxConcurrentDrains, GroupContext context, Membership membership) {
+    this.maxConcurrentDrains = maxConcurrentDrains;
     this.context = context;
     this.membership = membership;
   }
@@ -35,7 +35,7 @@ final class DrainQueue {
    */
   boolean hasRoom(long now) {
     long drainLimit = context.timing().drainLimit().toNanos();
-    return draining < limit
+    return draining < maxConcurrentDrains
         || membership.leavingSince().filter(since -> now - since >= drainLimit).isPresent();
   }
 

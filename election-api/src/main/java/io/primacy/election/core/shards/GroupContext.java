@@ -39,7 +39,7 @@ interface GroupContext {
   void failShard(Leadership owned, Throwable cause);
 
   /** Records that this node has left a group, so that it can join it again. */
-  void hasLeft(String group);
+  void markLeft(String group);
 
   TimeSource time();
 
@@ -65,7 +65,7 @@ interface GroupContext {
   void leaveAndWait(LocalShards group);
 
   /** Starts to follow the record of a group's plan. Calls the listener on {@link #serial}. */
-  PlanRecord follow(String group, PlanListener listener);
+  PlanRecord followPlan(String group, PlanListener listener);
 
   /** Receives the record of the plan after each read and each write. */
   @FunctionalInterface

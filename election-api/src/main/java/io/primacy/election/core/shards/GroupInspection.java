@@ -29,10 +29,10 @@ public final class GroupInspection {
   /** Reads the elections of all shards, and the sessions of their candidates. */
   public static CompletionStage<ShardGroupView> inspect(
       Operations operations, ShardPlan plan, LongSupplier wallMillis) {
-    return all(plan.elections(), operations::election)
+    return readAll(plan.elections(), operations::election)
         .thenCompose(
             elections ->
-                all(nodes(elections.values()), operations::node)
+                readAll(nodes(elections.values()), operations::node)
                     .thenApply(
                         sessions -> plan.compare(elections, sessions, wallMillis.getAsLong())));
   }
@@ -66,7 +66,7 @@ public final class GroupInspection {
     }
   }
 
-  private static <T> CompletionStage<Map<String, T>> all(
+  private static <T> CompletionStage<Map<String, T>> readAll(
       Collection<String> names, Function<String, CompletionStage<T>> read) {
     Map<String, CompletableFuture<T>> reads = new TreeMap<>();
     names.forEach(name -> reads.put(name, read.apply(name).toCompletableFuture()));

@@ -26,8 +26,9 @@ final class LockTable implements ShardLocks {
   private final String shard;
   private final Function<String, String> shardOf;
   private final Leadership leadership;
-  private final Duration longestWait;
-  private final Map<Key, String> flows = new HashMap<>(); // Both maps are guarded by flowsByKey.
+  private final Duration readyTimeout;
+  private final Map<Key, String> flowsByKey =
+      new HashMap<>(); // Both maps are guarded by flowsByKey.
   private final Map<String, Set<Key>> keysByFlow = new HashMap<>();
   private final CompletableFuture<Void> ready = new CompletableFuture<>();
 
@@ -38,34 +39,37 @@ final class LockTable implements ShardLocks {
    * @param readyTimeout how long {@link #tryHold} waits for the worker to call {@link #ready()}
    */
   LockTable(
-      String shard, Function<String, String> shardOf, Leadership leadership, Duration longestWait) {
+      String shard,
+      Function<String, String> shardOf,
+      Leadership leadership,
+      Duration readyTimeout) {
     this.shard = shard;
     this.shardOf = shardOf;
     this.leadership = leadership;
-    this.longestWait = longestWait;
+    this.readyTimeout = readyTimeout;
   }
 
   @Override
   public boolean tryHold(String flow, Collection<Key> keys) {
-    List<Key> wanted = requireOwn(keys);
+    List<Key> wanted = requireInThisShard(keys);
     awaitReady();
-    synchronized (flows) {
+    synchronized (flowsByKey) {
       if (!leadership.isHeld()) {
         throw NotLeadingException.before(leadership.election(), leadership.token());
       }
-      return hold(flow, wanted);
+      return acquireAll(flow, wanted);
     }
   }
 
   @Override
   public void restore(String flow, Collection<Key> keys) {
-    List<Key> wanted = requireOwn(keys);
-    synchronized (flows) {
+    List<Key> wanted = requireInThisShard(keys);
+    synchronized (flowsByKey) {
       if (ready.isDone()) {
         throw new IllegalStateException(
             "Shard '" + shard + "' is ready: restore locks before you call ready().");
       }
-      if (!hold(flow, wanted)) {
+      if (!acquireAll(flow, wanted)) {
         throw new IllegalStateException(
             "Flow '"
                 + flow
@@ -75,21 +79,21 @@ final class LockTable implements ShardLocks {
   }
 
   /** Gives the flow all the keys, or returns false and gives it none if another flow holds any. */
-  private boolean hold(String flow, List<Key> keys) {
-    if (!keys.stream().allMatch(key -> flows.getOrDefault(key, flow).equals(flow))) {
+  private boolean acquireAll(String flow, List<Key> keys) {
+    if (!keys.stream().allMatch(key -> flowsByKey.getOrDefault(key, flow).equals(flow))) {
       return false;
     }
-    keys.forEach(key -> flows.put(key, flow));
+    keys.forEach(key -> flowsByKey.put(key, flow));
     keysByFlow.computeIfAbsent(flow, newFlow -> new HashSet<>()).addAll(keys);
     return true;
   }
 
-  private List<Key> requireOwn(Collection<Key> keys) {
+  private List<Key> requireInThisShard(Collection<Key> keys) {
     for (Key key : keys) {
-      String other = shardOf.apply(key.id());
-      if (!other.equals(shard)) {
+      String keyShard = shardOf.apply(key.id());
+      if (!keyShard.equals(shard)) {
         throw new IllegalArgumentException(
-            key + " belongs to shard '" + other + "', not to '" + shard + "'.");
+            key + " belongs to shard '" + keyShard + "', not to '" + shard + "'.");
       }
     }
     return List.copyOf(keys);
@@ -101,7 +105,7 @@ final class LockTable implements ShardLocks {
     }
     try {
       CompletableFuture.anyOf(ready, leadership.ended().toCompletableFuture())
-          .get(longestWait.toNanos(), TimeUnit.NANOSECONDS);
+          .get(readyTimeout.toNanos(), TimeUnit.NANOSECONDS);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new ElectionException("Interrupted while shard '" + shard + "' restores its locks.", e);
@@ -110,7 +114,7 @@ final class LockTable implements ShardLocks {
           "Shard '"
               + shard
               + "' is not ready after "
-              + longestWait.toMillis()
+              + readyTimeout.toMillis()
               + " ms. Call locks().ready() when the locks of unfinished flows are restored.",
           e);
     } catch (ExecutionException e) {
@@ -120,23 +124,23 @@ final class LockTable implements ShardLocks {
 
   @Override
   public void release(String flow) {
-    synchronized (flows) {
-      flows.keySet().removeAll(keysByFlow.getOrDefault(flow, Set.of()));
+    synchronized (flowsByKey) {
+      flowsByKey.keySet().removeAll(keysByFlow.getOrDefault(flow, Set.of()));
       keysByFlow.remove(flow);
     }
   }
 
   @Override
   public void release(String flow, Collection<Key> keys) {
-    synchronized (flows) {
-      Set<Key> present = keysByFlow.getOrDefault(flow, Set.of());
+    synchronized (flowsByKey) {
+      Set<Key> heldKeys = keysByFlow.getOrDefault(flow, Set.of());
       for (Key key : keys) {
-        if (present.contains(key)) {
-          present.remove(key);
-          flows.remove(key);
+        if (heldKeys.contains(key)) {
+          heldKeys.remove(key);
+          flowsByKey.remove(key);
         }
       }
-      if (present.isEmpty()) {
+      if (heldKeys.isEmpty()) {
         keysByFlow.remove(flow);
       }
     }
@@ -144,15 +148,15 @@ final class LockTable implements ShardLocks {
 
   @Override
   public void ready() {
-    synchronized (flows) {
+    synchronized (flowsByKey) {
       ready.complete(null);
     }
   }
 
   @Override
   public Map<Key, String> held() {
-    synchronized (flows) {
-      return Map.copyOf(flows);
+    synchronized (flowsByKey) {
+      return Map.copyOf(flowsByKey);
     }
   }
 }

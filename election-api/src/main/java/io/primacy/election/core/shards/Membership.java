@@ -104,8 +104,8 @@ final class Membership {
    *
    * @param leave runs if this node has already joined
    */
-  void refuse(ElectionException why, Runnable leave) {
-    joined.completeExceptionally(why);
+  void refuse(ElectionException reason, Runnable leave) {
+    joined.completeExceptionally(reason);
     if (observer == null) {
       refused = true;
     } else {
@@ -156,13 +156,13 @@ final class Membership {
   /** Records since when each member's session is watched. Call this whenever the members change. */
   void updateWatched() {
     List<Candidate> candidates = view().map(ElectionView::candidates).orElse(List.of());
-    boolean watches =
+    boolean watchesAll =
         candidates.size() <= MAX_WATCHED_MEMBERS + 1
             && candidates.stream().anyMatch(c -> c.node().equals(context.node()));
     watched
         .keySet()
-        .retainAll(watches ? candidates.stream().map(Candidate::node).toList() : List.of());
-    if (watches) {
+        .retainAll(watchesAll ? candidates.stream().map(Candidate::node).toList() : List.of());
+    if (watchesAll) {
       long now = context.time().nanoTime();
       for (Candidate each : candidates) {
         WatchedMember before = watched.get(each.node());

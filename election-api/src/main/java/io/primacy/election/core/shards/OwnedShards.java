@@ -70,7 +70,7 @@ final class OwnedShards {
 
   Registration observe(Consumer<Set<String>> listener) {
     listeners.add(listener);
-    listenerExecutor.execute(() -> call(listener));
+    listenerExecutor.execute(() -> notifyListener(listener));
     return () -> listeners.remove(listener);
   }
 
@@ -80,12 +80,12 @@ final class OwnedShards {
       listenerExecutor.execute(
           () -> {
             notificationQueued.set(false);
-            listeners.forEach(this::call);
+            listeners.forEach(this::notifyListener);
           });
     }
   }
 
-  private void call(Consumer<Set<String>> listener) {
+  private void notifyListener(Consumer<Set<String>> listener) {
     try {
       listener.accept(heldNames());
     } catch (RuntimeException e) {

@@ -28,14 +28,14 @@ import java.util.TreeMap;
  * @param epoch the epoch of the {@link Planner} that wrote the plan
  * @param count the number of shards if they are numbered; 0 if they have names
  * @param places the planned owner and standby, by shard name
- * @param others lines from a newer release, which are preserved
+ * @param unknownLines lines from a newer release, which are preserved
  */
-record Plan(long epoch, int count, Map<String, Place> places, List<String> others) {
+record Plan(long epoch, int count, Map<String, Place> places, List<String> unknownLines) {
 
   private static final String FORMAT = "primacy/1";
   private static final String PLAN = "plan ";
   private static final String OWNER = "owner ";
-  private static final String NONE = "-";
+  private static final String NO_STANDBY = "-";
 
   /** Thrown if the record contains no plan that this version can read. */
   static final class UnreadablePlanException extends Exception {
@@ -51,14 +51,14 @@ record Plan(long epoch, int count, Map<String, Place> places, List<String> other
     places =
         // Unlike Map.copyOf, a HashMap iterates in the same order in every run.
         Collections.unmodifiableMap(new HashMap<>(places));
-    others = List.copyOf(others);
+    unknownLines = List.copyOf(unknownLines);
   }
 
   /**
    * Returns whether the group is configured with the number of shards that this plan distributes.
    * That number can never change for numbered shards. Named shards always match.
    */
-  boolean isFor(ShardGroup group) {
+  boolean matchesShardCount(ShardGroup group) {
     return !group.numbered() || count == 0 || count == group.weights().size();
   }
 
@@ -69,7 +69,8 @@ record Plan(long epoch, int count, Map<String, Place> places, List<String> other
             (shard, place) ->
                 shards
                     .computeIfAbsent(place.owner(), owner -> new TreeMap<>())
-                    .computeIfAbsent(place.standby().orElse(NONE), standby -> new ArrayList<>())
+                    .computeIfAbsent(
+                        place.standby().orElse(NO_STANDBY), standby -> new ArrayList<>())
                     .add(shard));
     StringBuilder text = new StringBuilder(FORMAT).append('\n');
     text.append(PLAN).append("epoch=").append(epoch);
@@ -83,7 +84,7 @@ record Plan(long epoch, int count, Map<String, Place> places, List<String> other
               (standby, names) ->
                   text.append(' ').append(standby).append('=').append(String.join(",", names)));
         });
-    others.forEach(line -> text.append('\n').append(line));
+    unknownLines.forEach(line -> text.append('\n').append(line));
     return text.append('\n').toString().getBytes(StandardCharsets.UTF_8);
   }
 
@@ -94,51 +95,51 @@ record Plan(long epoch, int count, Map<String, Place> places, List<String> other
     }
     Map<String, String> header = new HashMap<>();
     for (String value : lines.get(1).substring(PLAN.length()).split(" ", -1)) {
-      String[] pair = pair(value);
+      String[] pair = splitKeyValue(value);
       header.put(pair[0], pair[1]);
     }
     Map<String, Place> places = new HashMap<>();
-    List<String> others = new ArrayList<>();
+    List<String> unknownLines = new ArrayList<>();
     for (String line : lines.subList(2, lines.size())) {
       if (line.startsWith(OWNER)) {
         readOwner(line, places);
       } else {
-        others.add(line);
+        unknownLines.add(line);
       }
     }
-    long count = number(header.getOrDefault("shards", "0"));
+    long count = parseNonNegative(header.getOrDefault("shards", "0"));
     return new Plan(
-        number(header.getOrDefault("epoch", "")),
+        parseNonNegative(header.getOrDefault("epoch", "")),
         (int) Math.min(Integer.MAX_VALUE, count),
         places,
-        others);
+        unknownLines);
   }
 
   private static void readOwner(String line, Map<String, Place> places)
       throws UnreadablePlanException {
     String[] words = line.split(" ", -1);
-    String owner = node(words.length > 1 ? words[1] : "");
+    String owner = requireValidName(words.length > 1 ? words[1] : "");
     for (int i = 2; i < words.length; i++) {
-      String[] pair = pair(words[i]);
+      String[] pair = splitKeyValue(words[i]);
       Optional<String> standby =
-          pair[0].equals(NONE) ? Optional.empty() : Optional.of(node(pair[0]));
+          pair[0].equals(NO_STANDBY) ? Optional.empty() : Optional.of(requireValidName(pair[0]));
       Place place = new Place(owner, standby);
       for (String shard : pair[1].split(",", -1)) {
-        if (places.put(node(shard), place) != null) {
+        if (places.put(requireValidName(shard), place) != null) {
           throw new UnreadablePlanException("it contains shard '" + shard + "' twice");
         }
       }
     }
   }
 
-  private static String node(String name) throws UnreadablePlanException {
+  private static String requireValidName(String name) throws UnreadablePlanException {
     if (!Names.isValid(name)) {
       throw new UnreadablePlanException("'" + name + "' is not a name");
     }
     return name;
   }
 
-  private static String[] pair(String text) throws UnreadablePlanException {
+  private static String[] splitKeyValue(String text) throws UnreadablePlanException {
     int equals = text.indexOf('=');
     if (equals < 0) {
       throw new UnreadablePlanException("'" + text + "' has no '='");
@@ -146,7 +147,7 @@ record Plan(long epoch, int count, Map<String, Place> places, List<String> other
     return new String[] {text.substring(0, equals), text.substring(equals + 1)};
   }
 
-  private static long number(String text) throws UnreadablePlanException {
+  private static long parseNonNegative(String text) throws UnreadablePlanException {
     try {
       long value = Long.parseLong(text);
       if (value >= 0) {

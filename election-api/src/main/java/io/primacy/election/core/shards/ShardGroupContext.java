@@ -44,13 +44,13 @@ public final class ShardGroupContext implements GroupContext {
     void leaveAndWait(LocalShards group);
   }
 
-  private final Host node;
+  private final Host host;
   private final CoreContext context;
   private final Serial serial;
   private final Serial listeners;
 
-  public ShardGroupContext(Host node, CoreContext context) {
-    this.node = node;
+  public ShardGroupContext(Host host, CoreContext context) {
+    this.host = host;
     this.context = context;
     this.serial = new Serial(context.callbacks());
     this.listeners = new Serial(context.callbacks());
@@ -62,7 +62,7 @@ public final class ShardGroupContext implements GroupContext {
 
   @Override
   public String node() {
-    return node.node();
+    return host.node();
   }
 
   @Override
@@ -72,27 +72,27 @@ public final class ShardGroupContext implements GroupContext {
 
   @Override
   public LeaderElection members(String group) {
-    return node.members(group);
+    return host.members(group);
   }
 
   @Override
   public LeaderElection followShard(String election) {
-    return node.follow(election);
+    return host.follow(election);
   }
 
   @Override
   public void releaseShard(String election) {
-    node.release(election);
+    host.release(election);
   }
 
   @Override
   public void failShard(Leadership owned, Throwable cause) {
-    node.fail(owned, cause);
+    host.fail(owned, cause);
   }
 
   @Override
-  public void hasLeft(String group) {
-    node.hasLeft(group);
+  public void markLeft(String group) {
+    host.hasLeft(group);
   }
 
   @Override
@@ -117,11 +117,11 @@ public final class ShardGroupContext implements GroupContext {
 
   @Override
   public void leaveAndWait(LocalShards group) {
-    node.leaveAndWait(group);
+    host.leaveAndWait(group);
   }
 
   @Override
-  public PlanRecord follow(String group, PlanListener listener) {
+  public PlanRecord followPlan(String group, PlanListener listener) {
     FollowedPlan plan = new FollowedPlan(planKey(group), listener);
     context.loop().execute(plan.record::follow);
     return plan;
@@ -145,7 +145,7 @@ public final class ShardGroupContext implements GroupContext {
     }
 
     @Override
-    public void write(long expectedVersion, byte[] wanted) {
+    public void write(long expectedVersion, byte[] newContent) {
       context
           .loop()
           .execute(
@@ -158,7 +158,7 @@ public final class ShardGroupContext implements GroupContext {
                   // later.
                   retry.set(record.readyAt());
                 } else {
-                  record.write(expectedVersion, wanted);
+                  record.write(expectedVersion, newContent);
                 }
               });
     }

@@ -48,7 +48,8 @@ final class AssignmentTest {
   @Test
   void eachShardThatWillMoveHasItsNextOwnerAsStandby() {
     Map<String, Place> before = assign(nodes(10), Map.of(), Set.of(), true);
-    Map<String, Place> prepared = Assignment.prepare(nodes(11), THOUSAND, before, Set.of());
+    Map<String, Place> prepared =
+        Assignment.prepareRebalance(nodes(11), THOUSAND, before, Set.of());
     Map<String, Place> after = assign(nodes(11), prepared, Set.of(), true);
     assertEquals(0, moves(before, prepared));
     assertEquals(90, moves(prepared, after));
@@ -149,9 +150,11 @@ final class AssignmentTest {
           });
       assertEquals(
           result, Assignment.assign(members, weights, result, Set.of(), true), context + " twice");
-      Map<String, Place> prepared = Assignment.prepare(members, weights, before, failed);
+      Map<String, Place> prepared = Assignment.prepareRebalance(members, weights, before, failed);
       assertEquals(
-          prepared, Assignment.prepare(members, weights, prepared, failed), context + " prepared");
+          prepared,
+          Assignment.prepareRebalance(members, weights, prepared, failed),
+          context + " prepared");
       assertEquals(
           owners(result),
           owners(Assignment.assign(members, weights, prepared, failed, true)),

@@ -20,7 +20,8 @@ class HandBackTest {
   @Test
   void theIntervalDoublesUpToTenMinutes() {
     assertThat(
-            Stream.iterate(first, last -> HandBack.to(OWNER, Optional.of(last), last.nextAt()))
+            Stream.iterate(
+                    first, last -> HandBack.to(OWNER, Optional.of(last), last.nextAllowedAt()))
                 .limit(6)
                 .map(HandBackTest::minutes))
         .containsExactly(1L, 2L, 4L, 8L, 10L, 10L);
@@ -28,7 +29,7 @@ class HandBackTest {
 
   @Test
   void aRestartAnotherOwnerOrTenQuietMinutesResetIt() {
-    long quiet = first.nextAt() + MINUTES.toNanos(10);
+    long quiet = first.nextAllowedAt() + MINUTES.toNanos(10);
     assertThat(minutes(HandBack.to(OWNER, Optional.of(first), quiet - 1))).isEqualTo(2);
     assertThat(minutes(HandBack.to(OWNER, Optional.of(first), quiet))).isEqualTo(1);
     assertThat(minutes(HandBack.to(owner(2), Optional.of(first), 1))).isEqualTo(1);
@@ -40,6 +41,6 @@ class HandBackTest {
   }
 
   private static Candidate owner(long incarnation) {
-    return new Candidate("n1", incarnation, ShardRules.OWNER, true, 1, Map.of());
+    return new Candidate("n1", incarnation, ShardRules.OWNER_PRIORITY, true, 1, Map.of());
   }
 }

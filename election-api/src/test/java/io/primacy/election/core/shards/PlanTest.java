@@ -41,7 +41,7 @@ final class PlanTest {
             "2", new Place("n1", Optional.of("n2")),
             "3", new Place("n2", Optional.empty())),
         plan.places());
-    assertEquals(List.of("later version=2"), plan.others());
+    assertEquals(List.of("later version=2"), plan.unknownLines());
     assertEquals(TEXT, new String(plan.encode(), StandardCharsets.UTF_8));
   }
 

@@ -37,7 +37,7 @@ public final class ShardMutants {
   /** Shards without an owner wait until the group is quiet. */
   public static final class NothingIsUrgent extends ShardRules {
     @Override
-    Duration planAfter(
+    Duration replacementDelay(
         Map<String, Place> places,
         Set<String> shards,
         Set<String> members,
