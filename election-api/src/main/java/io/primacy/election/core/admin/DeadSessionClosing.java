@@ -64,7 +64,7 @@ public final class DeadSessionClosing implements RecordUpdate.Change<SessionReco
   }
 
   @Override
-  public Optional<SessionRecord> of(Optional<SessionRecord> present) {
+  public Optional<SessionRecord> applyTo(Optional<SessionRecord> present) {
     Optional<SessionRecord> dead = present.filter(this::isOpenSessionOfDeadProcess);
     foundOpen |= dead.isPresent();
     return dead.map(session -> session.closedFor(session.incarnation()));

@@ -210,7 +210,7 @@ final class RecordRepair {
               } else if (outcome instanceof WriteOutcome.Unknown unknown) {
                 boolean refused = StoreFailures.isRefusal(unknown.cause());
                 if (refused && !mayBeReplaced) {
-                  failAsRefused(StoreFailures.why(unknown.cause()));
+                  failAsRefused(StoreFailures.reasonOf(unknown.cause()));
                   return;
                 }
                 mayBeReplaced |= !refused;

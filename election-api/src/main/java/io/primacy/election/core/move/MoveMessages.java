@@ -100,7 +100,7 @@ final class MoveMessages {
   }
 
   static String oldStoreFails(Throwable cause, String oldStore, StoreState next) {
-    String reason = RecordUpdate.withoutFullStop(StoreFailures.why(cause));
+    String reason = RecordUpdate.withoutFullStop(StoreFailures.reasonOf(cause));
     return (reason.contains(oldStore)
             ? reason
             : "The old store, " + oldStore + ", fails: " + reason)

@@ -424,7 +424,7 @@ public final class Mover {
     return work.exceptionally(
         failure -> {
           Throwable cause = Call.cause(failure);
-          String reason = StoreFailures.why(cause);
+          String reason = StoreFailures.reasonOf(cause);
           throw new ElectionException(
               Call.isRefusal(cause) ? reason : MoveMessages.interrupted(reason), cause);
         });

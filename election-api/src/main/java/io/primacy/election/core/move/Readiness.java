@@ -121,7 +121,7 @@ final class Readiness {
           advice.complete(
               MoveMessages.ready(stores.describeOldStore(), stores.describeNewStore())));
     } else {
-      String reason = StoreFailures.why(Call.cause(failure));
+      String reason = StoreFailures.reasonOf(Call.cause(failure));
       LOG.log(
           Level.WARNING, advice.complete(MoveMessages.notReady(stores.describeNewStore(), reason)));
     }

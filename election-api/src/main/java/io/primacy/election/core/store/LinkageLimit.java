@@ -9,10 +9,10 @@ import org.jspecify.annotations.Nullable;
  */
 final class LinkageLimit {
 
-  private static final int MAX_IN_A_ROW = 20;
+  private static final int MAX_CONSECUTIVE_ERRORS = 20;
   private static final int MAX_CAUSES = 20; // Causes can form a cycle.
 
-  private int inARow;
+  private int consecutiveErrors;
 
   /**
    * Records the result of a call, and rethrows its linkage error once the limit is reached. This
@@ -20,14 +20,14 @@ final class LinkageLimit {
    *
    * @param failure why the call failed, or null if it succeeded
    */
-  void answered(@Nullable Throwable failure) {
+  void recordResult(@Nullable Throwable failure) {
     if (failure == null) {
-      inARow = 0;
+      consecutiveErrors = 0;
     }
     Throwable cause = failure;
     for (int i = 0; cause != null && i < MAX_CAUSES; i++, cause = cause.getCause()) {
       if (cause instanceof LinkageError error) {
-        if (++inARow >= MAX_IN_A_ROW) {
+        if (++consecutiveErrors >= MAX_CONSECUTIVE_ERRORS) {
           throw error;
         }
         return;

@@ -41,10 +41,10 @@ public abstract class RecordReader {
 
   // Allocated up front, so that a hint cannot fail halfway.
   private final Runnable takeHints = this::takeHints;
-  private List<Runnable> callers = List.of(); // Replaced, never modified.
+  private List<Runnable> readCallbacks = List.of(); // Replaced, never modified.
   private @Nullable Timer retry; // Created when the store does not answer.
   private boolean reading;
-  private volatile boolean held; // Only the event loop sets this.
+  private volatile boolean hintsDeferred; // Only the event loop sets this.
   // The merged hints that the event loop has taken from 'hinted', but has not acted on yet.
   private long pendingHint = NO_HINT;
   private boolean closed;
@@ -65,23 +65,24 @@ public abstract class RecordReader {
   }
 
   /** Receives the result of a successful read, which is empty if the record does not exist. */
-  abstract void found(Optional<StoredRecord> record);
+  abstract void onRead(Optional<StoredRecord> record);
 
   /** Receives a hint, on any thread. Hints are merged until the event loop handles them. */
-  void hint(long version) {
+  void onHint(long version) {
     // While hints are deferred, the hint is only stored, and resumeHints() handles it.
-    if (HINTED.getAndAccumulate(this, version, RecordReader::latest) == NO_HINT && !held) {
+    if (HINTED.getAndAccumulate(this, version, RecordReader::mergeHints) == NO_HINT
+        && !hintsDeferred) {
       context.loop().execute(takeHints);
     }
   }
 
   private void takeHints() {
-    pendingHint = latest(pendingHint, HINTED.getAndSet(this, NO_HINT));
-    followHint();
+    pendingHint = mergeHints(pendingHint, HINTED.getAndSet(this, NO_HINT));
+    readIfHinted();
   }
 
   /** Returns the higher version, or {@link Hint#UNKNOWN} if either hint names no version. */
-  private static long latest(long one, long other) {
+  private static long mergeHints(long one, long other) {
     return one == Hint.UNKNOWN || other == Hint.UNKNOWN ? Hint.UNKNOWN : Math.max(one, other);
   }
 
@@ -91,33 +92,33 @@ public abstract class RecordReader {
    * @return the hints received so far, which are removed because a successful write makes them
    *     obsolete; {@code NO_HINT} if they must stay because a callback is waiting for a read
    */
-  long hold() {
-    held = true;
-    if (!callers.isEmpty()) {
+  long deferHints() {
+    hintsDeferred = true;
+    if (!readCallbacks.isEmpty()) {
       return NO_HINT;
     }
-    long before = latest(pendingHint, HINTED.getAndSet(this, NO_HINT));
+    long before = mergeHints(pendingHint, HINTED.getAndSet(this, NO_HINT));
     pendingHint = NO_HINT;
     return before;
   }
 
-  /** Restores the hints that {@link #hold} has taken. */
-  void giveBack(long hints) {
-    pendingHint = latest(pendingHint, hints);
+  /** Restores the hints that {@link #deferHints} has taken. */
+  void restoreHints(long hints) {
+    pendingHint = mergeHints(pendingHint, hints);
   }
 
-  void release() {
-    held = false;
+  void resumeHints() {
+    hintsDeferred = false;
     takeHints();
   }
 
   /**
    * Reads the record, and runs the callback once a read that started after this call has succeeded.
    */
-  public void readAgain(Runnable then) {
-    List<Runnable> more = new ArrayList<>(callers);
-    more.add(then);
-    callers = List.copyOf(more);
+  public void readAgain(Runnable callback) {
+    List<Runnable> more = new ArrayList<>(readCallbacks);
+    more.add(callback);
+    readCallbacks = List.copyOf(more);
     read();
   }
 
@@ -135,7 +136,7 @@ public abstract class RecordReader {
       return;
     }
     reading = true;
-    List<Runnable> answered = callers;
+    List<Runnable> callbacksForThisRead = readCallbacks;
     context
         .store()
         .read(
@@ -154,25 +155,27 @@ public abstract class RecordReader {
                 context.store().failures().log(Level.WARNING);
                 return;
               }
-              callers = List.copyOf(callers.subList(answered.size(), callers.size()));
+              readCallbacks =
+                  List.copyOf(
+                      readCallbacks.subList(callbacksForThisRead.size(), readCallbacks.size()));
               try {
-                found(result);
+                onRead(result);
               } finally {
                 // The callbacks run even after an exception, because nothing else would run them.
-                answered.forEach(Runnable::run);
-                followHint();
+                callbacksForThisRead.forEach(Runnable::run);
+                readIfHinted();
               }
             });
   }
 
-  private void followHint() {
-    if (pendingHint == NO_HINT || held || reading) {
+  private void readIfHinted() {
+    if (pendingHint == NO_HINT || hintsDeferred || reading) {
       return;
     }
     long version = pendingHint;
     pendingHint = NO_HINT;
-    if (!isKnown(version) && (!callers.isEmpty() || readsAfterHint())) {
-      read(callers.isEmpty() && version != Hint.UNKNOWN);
+    if (!isKnown(version) && (!readCallbacks.isEmpty() || readsAfterHint())) {
+      read(readCallbacks.isEmpty() && version != Hint.UNKNOWN);
     }
   }
 
@@ -189,7 +192,7 @@ public abstract class RecordReader {
 
   /** Returns whether this reader is open and has no read or write in flight. */
   boolean isIdle() {
-    return !closed && !reading && !held;
+    return !closed && !reading && !hintsDeferred;
   }
 
   boolean isClosed() {

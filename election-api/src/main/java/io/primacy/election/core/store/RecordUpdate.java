@@ -39,7 +39,7 @@ public final class RecordUpdate<T> {
   public interface Change<T> {
 
     /** Returns the new content, or empty if there is nothing to change. */
-    Optional<T> of(Optional<T> present);
+    Optional<T> applyTo(Optional<T> current);
 
     /**
      * Called with the content that caused a conflict. A read may be stale, but this content was in
@@ -57,31 +57,32 @@ public final class RecordUpdate<T> {
   private final RecordFormat<T> format;
   private final CoreContext context;
   private final Change<T> change;
-  private final boolean onlyReads;
-  private final Consumer<Found<T>> done;
-  private final Consumer<ElectionException> failed;
+  private final boolean readOnly;
+  private final Consumer<Found<T>> onSuccess;
+  private final Consumer<ElectionException> onFailure;
   private final Timer retry;
-  private final long limit;
+  private final long deadline;
   private Optional<String> lastFailure = Optional.empty();
-  private boolean mayHaveEffect; // Set after a write with an unknown outcome.
+  private boolean mayTakeEffect; // Set after a write with an unknown outcome.
 
   private RecordUpdate(
       RecordKey key,
       RecordFormat<T> format,
       CoreContext context,
       Change<T> change,
-      boolean onlyReads,
-      Consumer<Found<T>> done,
-      Consumer<ElectionException> failed) {
+      boolean readOnly,
+      Consumer<Found<T>> onSuccess,
+      Consumer<ElectionException> onFailure) {
     this.key = key;
     this.format = format.refusingBlocked();
     this.context = context;
     this.change = change;
-    this.onlyReads = onlyReads;
-    this.done = done;
-    this.failed = failed;
+    this.readOnly = readOnly;
+    this.onSuccess = onSuccess;
+    this.onFailure = onFailure;
     this.retry = context.timer(this::read);
-    this.limit = context.now() + context.timing().callTimeout().multipliedBy(MAX_CALLS).toNanos();
+    this.deadline =
+        context.now() + context.timing().callTimeout().multipliedBy(MAX_CALLS).toNanos();
   }
 
   /** Starts an update. One of the two consumers is called. */
@@ -90,9 +91,9 @@ public final class RecordUpdate<T> {
       RecordFormat<T> format,
       CoreContext context,
       Change<T> change,
-      Consumer<Found<T>> done,
-      Consumer<ElectionException> failed) {
-    new RecordUpdate<>(key, format, context, change, false, done, failed).read();
+      Consumer<Found<T>> onSuccess,
+      Consumer<ElectionException> onFailure) {
+    new RecordUpdate<>(key, format, context, change, false, onSuccess, onFailure).read();
   }
 
   /** Reads a record without changing it. One of the two consumers is called. */
@@ -100,14 +101,15 @@ public final class RecordUpdate<T> {
       RecordKey key,
       RecordFormat<T> format,
       CoreContext context,
-      Consumer<Found<T>> done,
-      Consumer<ElectionException> failed) {
-    new RecordUpdate<>(key, format, context, present -> Optional.empty(), true, done, failed)
+      Consumer<Found<T>> onSuccess,
+      Consumer<ElectionException> onFailure) {
+    new RecordUpdate<>(
+            key, format, context, current -> Optional.empty(), true, onSuccess, onFailure)
         .read();
   }
 
   private void read() {
-    if (isOverLimit()) {
+    if (failIfTimedOut()) {
       return;
     }
     context
@@ -118,8 +120,8 @@ public final class RecordUpdate<T> {
             found -> {
               Optional<String> refusal =
                   found == null ? context.store().failures().refusalToRead(key) : Optional.empty();
-              if (refusal.isPresent() && !mayHaveEffect) {
-                failed.accept(refused("read", refusal.get()));
+              if (refusal.isPresent() && !mayTakeEffect) {
+                onFailure.accept(refusalException("read", refusal.get()));
               } else if (found == null) {
                 lastFailure =
                     context
@@ -127,7 +129,7 @@ public final class RecordUpdate<T> {
                         .failures()
                         .latest(context.timing().lease())
                         .or(() -> lastFailure);
-                tryAgain();
+                scheduleRetry();
               } else {
                 apply(found, false);
               }
@@ -138,21 +140,21 @@ public final class RecordUpdate<T> {
   private void apply(Optional<StoredRecord> found, boolean conflict) {
     try {
       long version = found.map(StoredRecord::version).orElse(0L);
-      Optional<T> present = found.isEmpty() ? Optional.empty() : Optional.of(decode(found.get()));
+      Optional<T> current = found.isEmpty() ? Optional.empty() : Optional.of(decode(found.get()));
       if (conflict) {
-        change.onConflict(new Found<>(version, present));
+        change.onConflict(new Found<>(version, current));
       }
-      Optional<T> changed = change.of(present);
+      Optional<T> changed = change.applyTo(current);
       if (changed.isPresent()) {
         write(version, format.encoder().apply(changed.get()), changed);
-      } else if (!conflict && !onlyReads) {
+      } else if (!conflict && !readOnly) {
         // The read may be stale, so this provokes a conflict, which returns the current record.
         write(NO_VERSION, new byte[0], changed);
       } else {
-        done.accept(new Found<>(version, present));
+        onSuccess.accept(new Found<>(version, current));
       }
     } catch (ElectionException e) {
-      failed.accept(e);
+      onFailure.accept(e);
     }
   }
 
@@ -169,7 +171,7 @@ public final class RecordUpdate<T> {
   }
 
   private void write(long version, byte[] value, Optional<T> content) {
-    if (isOverLimit()) {
+    if (failIfTimedOut()) {
       return;
     }
     context
@@ -181,37 +183,37 @@ public final class RecordUpdate<T> {
             false,
             outcome -> {
               if (outcome instanceof WriteOutcome.Committed committed) {
-                done.accept(new Found<>(committed.version(), content));
+                onSuccess.accept(new Found<>(committed.version(), content));
               } else if (outcome instanceof WriteOutcome.Conflict conflict) {
                 apply(conflict.current(), true);
               } else if (outcome instanceof WriteOutcome.Unknown unknown) {
-                String why = context.advice().complete(StoreFailures.why(unknown.cause()));
-                lastFailure = Optional.of(why);
+                String reason = context.advice().complete(StoreFailures.reasonOf(unknown.cause()));
+                lastFailure = Optional.of(reason);
                 boolean refused = StoreFailures.isRefusal(unknown.cause());
-                if (refused && !mayHaveEffect) {
-                  failed.accept(refused("change", why));
+                if (refused && !mayTakeEffect) {
+                  onFailure.accept(refusalException("change", reason));
                   return;
                 }
-                mayHaveEffect |= !refused && content.isPresent();
-                tryAgain();
+                mayTakeEffect |= !refused && content.isPresent();
+                scheduleRetry();
               }
             });
   }
 
-  private void tryAgain() {
+  private void scheduleRetry() {
     retry.atLatest(context.now() + context.retryNanos());
   }
 
-  private ElectionException refused(String access, String why) {
+  private ElectionException refusalException(String access, String reason) {
     return new ElectionException(
         "The store refuses to "
             + access
             + " "
             + key
             + ": "
-            + withoutFullStop(why)
+            + withoutFullStop(reason)
             + "."
-            + (onlyReads ? "" : " Nothing was changed."));
+            + (readOnly ? "" : " Nothing was changed."));
   }
 
   public static String withoutFullStop(String text) {
@@ -219,24 +221,24 @@ public final class RecordUpdate<T> {
   }
 
   /** Fails the update and returns true if its deadline has passed. */
-  private boolean isOverLimit() {
-    boolean over = context.now() - limit >= 0;
-    if (over) {
-      failed.accept(new ElectionException(limitReached()));
+  private boolean failIfTimedOut() {
+    boolean timedOut = context.now() - deadline >= 0;
+    if (timedOut) {
+      onFailure.accept(new ElectionException(timeoutMessage()));
     }
-    return over;
+    return timedOut;
   }
 
-  private String limitReached() {
+  private String timeoutMessage() {
     Duration waited = context.timing().callTimeout().multipliedBy(MAX_CALLS);
     String within = key + " within " + waited.plusMillis(999).toSeconds() + " s.";
-    String why =
+    String reason =
         lastFailure.map(last -> " Last failure: " + withoutFullStop(last) + ".").orElse("");
-    return onlyReads
-        ? "The store did not answer when asked to read " + within + why
+    return readOnly
+        ? "The store did not answer when asked to read " + within + reason
         : "The store did not confirm the change of "
             + within
-            + (mayHaveEffect ? " The change may still take effect." : " Nothing was changed.")
-            + why;
+            + (mayTakeEffect ? " The change may still take effect." : " Nothing was changed.")
+            + reason;
   }
 }

@@ -53,12 +53,13 @@ public final class SpiLinkage {
 
   private static Optional<String> mismatch(Class<?> type, Class<?> spi) {
     try {
-      List<Method> present =
+      List<Method> implemented =
           Stream.of(type.getMethods()).filter(m -> !Modifier.isAbstract(m.getModifiers())).toList();
       return Stream.of(spi.getMethods())
           .filter(needed -> Modifier.isAbstract(needed.getModifiers()))
-          .filter(needed -> present.stream().noneMatch(method -> implementsIt(method, needed)))
-          .map(needed -> builtForAnother(type, "has no method " + text(needed)))
+          .filter(
+              needed -> implemented.stream().noneMatch(method -> hasSameSignature(method, needed)))
+          .map(needed -> mismatchMessage(type, "has no method " + signature(needed)))
           .findFirst();
     } catch (LinkageError e) {
       return missingSpiClass(type, e);
@@ -72,24 +73,24 @@ public final class SpiLinkage {
   private static Optional<String> missingSpiClass(Class<?> type, LinkageError e) {
     String missing = String.valueOf(e.getMessage()).replace('/', '.');
     return missing.contains("io.primacy.election.")
-        ? Optional.of(builtForAnother(type, "needs " + missing))
+        ? Optional.of(mismatchMessage(type, "needs " + missing))
         : Optional.empty();
   }
 
-  private static boolean implementsIt(Method method, Method needed) {
+  private static boolean hasSameSignature(Method method, Method needed) {
     return method.getName().equals(needed.getName())
         && method.getReturnType() == needed.getReturnType()
         && Arrays.equals(method.getParameterTypes(), needed.getParameterTypes());
   }
 
-  private static String builtForAnother(Class<?> type, String why) {
+  private static String mismatchMessage(Class<?> type, String reason) {
     return type.getName()
         + " was built for another version of Primacy's SPI: it "
-        + why
+        + reason
         + ". Install the version of this store that fits this version of Primacy";
   }
 
-  private static String text(Method method) {
+  private static String signature(Method method) {
     List<String> types =
         Stream.of(method.getParameterTypes()).map(parameter -> parameter.getSimpleName()).toList();
     return method.getName() + "(" + String.join(", ", types) + ")";

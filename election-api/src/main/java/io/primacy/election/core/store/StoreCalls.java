@@ -30,12 +30,12 @@ final class StoreCalls {
   private final EventLoop loop;
   private final EventLoop urgentLoop;
   private final TimeSource time;
-  private final long limitNanos;
+  private final long timeoutNanos;
   private final ArrayDeque<Call<?>> waiting = new ArrayDeque<>();
   private final ArrayDeque<Call<?>> inFlight = new ArrayDeque<>(); // Ordered by deadline.
   // Can be less than inFlight.size(), because answered calls leave that queue only from its head.
-  private int calls;
-  private boolean limitWatched;
+  private int unansweredCount;
+  private boolean timeoutScheduled;
 
   /**
    * Creates an instance that has no calls in flight.
@@ -47,12 +47,12 @@ final class StoreCalls {
     this.urgentLoop = urgentLoop;
     this.time = time;
     // The backend enforces the call timeout itself. This limit is a safety net in case it does not.
-    this.limitNanos = callTimeout.toNanos() + callTimeout.toNanos() / 4;
+    this.timeoutNanos = callTimeout.toNanos() + callTimeout.toNanos() / 4;
   }
 
   /** Receives the response to a call, or its failure. */
   interface Answered<T> {
-    void accept(@Nullable T answer, @Nullable Throwable failure);
+    void accept(@Nullable T response, @Nullable Throwable failure);
   }
 
   /** Starts a call to the backend. */
@@ -60,14 +60,14 @@ final class StoreCalls {
     CompletionStage<T> send();
   }
 
-  <T> void submit(boolean urgent, Sending<T> sending, Answered<T> then) {
-    Call<T> call = new Call<>(sending, urgent ? urgentLoop : loop, then);
-    if (urgent || calls < MAX_IN_FLIGHT) {
+  <T> void submit(boolean urgent, Sending<T> request, Answered<T> callback) {
+    Call<T> call = new Call<>(request, urgent ? urgentLoop : loop, callback);
+    if (urgent || unansweredCount < MAX_IN_FLIGHT) {
       send(call);
     } else if (waiting.size() >= MAX_WAITING) {
       loop.execute(
           () ->
-              then.accept(
+              callback.accept(
                   null, BackendException.refused(MAX_WAITING + " calls are already queued")));
     } else {
       waiting.add(call);
@@ -75,15 +75,15 @@ final class StoreCalls {
   }
 
   private void send(Call<?> call) {
-    calls++;
-    call.limit = time.nanoTime() + limitNanos;
+    unansweredCount++;
+    call.deadline = time.nanoTime() + timeoutNanos;
     inFlight.add(call);
     call.send();
-    watchLimits();
+    scheduleTimeout();
   }
 
   private void sendNext() {
-    while (calls < MAX_IN_FLIGHT && !waiting.isEmpty()) {
+    while (unansweredCount < MAX_IN_FLIGHT && !waiting.isEmpty()) {
       send(waiting.remove());
     }
   }
@@ -96,71 +96,72 @@ final class StoreCalls {
   }
 
   /** Keeps a single timer running, for the deadline of the oldest call. */
-  private void watchLimits() {
-    if (limitWatched || inFlight.isEmpty()) {
+  private void scheduleTimeout() {
+    if (timeoutScheduled || inFlight.isEmpty()) {
       return;
     }
-    limitWatched = true;
-    long limit = inFlight.peek().limit;
-    long left = Math.max(0, limit - time.nanoTime());
-    loop.schedule(Duration.ofNanos(left), () -> giveUpOverdue(limit));
+    timeoutScheduled = true;
+    long deadline = inFlight.peek().deadline;
+    long remainingNanos = Math.max(0, deadline - time.nanoTime());
+    loop.schedule(Duration.ofNanos(remainingNanos), () -> timeOutOverdueCalls(deadline));
   }
 
   /*
    * Compares with the timer's deadline, not with the current time. If the loop lags, answers to
    * later calls may still be queued, and the next timer runs after them.
    */
-  private void giveUpOverdue(long due) {
-    limitWatched = false;
+  private void timeOutOverdueCalls(long due) {
+    timeoutScheduled = false;
     try {
-      while (!inFlight.isEmpty() && due - inFlight.peek().limit >= 0) {
-        inFlight.remove().giveUp();
+      while (!inFlight.isEmpty() && due - inFlight.peek().deadline >= 0) {
+        inFlight.remove().timeOut();
       }
     } finally {
-      watchLimits();
+      scheduleTimeout();
     }
   }
 
   private final class Call<T> {
-    private final Sending<T> sending;
-    private final EventLoop answers;
-    private final Answered<T> then;
-    private long limit;
+    private final Sending<T> request;
+    private final EventLoop callbackLoop;
+    private final Answered<T> callback;
+    private long deadline;
     private boolean answered;
 
-    Call(Sending<T> sending, EventLoop answers, Answered<T> then) {
-      this.sending = sending;
-      this.answers = answers;
-      this.then = then;
+    Call(Sending<T> request, EventLoop callbackLoop, Answered<T> callback) {
+      this.request = request;
+      this.callbackLoop = callbackLoop;
+      this.callback = callback;
     }
 
     void send() {
       try {
-        sending
+        request
             .send()
-            .whenComplete((answer, error) -> answers.execute(() -> answer(answer, error)));
+            .whenComplete(
+                (response, error) -> callbackLoop.execute(() -> complete(response, error)));
       } catch (VirtualMachineError e) {
         throw e; // The backend may be in any state now, so the loop ends all leaderships.
       } catch (RuntimeException | Error e) {
-        answers.execute(() -> answer(null, e));
+        callbackLoop.execute(() -> complete(null, e));
       }
     }
 
-    void giveUp() {
+    void timeOut() {
       if (!answered) {
-        answer(null, new BackendException("The backend did not answer within its call timeout"));
+        complete(null, new BackendException("The backend did not answer within its call timeout"));
       }
     }
 
-    private void answer(@Nullable T answer, @Nullable Throwable failure) {
+    private void complete(@Nullable T response, @Nullable Throwable failure) {
       if (answered) {
         return;
       }
       answered = true;
-      calls--;
+      unansweredCount--;
       forgetAnswered();
       sendNext();
-      then.accept(answer, failure);
+      callback.accept(response, failure);
     }
   }
 }

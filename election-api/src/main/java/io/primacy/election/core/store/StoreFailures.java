@@ -26,7 +26,7 @@ public final class StoreFailures {
   private static final Logger LOG = System.getLogger(StoreFailures.class.getName());
 
   /** A failure that persists is logged again after this time. */
-  private static final Duration LOG_AGAIN = Duration.ofHours(1);
+  private static final Duration LOG_INTERVAL = Duration.ofHours(1);
 
   /**
    * The maximum number of failures to log per interval, because an outage affects every record of a
@@ -35,14 +35,14 @@ public final class StoreFailures {
   private static final int MAX_LOGGED = 100;
 
   private static final Pattern NUMBER = Pattern.compile("\\d+");
-  private static final Pattern REQUEST = Pattern.compile("^Request '[^']*' failed: ");
+  private static final Pattern REQUEST_PREFIX = Pattern.compile("^Request '[^']*' failed: ");
 
   private final TimeSource time;
   private final Advice advice;
   // When each record and cause was logged.
   private final Map<String, Long> logged = new HashMap<>();
-  private volatile @Nullable Failure latest; // Cleared when that record is read.
-  private volatile @Nullable Failure latestOfSession; // Likewise, but only for sessions.
+  private volatile @Nullable Failure failedRead; // Cleared when that record is read.
+  private volatile @Nullable Failure failedSessionRead; // Likewise, but only for sessions.
   private volatile @Nullable Failure refusedRead; // Cleared when a read succeeds.
   private volatile @Nullable Failure refusedWrite; // Cleared when a write is answered.
   private volatile @Nullable Failure failedRenewal; // Cleared when a renewal is answered.
@@ -56,7 +56,7 @@ public final class StoreFailures {
   }
 
   /** Keeps failures out of the log while something else reports their cause. */
-  void mute(boolean muted) {
+  void setMuted(boolean muted) {
     isMuted = muted;
   }
 
@@ -72,40 +72,40 @@ public final class StoreFailures {
    * @param refused whether the failure lasts until someone fixes its cause
    */
   private record Failure(
-      RecordKey key, String access, @Nullable String why, boolean refused, long at) {
+      RecordKey key, String access, @Nullable String reason, boolean refused, long at) {
     @Override
     public String toString() {
-      return "The record " + key + " cannot be " + access + ": " + why;
+      return "The record " + key + " cannot be " + access + ": " + reason;
     }
   }
 
-  void unreadable(RecordKey key, String why) {
-    note(failure(key, "read", why, false));
+  void recordReadFailure(RecordKey key, String reason) {
+    rememberFailedRead(failure(key, "read", reason, false));
   }
 
-  private Failure failure(RecordKey key, String access, String why, boolean refused) {
-    return new Failure(key, access, advice.complete(why), refused, time.nanoTime());
+  private Failure failure(RecordKey key, String access, String reason, boolean refused) {
+    return new Failure(key, access, advice.complete(reason), refused, time.nanoTime());
   }
 
-  private void note(Failure failure) {
-    latest = failure;
+  private void rememberFailedRead(Failure failure) {
+    failedRead = failure;
     if (failure.key.kind().equals(RecordKinds.SESSIONS)) {
-      latestOfSession = failure;
+      failedSessionRead = failure;
     }
   }
 
-  void unreadable(RecordKey key, Throwable cause) {
+  void recordReadFailure(RecordKey key, Throwable cause) {
     boolean refused = isRefusal(cause);
-    Failure failure = failure(key, "read", why(cause), refused);
-    note(failure);
+    Failure failure = failure(key, "read", reasonOf(cause), refused);
+    rememberFailedRead(failure);
     refusedRead = refused ? failure : refusedRead;
   }
 
   /** Clears the failures that a successful read of the record has made obsolete. */
-  void read(RecordKey key) {
+  void recordReadSuccess(RecordKey key) {
     refusedRead = null;
-    latest = clearIfAbout(key, latest);
-    latestOfSession = clearIfAbout(key, latestOfSession);
+    failedRead = clearIfAbout(key, failedRead);
+    failedSessionRead = clearIfAbout(key, failedSessionRead);
   }
 
   private static @Nullable Failure clearIfAbout(RecordKey key, @Nullable Failure failure) {
@@ -117,7 +117,7 @@ public final class StoreFailures {
    *
    * @param urgent identifies renewals: no other write of a session record is urgent
    */
-  void written(RecordKey key, boolean urgent, WriteOutcome outcome) {
+  void recordWriteOutcome(RecordKey key, boolean urgent, WriteOutcome outcome) {
     boolean isRenewal = urgent && key.kind().equals(RecordKinds.SESSIONS);
     if (!(outcome instanceof WriteOutcome.Unknown unknown)) {
       refusedWrite = null;
@@ -125,7 +125,7 @@ public final class StoreFailures {
       return;
     }
     boolean refused = isRefusal(unknown.cause());
-    Failure failure = failure(key, "written", why(unknown.cause()), refused);
+    Failure failure = failure(key, "written", reasonOf(unknown.cause()), refused);
     refusedWrite = refused ? failure : refusedWrite;
     failedRenewal = isRenewal ? failure : failedRenewal;
     if (refused || isRenewal) {
@@ -137,10 +137,10 @@ public final class StoreFailures {
    * Records that a renewal has no answer yet. A cause that the store has already reported is kept,
    * because it is more useful.
    */
-  void renewalIsOverdue(RecordKey key, long waitedNanos) {
+  void recordOverdueRenewal(RecordKey key, long waitedNanos) {
     if (failedRenewal == null) {
-      String why = "the store did not answer within " + waitedNanos / 1_000_000 + " ms";
-      failedRenewal = failure(key, "written", why, false);
+      String reason = "the store did not answer within " + waitedNanos / 1_000_000 + " ms";
+      failedRenewal = failure(key, "written", reason, false);
     }
   }
 
@@ -153,8 +153,8 @@ public final class StoreFailures {
    * Returns the exception's message without the prefix "Request '...' failed: ", for callers that
    * name the record themselves.
    */
-  public static String why(Throwable cause) {
-    return REQUEST.matcher(String.valueOf(cause.getMessage())).replaceFirst("");
+  public static String reasonOf(Throwable cause) {
+    return REQUEST_PREFIX.matcher(String.valueOf(cause.getMessage())).replaceFirst("");
   }
 
   public static boolean isRefusal(Throwable cause) {
@@ -166,7 +166,7 @@ public final class StoreFailures {
    * a password or a setting.
    */
   public Optional<String> refusal() {
-    return known(refusedWrite, refusedRead).map(Failure::toString).findFirst();
+    return nonNullOf(refusedWrite, refusedRead).map(Failure::toString).findFirst();
   }
 
   /**
@@ -175,7 +175,7 @@ public final class StoreFailures {
   public Optional<String> refusalToRead(RecordKey key) {
     return Optional.ofNullable(refusedRead)
         .filter(failure -> failure.key.equals(key))
-        .map(failure -> String.valueOf(failure.why));
+        .map(failure -> String.valueOf(failure.reason));
   }
 
   /**
@@ -185,13 +185,14 @@ public final class StoreFailures {
    */
   public Optional<String> latest(Duration within) {
     long now = time.nanoTime();
-    return Stream.concat(known(latestOfSession, failedRenewal), known(latest, refusedWrite))
+    return Stream.concat(
+            nonNullOf(failedSessionRead, failedRenewal), nonNullOf(failedRead, refusedWrite))
         .filter(failure -> now - failure.at <= within.toNanos())
         .map(Failure::toString)
         .findFirst();
   }
 
-  private static Stream<Failure> known(@Nullable Failure one, @Nullable Failure other) {
+  private static Stream<Failure> nonNullOf(@Nullable Failure one, @Nullable Failure other) {
     return Stream.concat(Stream.ofNullable(one), Stream.ofNullable(other));
   }
 
@@ -200,7 +201,7 @@ public final class StoreFailures {
    * this only if the record will be read again: failed reads of a closed client are not logged.
    */
   public void log(Level level) {
-    Failure failure = latest;
+    Failure failure = failedRead;
     if (failure != null) {
       log(level, failure);
     }
@@ -211,12 +212,12 @@ public final class StoreFailures {
       return;
     }
     long now = time.nanoTime();
-    logged.values().removeIf(at -> now - at >= LOG_AGAIN.toNanos());
+    logged.values().removeIf(at -> now - at >= LOG_INTERVAL.toNanos());
     // Numbers are masked, because versions and times differ between messages with the same cause. A
     // refusal affects all records, so it is logged only once.
     String record = failure.refused ? "" : failure.key.toString();
-    String why = String.valueOf(failure.why).replace(failure.key.toString(), "");
-    String cause = record + " " + NUMBER.matcher(why).replaceAll("#");
+    String reason = String.valueOf(failure.reason).replace(failure.key.toString(), "");
+    String cause = record + " " + NUMBER.matcher(reason).replaceAll("#");
     if (logged.size() < MAX_LOGGED && logged.putIfAbsent(cause, now) == null) {
       LOG.log(level, failure.toString());
       if (logged.size() == MAX_LOGGED) {

@@ -62,7 +62,7 @@ class RecordReaderTest {
       }
 
       @Override
-      void found(Optional<StoredRecord> record) {
+      void onRead(Optional<StoredRecord> record) {
         seen.add(record);
       }
     };
@@ -76,7 +76,7 @@ class RecordReaderTest {
   @Test
   void manyHintsAreOneRead() {
     for (int i = 0; i < 100; i++) {
-      reader.hint(Hint.UNKNOWN);
+      reader.onHint(Hint.UNKNOWN);
     }
     loop.run();
     assertEquals(1, backend.unansweredReads.size());
@@ -88,11 +88,11 @@ class RecordReaderTest {
 
   @Test
   void hintsDuringAReadAreOneMoreReadAfterIt() {
-    reader.hint(Hint.UNKNOWN);
+    reader.onHint(Hint.UNKNOWN);
     loop.run();
-    reader.hint(Hint.UNKNOWN);
+    reader.onHint(Hint.UNKNOWN);
     loop.run();
-    reader.hint(Hint.UNKNOWN);
+    reader.onHint(Hint.UNKNOWN);
     loop.run();
     assertEquals(1, backend.unansweredReads.size());
     answer(0);
@@ -105,13 +105,13 @@ class RecordReaderTest {
 
   @Test
   void hintsDuringAWriteAreOneReadAfterIt() {
-    reader.hold();
+    reader.deferHints();
     for (int i = 0; i < 3; i++) {
-      reader.hint(Hint.UNKNOWN);
+      reader.onHint(Hint.UNKNOWN);
       loop.run();
     }
     assertEquals(0, backend.unansweredReads.size());
-    reader.release();
+    reader.resumeHints();
     assertEquals(1, backend.unansweredReads.size());
     answer(0);
     loop.pass(60_000);
@@ -121,31 +121,31 @@ class RecordReaderTest {
   @Test
   void aHintThatAwaitsAReadOutlastsAWriteWithoutEffect() {
     reader.read();
-    reader.hint(Hint.UNKNOWN);
+    reader.onHint(Hint.UNKNOWN);
     loop.run();
-    reader.giveBack(reader.hold());
-    reader.release();
+    reader.restoreHints(reader.deferHints());
+    reader.resumeHints();
     answer(0);
     assertEquals(2, backend.unansweredReads.size());
   }
 
   @Test
   void aHintThatTheLoopTookDuringAWriteOutlastsIt() {
-    reader.hint(known);
-    long before = reader.hold();
-    reader.hint(Hint.UNKNOWN);
+    reader.onHint(known);
+    long before = reader.deferHints();
+    reader.onHint(Hint.UNKNOWN);
     loop.run();
-    reader.giveBack(before);
-    reader.release();
+    reader.restoreHints(before);
+    reader.resumeHints();
     assertEquals(1, backend.unansweredReads.size());
   }
 
   @Test
   void aHintDuringAWriteDoesNotWakeTheLoop() {
-    reader.hold();
-    reader.hint(known + 1);
+    reader.deferHints();
+    reader.onHint(known + 1);
     assertThrows(NoSuchElementException.class, loop::step);
-    reader.release();
+    reader.resumeHints();
     assertEquals(1, backend.unansweredReads.size());
   }
 
@@ -167,7 +167,7 @@ class RecordReaderTest {
         real.execute(() -> write(real, raced, 20, written));
         for (int i = 0; i < 10; i++) {
           given.incrementAndGet();
-          raced.hint(Hint.UNKNOWN);
+          raced.onHint(Hint.UNKNOWN);
         }
         assertTrue(written.await(120, TimeUnit.SECONDS));
         awaitRest(real);
@@ -177,11 +177,11 @@ class RecordReaderTest {
   }
 
   private static void write(EventLoop real, RecordReader raced, int times, CountDownLatch written) {
-    long before = raced.hold();
+    long before = raced.deferHints();
     real.execute(
         () -> {
-          raced.giveBack(before); // The write had no effect.
-          raced.release();
+          raced.restoreHints(before); // The write had no effect.
+          raced.resumeHints();
           if (times > 1) {
             real.execute(() -> write(real, raced, times - 1, written));
           } else {
@@ -201,59 +201,59 @@ class RecordReaderTest {
 
   @Test
   void aHintForAKnownVersionCausesNoRead() {
-    reader.hint(known);
+    reader.onHint(known);
     loop.run();
     assertEquals(0, backend.unansweredReads.size());
-    reader.hint(known + 1);
+    reader.onHint(known + 1);
     loop.run();
     assertEquals(1, backend.unansweredReads.size());
   }
 
   @Test
   void ofManyHintsTheLatestCountsAndOneWithoutAVersionMostOfAll() {
-    reader.hint(known - 1);
-    reader.hint(known);
-    reader.hint(known - 1);
+    reader.onHint(known - 1);
+    reader.onHint(known);
+    reader.onHint(known - 1);
     loop.run();
     assertEquals(0, backend.unansweredReads.size());
-    reader.hint(known + 1);
-    reader.hint(known);
+    reader.onHint(known + 1);
+    reader.onHint(known);
     loop.run();
     assertEquals(1, backend.unansweredReads.size());
     answer(0);
-    reader.hint(known);
-    reader.hint(Hint.UNKNOWN);
-    reader.hint(known);
+    reader.onHint(known);
+    reader.onHint(Hint.UNKNOWN);
+    reader.onHint(known);
     loop.run();
     assertEquals(2, backend.unansweredReads.size());
   }
 
   @Test
   void aKnownVersionIsNotReadAgain() {
-    reader.hint(known + 1);
+    reader.onHint(known + 1);
     loop.run();
-    reader.hint(known + 2);
+    reader.onHint(known + 2);
     loop.run();
     known += 2;
     answer(0);
     assertEquals(1, backend.unansweredReads.size(), "the read showed more than it was made for");
-    reader.hold();
-    reader.hint(known + 1);
+    reader.deferHints();
+    reader.onHint(known + 1);
     loop.run();
     known++;
-    reader.release();
+    reader.resumeHints();
     assertEquals(1, backend.unansweredReads.size(), "the write told it");
-    reader.hold();
-    reader.hint(known + 1);
+    reader.deferHints();
+    reader.onHint(known + 1);
     loop.run();
-    reader.release();
+    reader.resumeHints();
     assertEquals(2, backend.unansweredReads.size(), "another has written after us");
   }
 
   @Test
   void aWriteThatNobodyHintedAtDuringItIsNotReadBack() {
-    reader.hold();
-    reader.release();
+    reader.deferHints();
+    reader.resumeHints();
     loop.pass(60_000);
     assertEquals(0, backend.unansweredReads.size());
   }
@@ -261,22 +261,22 @@ class RecordReaderTest {
   @Test
   void hintsDuringAReadAndAWriteWaitForBoth() {
     reader.read();
-    reader.hold();
-    reader.hint(Hint.UNKNOWN);
+    reader.deferHints();
+    reader.onHint(Hint.UNKNOWN);
     loop.run();
     answer(0);
     assertEquals(1, backend.unansweredReads.size());
-    reader.release();
+    reader.resumeHints();
     assertEquals(2, backend.unansweredReads.size());
   }
 
   @Test
   void theEndOfAWriteDoesNotStartASecondRead() {
-    reader.hold();
-    reader.hint(Hint.UNKNOWN);
+    reader.deferHints();
+    reader.onHint(Hint.UNKNOWN);
     loop.run();
     reader.read();
-    reader.release();
+    reader.resumeHints();
     assertEquals(1, backend.unansweredReads.size());
     answer(0);
     assertEquals(2, backend.unansweredReads.size(), "the hint may be newer than the first read");
@@ -284,7 +284,7 @@ class RecordReaderTest {
 
   @Test
   void aViewDoesNotWaitForAWrite() {
-    reader.hold();
+    reader.deferHints();
     reader.read();
     assertEquals(1, backend.unansweredReads.size());
   }
@@ -316,7 +316,7 @@ class RecordReaderTest {
   @Test
   void aClosedProberAsksNothing() {
     reader.read();
-    reader.hint(Hint.UNKNOWN);
+    reader.onHint(Hint.UNKNOWN);
     reader.close();
     answer(0);
     reader.readWithin(1);
