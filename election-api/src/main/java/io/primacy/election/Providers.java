@@ -189,7 +189,7 @@ public final class Providers {
 
   private String notFoundMessage(String name, String key) {
     List<String> names = found.stream().map(ElectionProvider::name).toList();
-    String artifact = ARTIFACTS.get(ProviderNames.usual(name));
+    String artifact = ARTIFACTS.get(ProviderNames.canonical(name));
     String remedy =
         artifact != null ? "add " + artifact + " to " + place + "." : "check " + key + ".";
     String closest =

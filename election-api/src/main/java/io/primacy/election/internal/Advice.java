@@ -20,7 +20,7 @@ public final class Advice {
       Pattern.compile("'(primacy (?!run|exec|witness|backends|help)[a-z][^'\"\\n]*+)'");
 
   /** Matches a command that already has a namespace, or only asks for help. */
-  private static final Pattern COMPLETE = Pattern.compile(" (-n|--namespace|--help)\\b");
+  private static final Pattern NEEDS_NO_NAMESPACE = Pattern.compile(" (-n|--namespace|--help)\\b");
 
   private final String option;
 
@@ -28,7 +28,7 @@ public final class Advice {
     this.option = option;
   }
 
-  public static Advice in(String namespace) {
+  public static Advice forNamespace(String namespace) {
     return new Advice(" -n " + namespace);
   }
 
@@ -39,7 +39,7 @@ public final class Advice {
         .replaceAll(
             found ->
                 Matcher.quoteReplacement(
-                    COMPLETE.matcher(found.group()).find()
+                    NEEDS_NO_NAMESPACE.matcher(found.group()).find()
                         ? found.group()
                         : "'" + found.group(1) + option + "'"));
   }

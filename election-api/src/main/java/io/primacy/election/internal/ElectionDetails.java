@@ -62,10 +62,10 @@ public record ElectionDetails(
     int index = view.transitions().indexOf(change);
     // A transition to no leader carries the token of the leadership that ended. Any other
     // transition carries the new token, so the old token is in the transition before it.
-    int ended = change.node().isEmpty() ? index : index - 1;
+    int endedIndex = change.node().isEmpty() ? index : index - 1;
     return change.from().isPresent()
-        && ended >= 0
-        && failedTokens.contains(view.transitions().get(ended).token().value());
+        && endedIndex >= 0
+        && failedTokens.contains(view.transitions().get(endedIndex).token().value());
   }
 
   /**

@@ -17,7 +17,7 @@ public final class FailureText {
    * Truncating the input bounds the time that redaction takes. Any recognized login is shorter than
    * this.
    */
-  private static final int MAX_EXAMINED = 8_192;
+  private static final int MAX_INPUT_CHARS = 8_192;
 
   /** A chain of causes can be circular. */
   private static final int MAX_CAUSES = 10;
@@ -70,17 +70,17 @@ public final class FailureText {
     for (int i = 0; i < MAX_CAUSES && root.getCause() != null; i++) {
       root = root.getCause();
     }
-    String whole = of(summary);
-    String cause = line(root.toString());
-    if (root.equals(failure) || whole.contains(cause)) {
-      return whole;
+    String summaryLine = of(summary);
+    String cause = redactedFirstLine(root.toString());
+    if (root.equals(failure) || summaryLine.contains(cause)) {
+      return summaryLine;
     }
-    String end = "; caused by " + shortened(cause, MAX_BYTES * 2 / 3);
-    return shortened(whole, MAX_BYTES - end.getBytes(UTF_8).length) + end;
+    String end = "; caused by " + truncate(cause, MAX_BYTES * 2 / 3);
+    return truncate(summaryLine, MAX_BYTES - end.getBytes(UTF_8).length) + end;
   }
 
   public static String of(String text) {
-    return shortened(line(text), MAX_BYTES);
+    return truncate(redactedFirstLine(text), MAX_BYTES);
   }
 
   public static String redact(String text) {
@@ -93,9 +93,9 @@ public final class FailureText {
   }
 
   /* Keeps only the first line, because later lines tend to quote SQL statements and rows. */
-  private static String line(String text) {
+  private static String redactedFirstLine(String text) {
     String first =
-        text.substring(0, Math.min(text.length(), MAX_EXAMINED))
+        text.substring(0, Math.min(text.length(), MAX_INPUT_CHARS))
             .strip()
             .lines()
             .findFirst()
@@ -103,7 +103,7 @@ public final class FailureText {
     return redact(first.replaceAll("[\\p{Cc}\\p{Cf}\\p{Cs}\\p{Zl}\\p{Zp}]", " "));
   }
 
-  private static String shortened(String text, int maxBytes) {
+  private static String truncate(String text, int maxBytes) {
     byte[] bytes = text.getBytes(UTF_8);
     if (bytes.length <= maxBytes) {
       return text;

@@ -34,7 +34,7 @@ public final class GeneralSettings {
               "timing.lease",
               "how long a session lasts without renewal",
               "write a length, for example 10s, or auto",
-              GeneralSettings::lease)
+              GeneralSettings::parseLease)
           .withDefault(Duration.ofSeconds(10));
   public static final Setting<Duration> SHORTEST_LEASE =
       Setting.duration("timing.shortest-lease", "the shortest lease of a leader, with lease = auto")
@@ -80,7 +80,7 @@ public final class GeneralSettings {
           STAGGER,
           DRAIN_LIMIT);
 
-  private static final int LONGEST_APPLICATION = 100;
+  private static final int MAX_APPLICATION_LENGTH = 100;
 
   private GeneralSettings() {}
 
@@ -105,12 +105,12 @@ public final class GeneralSettings {
   /** Checks an application name, which must leave room for the number that node names append. */
   private static void requireApplicationName(String name) {
     requireName(name);
-    if (name.length() > LONGEST_APPLICATION) {
-      throw new IllegalArgumentException("write at most " + LONGEST_APPLICATION + " characters");
+    if (name.length() > MAX_APPLICATION_LENGTH) {
+      throw new IllegalArgumentException("write at most " + MAX_APPLICATION_LENGTH + " characters");
     }
   }
 
-  private static Duration lease(String text) {
+  private static Duration parseLease(String text) {
     try {
       return text.equalsIgnoreCase("auto") ? AUTO : Setting.duration("lease", "").parse(text);
     } catch (IllegalArgumentException e) {

@@ -20,7 +20,7 @@ public final class HintedRead {
   private HintedRead() {}
 
   /** Calls {@code read} with the mark set for the given record. */
-  public static <T> T during(RecordKey key, Supplier<T> read) {
+  public static <T> T runMarked(RecordKey key, Supplier<T> read) {
     CURRENT.set(key);
     try {
       return read.get();
@@ -30,7 +30,7 @@ public final class HintedRead {
   }
 
   /** Returns whether this thread is reading the record only to follow up a hint. */
-  public static boolean isOf(RecordKey key) {
+  public static boolean isMarked(RecordKey key) {
     return key.equals(CURRENT.get());
   }
 }

@@ -20,8 +20,8 @@ public final class Internals {
    */
   public static Optional<Administration> find(Elections elections) {
     try {
-      return elections.operations() instanceof Administration ours
-          ? Optional.of(ours)
+      return elections.operations() instanceof Administration admin
+          ? Optional.of(admin)
           : Optional.empty();
     } catch (UnsupportedOperationException e) {
       return Optional.empty();
@@ -30,7 +30,7 @@ public final class Internals {
 
   /** Returns the internal controls of an election, or empty for a test double. */
   public static Optional<ManagedElection> election(Elections elections, String name) {
-    return find(elections).map(ours -> ours.managed(name));
+    return find(elections).map(admin -> admin.managed(name));
   }
 
   /** Returns the log writer that all parts of the node share, or a new writer for a test double. */

@@ -17,22 +17,22 @@ public final class Library {
 
   private final String title;
   private final String artifact;
-  private final String needed;
-  private final Class<?> user;
+  private final String supportedVersions;
+  private final Class<?> clientClass;
 
   /**
    * Describes a library.
    *
    * @param title the library's name, for messages
    * @param artifact the Maven coordinates, as {@code group:name}
-   * @param needed the versions that are known to work
-   * @param user a class whose loader sees the library
+   * @param supportedVersions the versions that are known to work
+   * @param clientClass a class whose loader sees the library
    */
-  public Library(String title, String artifact, String needed, Class<?> user) {
+  public Library(String title, String artifact, String supportedVersions, Class<?> clientClass) {
     this.title = title;
     this.artifact = artifact;
-    this.needed = needed;
-    this.user = user;
+    this.supportedVersions = supportedVersions;
+    this.clientClass = clientClass;
   }
 
   /**
@@ -46,25 +46,25 @@ public final class Library {
     } catch (NoClassDefFoundError e) {
       throw new BackendException(
           "Cannot load the class %s. %s, with all of its dependencies."
-              .formatted(String.valueOf(e.getMessage()).replace('/', '.'), mismatch()),
+              .formatted(String.valueOf(e.getMessage()).replace('/', '.'), mismatchMessage()),
           e);
     } catch (LinkageError e) {
-      throw new BackendException(mismatch() + ".", e);
+      throw new BackendException(mismatchMessage() + ".", e);
     }
   }
 
   /** Returns a message that names the version that was found and the one that is needed. */
-  public String mismatch() {
+  public String mismatchMessage() {
     return "The class path has %s, but this store needs %s: set that version of %s in your build"
         .formatted(
             version().map(found -> title + " " + found).orElse("no known version of " + title),
-            needed,
+            supportedVersions,
             artifact);
   }
 
   private Optional<String> version() {
     String path = "META-INF/maven/" + artifact.replace(':', '/') + "/pom.properties";
-    try (InputStream file = user.getClassLoader().getResourceAsStream(path)) {
+    try (InputStream file = clientClass.getClassLoader().getResourceAsStream(path)) {
       Properties pom = new Properties();
       if (file != null) {
         pom.load(file);

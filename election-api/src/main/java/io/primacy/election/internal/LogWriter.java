@@ -24,7 +24,7 @@ public final class LogWriter {
   private static final Duration FLUSH_TIMEOUT = Duration.ofSeconds(5);
   static final int MAX_LINES = 10_000;
 
-  private record Line(String thread, Runnable call) {}
+  private record Line(String threadName, Runnable call) {}
 
   private final Duration lineTimeout;
 
@@ -48,7 +48,7 @@ public final class LogWriter {
    */
   public void write(Runnable call) {
     Line line = new Line(Thread.currentThread().getName(), call);
-    if (!handOver(line)) {
+    if (!enqueue(line)) {
       run(call);
     }
   }
@@ -57,14 +57,14 @@ public final class LogWriter {
    * Queues the line and waits for it, or drops it if the queue is full. Returns false if the writer
    * thread cannot be started.
    */
-  private synchronized boolean handOver(Line line) {
+  private synchronized boolean enqueue(Line line) {
     if (lines.size() >= MAX_LINES) {
       dropped++;
       return true;
     }
     if (lines.isEmpty()) {
       try {
-        Threads.start(line.thread(), () -> writeFrom(line));
+        Threads.start(line.threadName(), () -> writeFrom(line));
       } catch (OutOfMemoryError noThread) {
         return false;
       }
@@ -83,13 +83,15 @@ public final class LogWriter {
 
   /** Waits for the lines that are queued at this moment. Returns false on a timeout. */
   private synchronized boolean awaitLines(Duration timeout) {
-    long last = written + lines.size();
-    long left = timeout.toNanos();
-    long deadline = System.nanoTime() + left;
+    long targetCount = written + lines.size();
+    long remainingNanos = timeout.toNanos();
+    long deadline = System.nanoTime() + remainingNanos;
     boolean interrupted = false;
-    for (; written < last && left > 0; left = deadline - System.nanoTime()) {
+    for (;
+        written < targetCount && remainingNanos > 0;
+        remainingNanos = deadline - System.nanoTime()) {
       try {
-        TimeUnit.NANOSECONDS.timedWait(this, left);
+        TimeUnit.NANOSECONDS.timedWait(this, remainingNanos);
       } catch (InterruptedException e) {
         interrupted = true; // The interrupt is meant for the caller's work, and is restored below.
       }
@@ -97,13 +99,13 @@ public final class LogWriter {
     if (interrupted) {
       Thread.currentThread().interrupt();
     }
-    return written >= last;
+    return written >= targetCount;
   }
 
   private void writeFrom(Line first) {
-    for (Line line = first; line != null; line = next()) {
+    for (Line line = first; line != null; line = finishLineAndPeek()) {
       try {
-        Thread.currentThread().setName(line.thread());
+        Thread.currentThread().setName(line.threadName());
         run(line.call());
         long lost = takeDropped();
         if (lost > 0) {
@@ -131,7 +133,7 @@ public final class LogWriter {
     return count;
   }
 
-  private synchronized @Nullable Line next() {
+  private synchronized @Nullable Line finishLineAndPeek() {
     lines.remove();
     written++;
     isOverdue &= !lines.isEmpty();

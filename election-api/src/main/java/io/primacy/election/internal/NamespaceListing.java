@@ -27,22 +27,23 @@ public interface NamespaceListing {
   static CompletionStage<Optional<Set<String>>> listAtLeast(
       String namespace, ElectionBackend backend, int limit) {
     CompletionStage<Optional<Set<String>>> all = backend.listRecords(limit);
-    if (!(backend instanceof NamespaceListing own)) {
+    if (!(backend instanceof NamespaceListing listing)) {
       return all;
     }
     return all.thenApply(paths -> paths.orElse(Set.of()))
-        .exceptionallyCompose(why -> isRefusal(why) ? completedFuture(Set.of()) : failedFuture(why))
+        .exceptionallyCompose(
+            error -> isRefusal(error) ? completedFuture(Set.of()) : failedFuture(error))
         .thenCompose(
             paths ->
                 paths.stream().anyMatch(path -> path.startsWith(namespace + "/"))
                     ? completedFuture(paths)
-                    : own.listNamespace(limit).thenApply(more -> union(paths, more)))
+                    : listing.listNamespace(limit).thenApply(more -> union(paths, more)))
         .thenApply(Optional::of);
   }
 
   private static boolean isRefusal(Throwable failure) {
     Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
-    return cause instanceof BackendException answer && answer.isRefusal();
+    return cause instanceof BackendException backendFailure && backendFailure.isRefusal();
   }
 
   private static Set<String> union(Set<String> some, Set<String> more) {

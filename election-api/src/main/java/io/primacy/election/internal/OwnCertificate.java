@@ -22,9 +22,9 @@ public final class OwnCertificate {
   private final X509TrustManager trusted;
 
   public OwnCertificate(KeyManagerFactory keys, TrustManagerFactory trusted) {
-    X509KeyManager own = (X509KeyManager) keys.getKeyManagers()[0];
-    String alias = own.chooseClientAlias(KEY_TYPES, null, null);
-    this.chain = alias == null ? new X509Certificate[0] : own.getCertificateChain(alias);
+    X509KeyManager keyManager = (X509KeyManager) keys.getKeyManagers()[0];
+    String alias = keyManager.chooseClientAlias(KEY_TYPES, null, null);
+    this.chain = alias == null ? new X509Certificate[0] : keyManager.getCertificateChain(alias);
     this.trusted = (X509TrustManager) trusted.getTrustManagers()[0];
   }
 

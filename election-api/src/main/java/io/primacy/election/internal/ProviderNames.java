@@ -17,8 +17,8 @@ public final class ProviderNames {
   private ProviderNames() {}
 
   /** Returns the name as Primacy's own stores spell it. */
-  public static String usual(String written) {
-    String name = written.toLowerCase(Locale.ROOT);
+  public static String canonical(String configured) {
+    String name = configured.toLowerCase(Locale.ROOT);
     return ALIASES.getOrDefault(name, name);
   }
 
@@ -26,11 +26,11 @@ public final class ProviderNames {
    * Returns the known name that matches the configured name, ignoring case or through an alias. If
    * none or several match, returns the configured name unchanged.
    */
-  public static String resolve(String written, Collection<String> known) {
-    List<String> similar = known.stream().filter(written::equalsIgnoreCase).distinct().toList();
-    if (similar.isEmpty() && known.contains(usual(written))) {
-      return usual(written);
+  public static String resolve(String configured, Collection<String> known) {
+    List<String> matches = known.stream().filter(configured::equalsIgnoreCase).distinct().toList();
+    if (matches.isEmpty() && known.contains(canonical(configured))) {
+      return canonical(configured);
     }
-    return similar.size() == 1 ? similar.get(0) : written;
+    return matches.size() == 1 ? matches.get(0) : configured;
   }
 }

@@ -18,7 +18,7 @@ public interface RecoveryControl {
    * @param onDelayed called once, on a callback thread, if an ordinary close would have given up
    * @return a stage that completes when the node is closed, with false if the timeout expired
    */
-  CompletionStage<Boolean> closePatiently(Duration limit, Runnable whenDelayed);
+  CompletionStage<Boolean> closePatiently(Duration timeout, Runnable onDelayed);
 
   /**
    * Stops a process that has no session from describing the state of a recovery in its error

@@ -12,7 +12,7 @@ import java.util.Optional;
  */
 public final class Subprocess {
 
-  private static final String OPTION = "jdk.lang.Process.launchMechanism";
+  private static final String LAUNCH_MECHANISM = "jdk.lang.Process.launchMechanism";
 
   private Subprocess() {}
 
@@ -34,7 +34,7 @@ public final class Subprocess {
     return String.valueOf(failure.getMessage()).contains("spawn helper") || isHelperGone()
         ? Optional.of(
             "Java may have been updated. Restart this process, with -D"
-                + OPTION
+                + LAUNCH_MECHANISM
                 + "=FORK to survive updates.")
         : Optional.empty();
   }
@@ -47,7 +47,7 @@ public final class Subprocess {
     String home = System.getProperty("java.home"); // A native image has none.
     return home != null
         && !System.getProperty("os.name", "").startsWith("Windows")
-        && System.getProperty(OPTION, "POSIX_SPAWN").equalsIgnoreCase("POSIX_SPAWN")
+        && System.getProperty(LAUNCH_MECHANISM, "POSIX_SPAWN").equalsIgnoreCase("POSIX_SPAWN")
         && Files.notExists(Path.of(home, "lib", "jspawnhelper"));
   }
 }

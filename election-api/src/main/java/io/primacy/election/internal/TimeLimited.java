@@ -9,7 +9,7 @@ import java.time.Duration;
 public interface TimeLimited {
 
   /** Sets the timeout for the next start or stop. Called directly before each of them. */
-  void nextCallMayTake(Duration limit);
+  void setNextCallTimeout(Duration timeout);
 
   /**
    * Returns where this module's users configure the timeouts, for messages that would otherwise

@@ -54,12 +54,12 @@ final class UrlRedaction {
     if (login.lookingAt()) {
       return address.substring(login.end());
     }
-    boolean isInDoubt =
+    boolean isAmbiguous =
         POSSIBLE_LOGIN.matcher(address).lookingAt()
             && !text.startsWith(SQL_SERVER, url.start() - SQL_SERVER.length());
     // An ambiguous address is only marked here, and reduce() removes it later. Removing it here
     // could cut off the start of a quoted credential that continues after a space.
-    return isInDoubt ? "***" + address : address;
+    return isAmbiguous ? "***" + address : address;
   }
 
   /**

@@ -29,7 +29,7 @@ public final class VoterMonitor {
 
   private static final Duration REMIND_AFTER = Duration.ofHours(1);
 
-  private final Supplier<CompletionStage<List<VoterGroup>>> store;
+  private final Supplier<CompletionStage<List<VoterGroup>>> voterQuery;
   private final EventLoop loop;
   private final TimeSource time;
   private final Duration interval;
@@ -37,8 +37,8 @@ public final class VoterMonitor {
   private volatile List<VoterGroup> confirmed = List.of();
 
   // The next three fields are confined to the loop.
-  private Set<String> suspected = Set.of();
-  private Set<String> logged = Set.of();
+  private Set<String> missingAtLastCheck = Set.of();
+  private Set<String> loggedAsMissing = Set.of();
   private long loggedAt;
 
   /**
@@ -48,11 +48,11 @@ public final class VoterMonitor {
    * @param loop runs the checks until it is closed
    */
   public VoterMonitor(
-      Supplier<CompletionStage<List<VoterGroup>>> store,
+      Supplier<CompletionStage<List<VoterGroup>>> voterQuery,
       EventLoop loop,
       TimeSource time,
       Duration lease) {
-    this.store = store;
+    this.voterQuery = voterQuery;
     this.loop = loop;
     this.time = time;
     this.interval = VoterSettings.within(lease, Duration.ofSeconds(2), Duration.ofSeconds(10));
@@ -73,19 +73,19 @@ public final class VoterMonitor {
   }
 
   private void check() {
-    CompletableFuture.completedFuture(store)
+    CompletableFuture.completedFuture(voterQuery)
         .thenCompose(Supplier::get)
         .whenComplete(
             (groups, failure) ->
                 loop.execute(
                     () -> {
                       if (failure == null) {
-                        found(groups.stream().filter(VoterGroup::inUse).toList());
+                        onCheckResult(groups.stream().filter(VoterGroup::inUse).toList());
                       } else {
                         // DEBUG suffices, because reads and writes fail too, and their callers log
                         // why.
                         LOG.log(Level.DEBUG, "Cannot ask for the voters", failure);
-                        found(List.of());
+                        onCheckResult(List.of());
                       }
                     }));
   }
@@ -94,13 +94,13 @@ public final class VoterMonitor {
    * Reports a loss only if two successive checks show it, because a single slow response or an
    * election among the voters is harmless.
    */
-  private void found(List<VoterGroup> groups) {
-    Set<String> missing = missing(groups);
-    boolean isConfirmed = missing.isEmpty() || !Collections.disjoint(missing, suspected);
+  private void onCheckResult(List<VoterGroup> groups) {
+    Set<String> missing = missingVoters(groups);
+    boolean isConfirmed = missing.isEmpty() || !Collections.disjoint(missing, missingAtLastCheck);
     boolean isChanging =
-        !missing.equals(suspected)
+        !missing.equals(missingAtLastCheck)
             || groups.stream().anyMatch(group -> group.count(State.NOT_READY) > 0);
-    suspected = missing;
+    missingAtLastCheck = missing;
     loop.schedule(isChanging ? interval.dividedBy(4) : interval, this::check);
     if (isConfirmed) {
       confirmed = groups;
@@ -110,16 +110,16 @@ public final class VoterMonitor {
 
   private void log(List<VoterGroup> groups, Set<String> missing) {
     long now = time.nanoTime();
-    boolean isNews =
+    boolean shouldLog =
         missing.isEmpty()
-            ? !logged.isEmpty()
+            ? !loggedAsMissing.isEmpty()
                 && !groups.isEmpty()
                 && groups.stream().allMatch(VoterGroup::isKnown)
-            : !missing.equals(logged) || now - loggedAt >= REMIND_AFTER.toNanos();
-    if (!isNews) {
+            : !missing.equals(loggedAsMissing) || now - loggedAt >= REMIND_AFTER.toNanos();
+    if (!shouldLog) {
       return;
     }
-    logged = missing;
+    loggedAsMissing = missing;
     loggedAt = now;
     for (VoterGroup group : groups) {
       String subject = groups.size() == 1 ? "Voters: " : "Voters of " + group.store() + ": ";
@@ -132,7 +132,7 @@ public final class VoterMonitor {
     }
   }
 
-  private static Set<String> missing(List<VoterGroup> groups) {
+  private static Set<String> missingVoters(List<VoterGroup> groups) {
     return groups.stream()
         .flatMap(group -> group.voters().stream())
         .filter(voter -> voter.state() == State.UNREACHABLE || voter.state() == State.NOT_READY)

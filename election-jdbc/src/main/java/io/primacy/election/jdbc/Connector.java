@@ -43,7 +43,7 @@ public final class Connector<C extends SqlConnection> implements Callable<Record
             !context.clientOnly(),
             primary.seen(),
             context.settings().get(StoreRecovery.Policy.SETTING),
-            Advice.in(context.namespace()));
+            Advice.forNamespace(context.namespace()));
     this.backoff = new Backoff(dialect::isWrongLogin);
   }
 

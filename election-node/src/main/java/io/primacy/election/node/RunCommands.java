@@ -347,6 +347,6 @@ final class RunCommands {
   private static EventPrinter printer(ElectionsConfig config, Output output, PrintWriter out) {
     Clock clock = Clock.system(ZoneId.systemDefault());
     return new EventPrinter(
-        config.node(), output.json(), out, clock, Advice.in(config.namespace()));
+        config.node(), output.json(), out, clock, Advice.forNamespace(config.namespace()));
   }
 }

@@ -42,7 +42,7 @@ class AdviceTest {
         .hasSizeGreaterThan(10)
         .allSatisfy(
             command -> {
-              String completed = Advice.in("shop").complete("'primacy " + command + "'");
+              String completed = Advice.forNamespace("shop").complete("'primacy " + command + "'");
               String[] words =
                   completed
                       .replaceAll("'primacy |'", "")
@@ -58,7 +58,7 @@ class AdviceTest {
   @Test
   void theNamespaceIsAddedOnceAndOnlyWhereItBelongs() {
     String others = "n1's log, 'primacy run', 'primacy status --help', 'primacy doctor -n bank', ";
-    assertThat(Advice.in("shop").complete(others + "'primacy resume a-n --node $1'"))
+    assertThat(Advice.forNamespace("shop").complete(others + "'primacy resume a-n --node $1'"))
         .isEqualTo(others + "'primacy resume a-n --node $1 -n shop'");
   }
 
@@ -67,7 +67,7 @@ class AdviceTest {
     var result = Json.object().put("count", 1).putNull("leader");
     result.putArray("findings").addObject().put("remedy", "Run 'primacy doctor'.");
 
-    assertThat(Json.line(Json.mapStrings(result, Advice.in("shop")::complete)))
+    assertThat(Json.line(Json.mapStrings(result, Advice.forNamespace("shop")::complete)))
         .isEqualTo(
             "{\"count\":1,\"leader\":null,\"findings\":[{\"remedy\":\"Run 'primacy doctor -n shop'.\"}]}");
   }

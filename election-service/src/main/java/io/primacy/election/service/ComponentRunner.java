@@ -152,7 +152,7 @@ final class ComponentRunner implements LeaderWork {
 
   private static void announce(Duration limit, Component component) {
     if (component instanceof TimeLimited limited) {
-      limited.nextCallMayTake(limit);
+      limited.setNextCallTimeout(limit);
     }
   }
 

@@ -56,7 +56,7 @@ final class Lifecycle implements Contender, ElectionObserver {
     this.election = requireNonNull(election, "election");
     this.work = work;
     this.log = Internals.log(elections);
-    Advice advice = Advice.in(elections.config().namespace());
+    Advice advice = Advice.forNamespace(elections.config().namespace());
     this.board = new StateBoard(election, elections::node, clock, advice, log);
     FailureText.initialize();
   }

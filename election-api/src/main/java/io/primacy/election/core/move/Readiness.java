@@ -40,7 +40,7 @@ final class Readiness {
   Readiness(StorePair stores) {
     this.stores = stores;
     this.context = stores.context();
-    this.advice = Advice.in(context.backend().namespace());
+    this.advice = Advice.forNamespace(context.backend().namespace());
   }
 
   /** Returns the id of the new store, if the last check has passed. */

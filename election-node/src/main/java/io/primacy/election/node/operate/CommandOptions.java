@@ -112,7 +112,7 @@ public final class CommandOptions {
    */
   void adviseIn(String namespace, Namespaces all) {
     if (all.contents().filter(StoreContents::isShared).isPresent()) {
-      advice = Advice.in(namespace);
+      advice = Advice.forNamespace(namespace);
     }
   }
 

@@ -131,7 +131,7 @@ public final class StoreOptions {
   String completeAdvice(String text) {
     return namespace == null || !Names.isValid(namespace)
         ? text
-        : Advice.in(namespace).complete(text);
+        : Advice.forNamespace(namespace).complete(text);
   }
 
   private static CommandException noStore() {

@@ -210,7 +210,7 @@ public final class StoreChoice {
 
   /** Returns the canonical name of a store, for example {@code postgres} for {@code PostgreSQL}. */
   public static String resolve(String written) {
-    if (written.equals(ProviderNames.usual(written))) {
+    if (written.equals(ProviderNames.canonical(written))) {
       return written; // Saves searching the class path.
     }
     List<String> names = new ArrayList<>(List.of(MemoryStore.NAME));

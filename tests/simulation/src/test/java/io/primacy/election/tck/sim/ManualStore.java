@@ -159,7 +159,7 @@ public final class ManualStore implements ElectionBackend {
   @Override
   public CompletionStage<Optional<StoredRecord>> read(RecordKey key) {
     calls.incrementAndGet();
-    hintedReads += HintedRead.isOf(key) ? 1 : 0;
+    hintedReads += HintedRead.isMarked(key) ? 1 : 0;
     reads.merge(key, 1, Integer::sum);
     if (onRead != null) {
       return onRead.get();
