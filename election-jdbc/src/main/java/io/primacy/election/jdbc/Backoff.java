@@ -32,9 +32,9 @@ public final class Backoff {
    */
   public void await(Exception failure, boolean mayHaveLease, BooleanSupplier isClosed) {
     long now = System.nanoTime();
-    long end = now + begin(failure, mayHaveLease, now).toNanos();
-    while (!isClosed.getAsBoolean() && end - System.nanoTime() > 0) {
-      LockSupport.parkNanos(end - System.nanoTime());
+    long deadline = now + begin(failure, mayHaveLease, now).toNanos();
+    while (!isClosed.getAsBoolean() && deadline - System.nanoTime() > 0) {
+      LockSupport.parkNanos(deadline - System.nanoTime());
     }
   }
 
@@ -43,7 +43,7 @@ public final class Backoff {
    * waiting.
    */
   public Duration begin(Exception failure, boolean mayHaveLease, long now) {
-    boolean isLogin = failure instanceof SQLException e && isWrongLogin.test(e);
-    return (isLogin ? afterWrongLogin : afterFailure).begin(now, mayHaveLease);
+    boolean loginRejected = failure instanceof SQLException e && isWrongLogin.test(e);
+    return (loginRejected ? afterWrongLogin : afterFailure).begin(now, mayHaveLease);
   }
 }

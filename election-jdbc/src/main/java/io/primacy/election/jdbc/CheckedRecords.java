@@ -24,7 +24,7 @@ import java.util.stream.Collectors;
 final class CheckedRecords implements RecordConnection {
 
   /** The maximum size of the values in one statement, because servers limit its length. */
-  private static final int MAX_BYTES = 1 << 20;
+  private static final int MAX_BATCH_BYTES = 1 << 20;
 
   private interface Call<T> {
     T execute() throws SQLException;
@@ -32,10 +32,10 @@ final class CheckedRecords implements RecordConnection {
 
   private final RecordSql records;
   private final HistorySql server;
-  private final ServerIdentity self;
+  private final ServerIdentity identity;
   private final ServerHistory history;
   private final StoreStatus status;
-  private final long checkNanos;
+  private final long checkIntervalNanos;
   private boolean isUsable; // Whether the last check passed and found tables.
   private boolean mustNoteServer;
   private long nextCheck;
@@ -43,7 +43,7 @@ final class CheckedRecords implements RecordConnection {
   CheckedRecords(
       RecordSql records,
       HistorySql server,
-      ServerIdentity self,
+      ServerIdentity identity,
       ServerHistory history,
       StoreStatus status,
       BackendContext context) {
@@ -51,8 +51,8 @@ final class CheckedRecords implements RecordConnection {
     this.server = server;
     this.history = history;
     this.status = status;
-    this.self = self;
-    this.checkNanos = context.lease().toNanos() / 2;
+    this.identity = identity;
+    this.checkIntervalNanos = context.lease().toNanos() / 2;
     // A CLI command may reach the server under a different host name than the nodes use, so only
     // nodes record the server's location.
     this.mustNoteServer = !context.clientOnly();
@@ -63,8 +63,8 @@ final class CheckedRecords implements RecordConnection {
    *
    * @throws BackendException if an administrator must act first
    */
-  void begin() {
-    isUsable = explained(this::hasTables);
+  void checkInitially() {
+    isUsable = translatingErrors(this::checkIfDue);
   }
 
   /*
@@ -72,47 +72,47 @@ final class CheckedRecords implements RecordConnection {
    * repeated periodically, because settings can change and a server can leave its cluster while a
    * connection is open.
    */
-  private boolean hasTables() throws SQLException {
+  private boolean checkIfDue() throws SQLException {
     // A process that has checked in with a recovery must run the full check before every call.
     isUsable &= !history.hasCheckedIn();
     // Read the clock before the check, so that a process pause cannot extend the check's validity.
-    long began = System.nanoTime();
-    if (isUsable && began - nextCheck <= 0) {
+    long startNanos = System.nanoTime();
+    if (isUsable && startNanos - nextCheck <= 0) {
       return true;
     }
     if (!isUsable || server.mayHaveChanged(history.mayWrite())) {
-      isUsable = history.check(server, self);
+      isUsable = history.check(server, identity);
       if (mustNoteServer) {
-        history.noteServer(server, self);
+        history.noteServer(server, identity);
         mustNoteServer = false;
       }
-      status.usable();
+      status.markUsable();
     }
-    nextCheck = began + checkNanos;
+    nextCheck = startNanos + checkIntervalNanos;
     return isUsable;
   }
 
   @Override
   public Map<String, StoredRecord> read(Collection<String> paths) {
-    return explained(() -> hasTables() ? readChecked(paths) : Map.of());
+    return translatingErrors(() -> checkIfDue() ? readChecked(paths) : Map.of());
   }
 
   private Map<String, StoredRecord> readChecked(Collection<String> paths) throws SQLException {
     RecordSql.Found found = records.read(paths);
     Map<String, Long> versions = new HashMap<>();
     found.records().forEach((path, record) -> versions.put(path, record.version()));
-    history.read(versions, found.areReplicated(), server, self);
+    history.checkRead(versions, found.areReplicated(), server, identity);
     return found.records();
   }
 
   @Override
   public Map<String, Long> versions(Collection<String> paths) {
-    return explained(() -> hasTables() ? versionsChecked(paths) : Map.of());
+    return translatingErrors(() -> checkIfDue() ? versionsChecked(paths) : Map.of());
   }
 
   private Map<String, Long> versionsChecked(Collection<String> paths) throws SQLException {
     Map<String, Long> versions = records.versions(paths);
-    history.compared(versions, server, self);
+    history.checkVersions(versions, server, identity);
     return versions;
   }
 
@@ -135,7 +135,8 @@ final class CheckedRecords implements RecordConnection {
     }
     Map<String, Long> committed = new HashMap<>();
     try {
-      return explained(() -> hasTables() ? writeChecked(writes, purposes, committed) : Map.of());
+      return translatingErrors(
+          () -> checkIfDue() ? writeChecked(writes, purposes, committed) : Map.of());
     } catch (BackendException e) {
       // A refusal promises that nothing was written, so a partial write must not be reported as
       // one.
@@ -146,13 +147,13 @@ final class CheckedRecords implements RecordConnection {
   private Map<String, Long> writeChecked(
       Collection<Write> writes, Map<String, WritePurpose> purposes, Map<String, Long> committed)
       throws SQLException {
-    for (List<Write> part : parts(writes)) {
+    for (List<Write> batch : splitIntoBatches(writes)) {
       Map<String, Long> versions =
-          part.get(0).expectedVersion() == 0 ? records.create(part) : records.replace(part);
+          batch.get(0).expectedVersion() == 0 ? records.create(batch) : records.replace(batch);
       committed.putAll(versions);
-      history.committed(versions, server);
+      history.checkCommitted(versions, server);
       // Notify before returning, because the process may exit as soon as it has the result.
-      records.announce(part, versions, purposes);
+      records.announce(batch, versions, purposes);
     }
     return committed;
   }
@@ -161,33 +162,33 @@ final class CheckedRecords implements RecordConnection {
    * Splits the writes into batches of limited size that contain either only inserts or only
    * updates.
    */
-  private static List<List<Write>> parts(Collection<Write> writes) {
-    List<List<Write>> parts = new ArrayList<>();
+  private static List<List<Write>> splitIntoBatches(Collection<Write> writes) {
+    List<List<Write>> batches = new ArrayList<>();
     for (boolean isNew : new boolean[] {false, true}) {
-      int bytes = MAX_BYTES + 1; // Makes the first write start a batch, even if it is empty.
+      int bytes = MAX_BATCH_BYTES + 1; // Makes the first write start a batch, even if it is empty.
       for (Write write : writes) {
         if ((write.expectedVersion() == 0) == isNew) {
           bytes += write.value().length;
-          if (bytes > MAX_BYTES) {
-            parts.add(new ArrayList<>());
+          if (bytes > MAX_BATCH_BYTES) {
+            batches.add(new ArrayList<>());
             bytes = write.value().length;
           }
-          parts.get(parts.size() - 1).add(write);
+          batches.get(batches.size() - 1).add(write);
         }
       }
     }
-    return parts;
+    return batches;
   }
 
   @Override
   public Optional<Set<String>> list(int limit) {
-    return Optional.of(explained(() -> hasTables() ? records.paths(limit) : Set.of()));
+    return Optional.of(translatingErrors(() -> checkIfDue() ? records.paths(limit) : Set.of()));
   }
 
   /* These versions bypass ServerHistory, whose check might wait for a synchronous standby. */
   @Override
   public Map<String, StoredRecord> openSessionsAfter(String path, int limit) {
-    return explained(() -> hasTables() ? ringAfter(path, limit) : Map.of());
+    return translatingErrors(() -> checkIfDue() ? ringAfter(path, limit) : Map.of());
   }
 
   /** Reads the open sessions after a path, and wraps around to the start if there are too few. */
@@ -202,22 +203,22 @@ final class CheckedRecords implements RecordConnection {
 
   @Override
   public List<String> warnings() {
-    return explained(records::warnings);
+    return translatingErrors(records::warnings);
   }
 
   /*
    * Runs the call and translates its errors. The backend keeps the connection after a refused
    * write, so any failure forces a full check on the next call.
    */
-  private <T> T explained(Call<T> call) {
+  private <T> T translatingErrors(Call<T> call) {
     try {
       return call.execute();
     } catch (SQLException e) {
       isUsable = false;
-      throw status.failed(records.explain(e, history.mayWrite()));
+      throw status.recordFailure(records.explain(e, history.mayWrite()));
     } catch (RuntimeException e) {
       isUsable = false;
-      throw status.failed(e);
+      throw status.recordFailure(e);
     }
   }
 

@@ -24,8 +24,8 @@ public final class Connector<C extends SqlConnection> implements Callable<Record
 
   /* All guarded by this. */
   private final Backoff backoff;
-  private @Nullable BackendException wrongLogin;
-  private long nextLogin;
+  private @Nullable BackendException lastLoginFailure;
+  private long nextLoginNanos;
 
   /**
    * @param status is kept up to date with the database's latest state or error
@@ -41,7 +41,7 @@ public final class Connector<C extends SqlConnection> implements Callable<Record
             primary.title(),
             context.lease(),
             !context.clientOnly(),
-            primary.seen(),
+            primary.listedServers(),
             context.settings().get(StoreRecovery.Policy.SETTING),
             Advice.forNamespace(context.namespace()));
     this.backoff = new Backoff(dialect::isWrongLogin);
@@ -70,44 +70,44 @@ public final class Connector<C extends SqlConnection> implements Callable<Record
               history,
               status,
               context);
-      records.begin();
+      records.checkInitially();
       return records;
     } catch (SQLException e) {
       connection.close();
-      throw status.failed(dialect.explain(e));
+      throw status.recordFailure(dialect.explain(e));
     } catch (RuntimeException e) {
       connection.close();
-      throw status.failed(e);
+      throw status.recordFailure(e);
     }
   }
 
   private C open() {
     // After a rejected login, fail without contacting the server until the backoff is over.
-    BackendException refused = wrongLogin;
-    if (refused != null && nextLogin - System.nanoTime() > 0) {
+    BackendException refused = lastLoginFailure;
+    if (refused != null && nextLoginNanos - System.nanoTime() > 0) {
       throw refused;
     }
-    wrongLogin = null;
-    status.connecting();
+    lastLoginFailure = null;
+    status.clearRefusal();
     try {
       return primary.open();
     } catch (SQLException e) {
       BackendException explained = dialect.explain(e);
       if (dialect.isWrongLogin(e)) {
-        wrongLogin = explained;
+        lastLoginFailure = explained;
         long now = System.nanoTime();
-        nextLogin = now + backoff.begin(e, false, now).toNanos();
+        nextLoginNanos = now + backoff.begin(e, false, now).toNanos();
       }
-      throw notOpened(explained);
+      throw recordOpenFailure(explained);
     } catch (RuntimeException e) {
-      throw notOpened(e);
+      throw recordOpenFailure(e);
     }
   }
 
-  private RuntimeException notOpened(RuntimeException failure) {
-    if (failure instanceof BackendException why && why.isRefusal()) {
-      status.refused(why);
+  private RuntimeException recordOpenFailure(RuntimeException failure) {
+    if (failure instanceof BackendException backendFailure && backendFailure.isRefusal()) {
+      status.recordRefusal(backendFailure);
     }
-    return status.failed(failure);
+    return status.recordFailure(failure);
   }
 }

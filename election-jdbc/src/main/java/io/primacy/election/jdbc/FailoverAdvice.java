@@ -27,7 +27,7 @@ public final class FailoverAdvice {
               "The setting recovery is manual, so nobody leads until you run "
                   + ACCEPT
                   + " To lose no commits, replicate synchronously.";
-          case WHEN_SAFE -> whenSafe(store, primary.listed().size());
+          case WHEN_SAFE -> whenSafe(store, primary.loginsByAddress().size());
         };
   }
 

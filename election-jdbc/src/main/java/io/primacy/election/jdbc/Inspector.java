@@ -78,32 +78,33 @@ final class Inspector {
             .signOfLoss(state, self, server)
             .or(() -> known.memory().contradiction(versions))
             .or(() -> Optional.of(ServerHistory.MARKED).filter(text -> hasProgress));
-    SuccessorServer succession = new SuccessorServer(server, state, self);
+    SuccessorServer successor = new SuccessorServer(server, state, self);
     if (cause.isEmpty()) {
-      cause = succession.signOfLoss(known.memory(), history.policy());
+      cause = successor.signOfLoss(known.memory(), history.policy());
     }
-    Map<String, Long> hidden = succession.hiddenLosses(known.memory());
+    Map<String, Long> hiddenByRaise = successor.hiddenLosses(known.memory());
     Map<String, Long> lost = new HashMap<>(known.memory().missingFrom(versions));
-    lost.putAll(hidden);
+    lost.putAll(hiddenByRaise);
     if (cause.isEmpty()) {
       history.trust(known);
     } else if (hasProgress) {
-      history.follow(self);
+      history.moveCheckIn(self);
     }
     Optional<ServerNote> note = ServerNote.decode(sql.row(ServerNote.PATH).value());
-    Predecessors previous = new Predecessors(self, state, note, known.servers(), !hidden.isEmpty());
+    Predecessors previous =
+        new Predecessors(self, state, note, known.servers(), !hiddenByRaise.isEmpty());
     Servers servers = survey(previous, hasProgress);
     // A member outside its cluster needs an operator, unless the nodes were already using it alone
     // and it is merely being recovered again.
     boolean isOwnRecovery =
         state.isMarked() && note.filter(last -> last.name().equals(self.name())).isPresent();
     if (isOutsideCluster() && !isOwnRecovery) {
-      servers = leftToOperator(servers, state);
+      servers = requireOperator(servers, state);
     }
     return new Steps(
         progress.version(),
         lost,
-        succession.raisedAt(),
+        successor.raisedAt(),
         new Findings(
             primary.title(),
             cause,
@@ -139,8 +140,8 @@ final class Inspector {
             .map(ServerIdentity::address)
             .sorted()
             .toList(),
-        previous.wasLeftBehind()
-            || (previous.wasWritableBeside() && !history.wasSeenReadOnly(self.address())));
+        previous.isFormerPrimary()
+            || (previous.wasWritableBesidePrimary() && !history.wasSeenReadOnly(self.address())));
   }
 
   /*
@@ -148,7 +149,7 @@ final class Inspector {
    * be running unseen, so it is added as an unknown previous server, which can never be proven
    * read-only.
    */
-  private Servers leftToOperator(Servers servers, ServerState state) {
+  private Servers requireOperator(Servers servers, ServerState state) {
     if (!servers.writable().isEmpty()) {
       // The recovery would advise stopping that other server, which is probably the real primary.
       throw BackendException.refused(primary.title() + ": " + state.difference() + ".");
@@ -194,7 +195,7 @@ final class Inspector {
    * Updates the place in the ServerNote after a recovery. Otherwise the next node would find the
    * old name at a new place, and mistake the recovered server for an unverified successor.
    */
-  private void notePlace() throws SQLException {
+  private void updateNotedPlace() throws SQLException {
     if (server.raising().filter(RaiseSql::hasAmbiguousNames).isEmpty()
         || sql.row(RecoverySql.PROGRESS).value().length > 0) {
       return;
@@ -262,12 +263,12 @@ final class Inspector {
     }
 
     @Override
-    public CompletionStage<Void> raise(long floor, List<Rewrite> all) {
+    public CompletionStage<Void> raise(long floor, List<Rewrite> rewrites) {
       return run(
           () -> {
             List<Rewrite> batch = new ArrayList<>();
             int bytes = 0;
-            for (Rewrite record : all) {
+            for (Rewrite record : rewrites) {
               if (batch.size() == RECORDS_PER_READ || bytes > BYTES_PER_WRITE) {
                 sql.rewrite(batch, floor + 1);
                 batch = new ArrayList<>();
@@ -285,7 +286,7 @@ final class Inspector {
       return run(
           () -> {
             sql.finish(progressVersion, floor);
-            notePlace();
+            updateNotedPlace();
           });
     }
 

@@ -20,7 +20,7 @@ final class ListedServers {
    * Starts a new server selection. Only servers that answer during the same selection count as
    * writable at the same time.
    */
-  void forget() {
+  void beginSelection() {
     writable.clear();
   }
 

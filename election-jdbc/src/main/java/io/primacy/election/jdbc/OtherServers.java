@@ -25,10 +25,11 @@ final class OtherServers {
   private static final Logger LOG = System.getLogger(OtherServers.class.getName());
 
   private final Supplier<Map<String, JdbcLogin>> listed;
-  private final JdbcLogin.Opener<ServerIdentity> visit;
+  private final JdbcLogin.Opener<ServerIdentity> identityReader;
   private final Executor threads;
   private final Duration firstAnswerTimeout;
-  private final Map<String, CompletableFuture<Optional<ServerIdentity>>> open = new HashMap<>();
+  private final Map<String, CompletableFuture<Optional<ServerIdentity>>> pendingQueries =
+      new HashMap<>();
   private final Map<String, Optional<ServerIdentity>> answers = new HashMap<>();
 
   /**
@@ -37,11 +38,11 @@ final class OtherServers {
    */
   OtherServers(
       Supplier<Map<String, JdbcLogin>> listed,
-      JdbcLogin.Opener<ServerIdentity> visit,
+      JdbcLogin.Opener<ServerIdentity> identityReader,
       Executor threads,
       Duration firstAnswerTimeout) {
     this.listed = listed;
-    this.visit = visit;
+    this.identityReader = identityReader;
     this.threads = threads;
     this.firstAnswerTimeout = firstAnswerTimeout;
   }
@@ -50,15 +51,16 @@ final class OtherServers {
   List<ServerIdentity> survey(ServerIdentity self) {
     Map<String, JdbcLogin> others = listed.get();
     others.remove(self.address());
-    others.forEach((address, login) -> open.computeIfAbsent(address, key -> ask(login)));
+    others.forEach(
+        (address, login) -> pendingQueries.computeIfAbsent(address, key -> queryIdentity(login)));
     List<CompletableFuture<?>> awaited = new ArrayList<>();
     others.keySet().stream()
         .filter(address -> !answers.containsKey(address))
-        .forEach(address -> awaited.add(open.get(address)));
+        .forEach(address -> awaited.add(pendingQueries.get(address)));
     CompletableFuture.allOf(awaited.toArray(CompletableFuture<?>[]::new))
         .completeOnTimeout(null, firstAnswerTimeout.toNanos(), TimeUnit.NANOSECONDS)
         .join();
-    open.entrySet().removeIf(each -> isAnswered(each.getKey(), each.getValue()));
+    pendingQueries.entrySet().removeIf(each -> collectIfDone(each.getKey(), each.getValue()));
     answers.keySet().retainAll(others.keySet());
     return answers.values().stream()
         .flatMap(Optional::stream)
@@ -67,17 +69,17 @@ final class OtherServers {
   }
 
   /** Stores the result of a query if it is done, and returns whether it is. */
-  private boolean isAnswered(String address, CompletableFuture<Optional<ServerIdentity>> query) {
+  private boolean collectIfDone(String address, CompletableFuture<Optional<ServerIdentity>> query) {
     boolean isDone = query.isDone();
     answers.put(address, isDone ? query.join() : answers.getOrDefault(address, Optional.empty()));
     return isDone;
   }
 
-  private CompletableFuture<Optional<ServerIdentity>> ask(JdbcLogin server) {
+  private CompletableFuture<Optional<ServerIdentity>> queryIdentity(JdbcLogin server) {
     return CompletableFuture.supplyAsync(
         () -> {
           try {
-            return Optional.of(visit.open(server));
+            return Optional.of(identityReader.open(server));
           } catch (SQLException | RuntimeException e) {
             LOG.log(
                 Level.DEBUG,

@@ -61,7 +61,7 @@ record Predecessors(
   }
 
   /** Returns whether this server accepted writes while another one was the primary. */
-  boolean wasWritableBeside() {
+  boolean wasWritableBesidePrimary() {
     return state.isAnotherServer()
         && currentNote()
             .filter(found -> found.writableBeside().contains(self.address()))
@@ -73,7 +73,7 @@ record Predecessors(
    * moved to another server. These tables lack the other server's sessions, so check-ins here prove
    * nothing.
    */
-  boolean wasLeftBehind() {
+  boolean isFormerPrimary() {
     return !missedRaise
         && !state.isAnotherServer()
         && currentNote().filter(found -> isHere(found.place())).isPresent()

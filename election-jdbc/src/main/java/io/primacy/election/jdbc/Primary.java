@@ -19,7 +19,7 @@ public final class Primary<C extends SqlConnection> {
   private final ServerSql<C> sql;
   private final Supplier<JdbcLogin> login;
   private final ServerChoice choice;
-  private final ListedServers seen = new ListedServers();
+  private final ListedServers listedServers = new ListedServers();
 
   /**
    * @param login returns a new object with the URL, the credentials and the TLS options
@@ -41,7 +41,7 @@ public final class Primary<C extends SqlConnection> {
    */
   public C open() throws SQLException {
     List<JdbcLogin> servers = sql.servers(login.get());
-    seen.forget();
+    listedServers.beginSelection();
     try {
       return servers.size() == 1
           ? connect(servers.get(0))
@@ -81,7 +81,7 @@ public final class Primary<C extends SqlConnection> {
    * @param limit how long to wait; a server that has not answered by then is left out
    */
   public List<String> writableBeside(C connection, Duration limit) throws SQLException {
-    if (listed().size() == 1) {
+    if (loginsByAddress().size() == 1) {
       return List.of();
     }
     ServerIdentity self = identify(connection);
@@ -89,7 +89,8 @@ public final class Primary<C extends SqlConnection> {
       return List.of();
     }
     List<ServerIdentity> others =
-        new OtherServers(this::listed, this::visit, Primary::onOwnThread, limit).survey(self);
+        new OtherServers(this::loginsByAddress, this::readIdentity, Primary::runOnNewThread, limit)
+            .survey(self);
     return others.stream()
         .filter(other -> other.mode() == Mode.WRITABLE)
         .map(ServerIdentity::address)
@@ -97,7 +98,7 @@ public final class Primary<C extends SqlConnection> {
         .toList();
   }
 
-  private static void onOwnThread(Runnable query) {
+  private static void runOnNewThread(Runnable query) {
     try {
       Thread thread = new Thread(query, Thread.currentThread().getName() + "-survey");
       thread.setDaemon(true);
@@ -108,8 +109,8 @@ public final class Primary<C extends SqlConnection> {
     }
   }
 
-  ListedServers seen() {
-    return seen;
+  ListedServers listedServers() {
+    return listedServers;
   }
 
   ServerIdentity identify(C connection) throws SQLException {
@@ -117,14 +118,14 @@ public final class Primary<C extends SqlConnection> {
   }
 
   /** Returns a login for each server in the URL, by its address. */
-  Map<String, JdbcLogin> listed() {
+  Map<String, JdbcLogin> loginsByAddress() {
     Map<String, JdbcLogin> all = new HashMap<>();
     sql.allServers(login.get()).forEach(server -> all.put(sql.address(server), server));
     return all;
   }
 
   /** Connects to a server, primary or not, only to read its identity. */
-  ServerIdentity visit(JdbcLogin server) throws SQLException {
+  ServerIdentity readIdentity(JdbcLogin server) throws SQLException {
     try (C connection = sql.connect(server)) {
       return sql.identify(connection);
     }
@@ -137,7 +138,7 @@ public final class Primary<C extends SqlConnection> {
       return connection;
     } catch (SQLException | RuntimeException e) {
       if (e instanceof SQLException refusal && JdbcLogin.NO_PRIMARY.equals(refusal.getSQLState())) {
-        seen.sawReadOnly(sql.address(server));
+        listedServers.sawReadOnly(sql.address(server));
       }
       connection.close();
       throw e;
@@ -148,7 +149,7 @@ public final class Primary<C extends SqlConnection> {
     C connection = connect(server);
     try {
       WritableServer<C> found = sql.inspect(connection, server);
-      seen.sawWritable(found.address(), found.identity());
+      listedServers.sawWritable(found.address(), found.identity());
       return found;
     } catch (SQLException | RuntimeException e) {
       connection.close();

@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class ServerHistory {
 
-  private static final int MOST_RAISE_ATTEMPTS = 3;
+  private static final int MAX_RAISE_ATTEMPTS = 3;
 
   static final String MARKED = "a recovery has begun";
 
@@ -38,11 +38,11 @@ final class ServerHistory {
   private final boolean isNode;
   private boolean mayWrite;
   // The connection whose server is known to need no raise, so that later checks skip that test.
-  private @Nullable HistorySql settled;
+  private @Nullable HistorySql checkedForRaise;
   // Whether commits waited for a synchronous standby at the last check.
   private boolean isReplicated;
   private volatile boolean needsRecovery;
-  private volatile Runnable onNeed = () -> {};
+  private volatile Runnable onRecoveryNeeded = () -> {};
 
   /* All guarded by this. */
   private final ServerMemory memory;
@@ -139,24 +139,24 @@ final class ServerHistory {
       sign = known.memory.contradiction(sql.recovery().versions(SuccessorServer.MAX_RECORDS));
     }
     if (sign.isPresent()) {
-      throw refusal(sign.get());
+      throw flagRecoveryAndRefuse(sign.get());
     }
     boolean isSuccessor = false;
-    if (needsRecovery || !sql.equals(settled)) {
-      SuccessorServer succession = new SuccessorServer(sql, state, self);
-      sign = succession.signOfLoss(known.memory, policy);
+    if (needsRecovery || !sql.equals(checkedForRaise)) {
+      SuccessorServer successor = new SuccessorServer(sql, state, self);
+      sign = successor.signOfLoss(known.memory, policy);
       if (sign.isPresent()) {
-        throw refusal(sign.get());
+        throw flagRecoveryAndRefuse(sign.get());
       }
-      if (mayWrite && succession.tryRaise(title, advice)) {
-        if (attempt == MOST_RAISE_ATTEMPTS) {
+      if (mayWrite && successor.tryRaise(title, advice)) {
+        if (attempt == MAX_RAISE_ATTEMPTS) {
           throw new BackendException(
               title + " kept changing while Primacy was raising its versions.");
         }
         return check(sql, self, attempt + 1);
       }
-      isSuccessor = succession.isPending();
-      settled = isSuccessor ? null : sql;
+      isSuccessor = successor.isPending();
+      checkedForRaise = isSuccessor ? null : sql;
     }
     // A CLI command leaves a successor unclaimed, because it does not know whether the nodes are
     // configured to wait for an operator there.
@@ -177,23 +177,23 @@ final class ServerHistory {
     RecoverySql rows = sql.recovery();
     String owner = sql.claimedOwner();
     Optional<ServerNote> before = ServerNote.decode(rows.row(ServerNote.PATH).value());
-    SortedSet<String> beside = new TreeSet<>(listed.recordWritableBeside(self.id()));
+    SortedSet<String> otherWritable = new TreeSet<>(listed.recordWritableBeside(self.id()));
     before
         .filter(note -> note.owner().equals(owner))
-        .ifPresent(note -> beside.addAll(note.writableBeside()));
-    beside.removeIf(listed::isReadOnly);
-    ServerNote note = new ServerNote(owner, self.name(), self.place(), beside);
+        .ifPresent(note -> otherWritable.addAll(note.writableBeside()));
+    otherWritable.removeIf(listed::isReadOnly);
+    ServerNote note = new ServerNote(owner, self.name(), self.place(), otherWritable);
     if (!before.equals(Optional.of(note))) {
       rows.put(ServerNote.PATH, note.encode());
     }
   }
 
   /** Checks the versions of writes that were committed, and remembers them. */
-  synchronized void committed(Map<String, Long> versions, HistorySql sql) {
+  synchronized void checkCommitted(Map<String, Long> versions, HistorySql sql) {
     long before = memory.highest();
     for (long version : versions.values()) {
       if (version <= before && sql.hasOneSequence()) {
-        throw refusal(sql.describeGap(before, version));
+        throw flagRecoveryAndRefuse(sql.describeGap(before, version));
       }
     }
     memory.remember(versions);
@@ -211,13 +211,14 @@ final class ServerHistory {
    *
    * @param areReplicated whether commits wait for a standby
    */
-  void read(Map<String, Long> versions, boolean areReplicated, HistorySql sql, ServerIdentity self)
+  void checkRead(
+      Map<String, Long> versions, boolean areReplicated, HistorySql sql, ServerIdentity self)
       throws SQLException {
     boolean areKnown;
     synchronized (this) {
       Optional<String> contradiction = memory.contradiction(versions);
       if (contradiction.isPresent()) {
-        throw refusal(contradiction.get());
+        throw flagRecoveryAndRefuse(contradiction.get());
       }
       areKnown = memory.knows(versions);
     }
@@ -232,21 +233,21 @@ final class ServerHistory {
     }
   }
 
-  /** Like {@link #read}, for versions that were read without their records. */
-  void compared(Map<String, Long> versions, HistorySql sql, ServerIdentity self)
+  /** Like {@link #checkRead}, for versions that were read without their records. */
+  void checkVersions(Map<String, Long> versions, HistorySql sql, ServerIdentity self)
       throws SQLException {
-    read(versions, isReplicated, sql, self);
+    checkRead(versions, isReplicated, sql, self);
   }
 
-  private BackendException refusal(String found) {
+  private BackendException flagRecoveryAndRefuse(String evidence) {
     if (!needsRecovery) {
       needsRecovery = true;
-      onNeed.run();
+      onRecoveryNeeded.run();
     }
     return BackendException.refused(
         title
             + " may lack commits that Primacy relies on: "
-            + found
+            + evidence
             + ". No node leads until the store is recovered; 'primacy status' shows the"
             + " progress.");
   }
@@ -258,7 +259,7 @@ final class ServerHistory {
   }
 
   void whenRecoveryIsNeeded(Runnable action) {
-    onNeed = action;
+    onRecoveryNeeded = action;
     if (needsRecovery) {
       action.run();
     }
@@ -289,7 +290,7 @@ final class ServerHistory {
    * without an open session there cannot check in again, and would otherwise start one recovery
    * after another.
    */
-  synchronized void follow(ServerIdentity marked) {
+  synchronized void moveCheckIn(ServerIdentity marked) {
     if (checkedInAt.isPresent()) {
       checkIn(marked);
     }

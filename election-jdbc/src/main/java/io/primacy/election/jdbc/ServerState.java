@@ -32,7 +32,7 @@ public record ServerState(
     long lastVersion,
     long highestStored) {
 
-  private static final int FORMAT = 1;
+  private static final int SUPPORTED_FORMAT = 1;
 
   /** Returns whether the tables were last used on a server whose commits this one may lack. */
   boolean isAnotherServer() {
@@ -45,14 +45,14 @@ public record ServerState(
    * @param title the name of the database in messages
    */
   public static void requireFormat(String title, int format) {
-    if (format > FORMAT) {
+    if (format > SUPPORTED_FORMAT) {
       throw BackendException.refused(
           "Primacy's tables in "
               + title
               + " have format "
               + format
               + ", and this version of Primacy supports only format "
-              + FORMAT
+              + SUPPORTED_FORMAT
               + ". Install the version that the other nodes use.");
     }
   }

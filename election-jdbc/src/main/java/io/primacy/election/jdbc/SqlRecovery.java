@@ -80,8 +80,8 @@ final class SqlRecovery<C extends SqlConnection> implements StoreRecovery {
     private final ExecutorService thread = Executors.newSingleThreadExecutor(daemons);
     private final OtherServers others =
         new OtherServers(
-            primary::listed,
-            primary::visit,
+            primary::loginsByAddress,
+            primary::readIdentity,
             task -> daemons.newThread(task).start(),
             context.callTimeout());
     private volatile @Nullable C connection;
@@ -129,10 +129,10 @@ final class SqlRecovery<C extends SqlConnection> implements StoreRecovery {
 
     private void disconnect() {
       inspector = null;
-      abort();
+      closeConnection();
     }
 
-    private void abort() {
+    private void closeConnection() {
       C open = connection;
       if (open != null) {
         open.close();

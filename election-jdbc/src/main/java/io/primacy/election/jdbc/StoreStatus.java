@@ -33,20 +33,20 @@ public final class StoreStatus {
     return refusal;
   }
 
-  void connecting() {
+  void clearRefusal() {
     refusal = Optional.empty();
   }
 
-  void refused(BackendException why) {
-    refusal = Optional.of(why);
+  void recordRefusal(BackendException failure) {
+    refusal = Optional.of(failure);
   }
 
   /** Records that the server has passed its check, so that a later timeout means it is slow. */
-  void usable() {
+  void markUsable() {
     report(title + " is responding slowly");
   }
 
-  <E extends RuntimeException> E failed(E failure) {
+  <E extends RuntimeException> E recordFailure(E failure) {
     report(String.valueOf(failure.getMessage()));
     return failure;
   }

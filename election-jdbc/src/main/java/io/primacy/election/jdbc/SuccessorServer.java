@@ -40,15 +40,15 @@ final class SuccessorServer {
   private final ServerState state;
 
   /** The successor's name. Empty if this server is none, or a node has claimed the tables. */
-  private final Optional<String> successor;
+  private final Optional<String> successorName;
 
   SuccessorServer(HistorySql server, ServerState state, ServerIdentity self) throws SQLException {
     this.server = server;
     this.state = state;
-    this.successor = successor(server, state, self);
+    this.successorName = findSuccessorName(server, state, self);
   }
 
-  private static Optional<String> successor(
+  private static Optional<String> findSuccessorName(
       HistorySql server, ServerState state, ServerIdentity self) throws SQLException {
     Optional<RaiseSql> sql = server.raising();
     if (sql.isEmpty() || state.trustsStorage() || !state.names().contains(state.owner())) {
@@ -68,7 +68,7 @@ final class SuccessorServer {
 
   /** Returns whether this is a successor that no node has used yet. */
   boolean isPending() {
-    return successor.isPresent();
+    return successorName.isPresent();
   }
 
   /** Returns why the store needs a full recovery despite any raise, or empty if it does not. */
@@ -127,16 +127,16 @@ final class SuccessorServer {
    *     have raised the versions or begun a recovery first
    */
   boolean tryRaise(String title, Advice advice) throws SQLException {
-    if (successor.isEmpty()) {
+    if (successorName.isEmpty()) {
       return false;
     }
     RecoverySql rows = server.recovery();
     Row note = rows.row(RaiseSql.NOTE);
     VersionRaises raises = raises(note);
-    if (raises.isRaisedOn(successor.get())) {
+    if (raises.isRaisedOn(successorName.get())) {
       return false;
     }
-    Optional<String> permission =
+    Optional<String> grantAdvice =
         server
             .raising()
             .orElseThrow()
@@ -146,20 +146,20 @@ final class SuccessorServer {
                     "Raising them needs a grant, and so does 'accept'."
                         + " First ask an administrator to run this in the database:\n"
                         + grant);
-    Optional<Map<String, Long>> versions = permission.isEmpty() ? allVersions() : Optional.empty();
+    Optional<Map<String, Long>> versions = grantAdvice.isEmpty() ? allVersions() : Optional.empty();
     if (versions.isEmpty()) {
       LOG.log(
           Level.WARNING,
-          advice.complete(assumption(title))
+          advice.complete(assumptionWarning(title))
               + " Fencing tokens could not be raised, so they can then repeat, too. "
-              + permission.orElse("The tables contain more than " + MAX_RECORDS + " records."));
+              + grantAdvice.orElse("The tables contain more than " + MAX_RECORDS + " records."));
       return false;
     }
     Map<String, StoredRecord> records = read(versions.get());
     VersionClock clock = rows.clock();
     VersionRaises.Raise raise =
         raises
-            .next(successor.get(), records, clock)
+            .next(successorName.get(), records, clock)
             .orElseThrow(
                 () ->
                     BackendException.refused(
@@ -170,7 +170,7 @@ final class SuccessorServer {
     if (server.raising().orElseThrow().raise(note.version(), raise.note(), raise.floor())) {
       LOG.log(
           Level.WARNING,
-          advice.complete(assumption(title))
+          advice.complete(assumptionWarning(title))
               + " Either way, new fencing tokens are above "
               + raise.floor()
               + ".");
@@ -178,7 +178,7 @@ final class SuccessorServer {
     return true;
   }
 
-  private String assumption(String title) {
+  private String assumptionWarning(String title) {
     return title
         + (state.isPromoted()
             ? " was promoted or restored. Commits waited for a standby before, so Primacy assumes"

@@ -27,10 +27,12 @@ public record WritableServer<C extends SqlConnection>(
     if (lineage.isEmpty() || other.lineage.isEmpty()) {
       return false;
     }
-    Lineage own = lineage.get();
+    Lineage current = lineage.get();
     Lineage later = other.lineage.get();
     // A primary is replaced if it cannot commit, and one of its standbys has been promoted.
-    return own.isStranded && own.system == later.system && own.timeline < later.timeline;
+    return current.isStranded
+        && current.system == later.system
+        && current.timeline < later.timeline;
   }
 
   @Override

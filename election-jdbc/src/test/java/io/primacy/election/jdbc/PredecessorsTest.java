@@ -78,7 +78,7 @@ final class PredecessorsTest {
 
   private static boolean wasLeftBehind(
       ServerState state, Optional<ServerNote> note, ServerIdentity used) {
-    return new Predecessors(SELF, state, note, List.of(used), false).wasLeftBehind();
+    return new Predecessors(SELF, state, note, List.of(used), false).isFormerPrimary();
   }
 
   @Test
@@ -86,10 +86,10 @@ final class PredecessorsTest {
     ServerState copy = state("old", false);
     assertTrue(
         new Predecessors(SELF, copy, note("old", "a", "db2"), List.of(), false)
-            .wasWritableBeside());
+            .wasWritableBesidePrimary());
     assertFalse(
         new Predecessors(SELF, copy, note("old", "a", "db3"), List.of(), false)
-            .wasWritableBeside());
+            .wasWritableBesidePrimary());
   }
 
   @Test

@@ -51,12 +51,12 @@ final class ServerHistoryTest {
   @Test
   void aServerThatWentBackIsRefusedEvenWithTrustedStorage() throws Exception {
     HistorySql restored = server("this", true, 6);
-    node.committed(Map.of("a", 7L), server("this", true, 7));
+    node.checkCommitted(Map.of("a", 7L), server("this", true, 7));
 
     assertRefused("7 > 6", () -> node.check(restored, SELF));
-    assertRefused("7 > 5", () -> node.committed(Map.of("b", 5L), restored));
+    assertRefused("7 > 5", () -> node.checkCommitted(Map.of("b", 5L), restored));
     assertRefused(
-        "a has version 6 and had 7", () -> node.read(Map.of("a", 6L), false, restored, SELF));
+        "a has version 6 and had 7", () -> node.checkRead(Map.of("a", 6L), false, restored, SELF));
     assertEquals(List.of(), executed);
   }
 
@@ -113,24 +113,24 @@ final class ServerHistoryTest {
     HistorySql sound = server("this", false, 9);
     assertTrue(node.check(sound, SELF));
     node.checkIn(promoted);
-    node.committed(Map.of("late answer", 1L), sound);
+    node.checkCommitted(Map.of("late answer", 1L), sound);
 
     node.trust(node.knowledge());
     assertTrue(node.check(sound, promoted));
-    node.committed(Map.of(), sound);
+    node.checkCommitted(Map.of(), sound);
     assertThat(node.knowledge().signOfLoss(state("this", false, 9), SELF, sound)).isPresent();
 
-    node.committed(Map.of("a", 2L), sound);
+    node.checkCommitted(Map.of("a", 2L), sound);
     assertFalse(node.hasCheckedIn());
   }
 
   @Test
   void theRecoveryOfAnotherServerReplacesACheckInButDoesNotForgetIt() throws Exception {
-    node.follow(SELF);
+    node.moveCheckIn(SELF);
     assertFalse(node.hasCheckedIn());
     node.checkIn(identity("abandoned"));
 
-    node.follow(SELF);
+    node.moveCheckIn(SELF);
 
     assertEquals(Set.of(identity("abandoned"), SELF), Set.copyOf(node.knowledge().servers()));
     assertTrue(node.check(server("this", false, 9), SELF));
