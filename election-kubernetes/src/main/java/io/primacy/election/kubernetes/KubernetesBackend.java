@@ -47,7 +47,7 @@ final class KubernetesBackend implements ElectionBackend {
   private final ApiServer api;
   private final LeaseRecords records;
   private final KubernetesRecovery recovery;
-  private final ChangeWatch changes;
+  private final ChangeWatch changeWatch;
   private final Optional<LeaderEndpoint> endpoint;
   private final List<String> accessWarnings;
 
@@ -67,7 +67,7 @@ final class KubernetesBackend implements ElectionBackend {
     this.calls = new Calls(callTimeout, loop, api::delay);
     this.records = new LeaseRecords(api, loop, context);
     this.recovery = new KubernetesRecovery(api, records, context);
-    this.changes = new ChangeWatch(api, records, watchers, loop, time, callTimeout, namespace);
+    this.changeWatch = new ChangeWatch(api, records, watchers, loop, time, callTimeout, namespace);
     this.endpoint = slice.map(found -> new LeaderEndpoint(found, api, records, loop, context));
     // A node logs these warnings immediately, because they may explain why it never connects. A CLI
     // command returns them from warnings() instead, where 'doctor' finds them.
@@ -97,7 +97,7 @@ final class KubernetesBackend implements ElectionBackend {
         "read " + key,
         unwrapped(records.read(path(key), deadline())),
         found -> {
-          found.ifPresent(record -> seen(key, record.value(), false));
+          found.ifPresent(record -> notifyEndpoint(key, record.value(), false));
           return found;
         },
         failure -> {
@@ -112,17 +112,17 @@ final class KubernetesBackend implements ElectionBackend {
         unwrapped(records.write(path(key), expectedVersion, value, deadline())),
         outcome -> {
           if (outcome instanceof WriteOutcome.Committed) {
-            changes.written(records.latest());
-            seen(key, value, true);
+            changeWatch.written(records.latest());
+            notifyEndpoint(key, value, true);
           } else if (outcome instanceof WriteOutcome.Conflict conflict) {
-            conflict.current().ifPresent(record -> seen(key, record.value(), false));
+            conflict.current().ifPresent(record -> notifyEndpoint(key, record.value(), false));
           }
           return outcome;
         },
         WriteOutcome.Unknown::new);
   }
 
-  private void seen(RecordKey key, byte[] value, boolean isOwnWrite) {
+  private void notifyEndpoint(RecordKey key, byte[] value, boolean isOwnWrite) {
     endpoint.ifPresent(slice -> slice.seen(key, value, isOwnWrite));
   }
 
@@ -167,14 +167,14 @@ final class KubernetesBackend implements ElectionBackend {
   @Override
   public Registration watch(RecordKey key, Hint hint) {
     Registration watch = watchers.add(LeaseObject.name(path(key)), hint);
-    changes.start();
+    changeWatch.start();
     return watch;
   }
 
   @Override
   public CompletionStage<List<String>> warnings(String node) {
     List<String> all = new ArrayList<>(accessWarnings);
-    changes.problem().ifPresent(all::add);
+    changeWatch.problem().ifPresent(all::add);
     endpoint.flatMap(LeaderEndpoint::problem).ifPresent(all::add);
     return CompletableFuture.completedFuture(all);
   }
