@@ -7,7 +7,7 @@ import java.util.Optional;
 /** Parses IP addresses without a DNS lookup. */
 public final class IpAddress {
 
-  private static final String BYTE = "(25[0-5]|2[0-4]\\d|1\\d\\d|[1-9]?\\d)";
+  private static final String OCTET = "(25[0-5]|2[0-4]\\d|1\\d\\d|[1-9]?\\d)";
 
   private IpAddress() {}
 
@@ -17,7 +17,7 @@ public final class IpAddress {
   }
 
   /** Returns whether the host of a URL is on the loopback interface. */
-  public static boolean isThisMachine(String host) {
+  public static boolean isLoopback(String host) {
     return host.equalsIgnoreCase("localhost")
         || host.matches("127[.][.0-9]+")
         || parse(host).filter(InetAddress::isLoopbackAddress).isPresent();
@@ -27,7 +27,7 @@ public final class IpAddress {
   public static Optional<InetAddress> parse(String text) {
     String plain = text.replaceFirst("^\\[(.*)]$", "$1");
     try {
-      if (plain.matches(BYTE + "(\\." + BYTE + "){3}")) {
+      if (plain.matches(OCTET + "(\\." + OCTET + "){3}")) {
         return Optional.of(InetAddress.getByName(plain));
       }
       return plain.matches("[0-9a-fA-F]*:[0-9a-fA-F:.]+")

@@ -30,7 +30,7 @@ public final class KubernetesThreads implements Executor {
   public static final KubernetesThreads HTTP =
       new KubernetesThreads(task -> daemon("kubernetes-client-http", task));
 
-  private static final long IDLE_NANOS = TimeUnit.SECONDS.toNanos(1);
+  private static final long KEEP_ALIVE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   private final ThreadFactory factory;
 
@@ -39,10 +39,10 @@ public final class KubernetesThreads implements Executor {
    * Making it do both takes a LinkedTransferQueue, which is faulty on JDK 17 (JDK-8301341) and
    * 21.0.2 (JDK-8323659).
    */
-  private final Queue<Runnable> waiting = new ArrayDeque<>();
+  private final Queue<Runnable> queue = new ArrayDeque<>();
   private int threads; // Bounded in practice by the limit on open requests.
-  private int idle;
-  private int reserved;
+  private int idleThreads;
+  private int reservedThreads;
 
   KubernetesThreads(ThreadFactory factory) {
     this.factory = factory;
@@ -57,9 +57,9 @@ public final class KubernetesThreads implements Executor {
 
   /** Queues a task, and returns whether another thread is needed. */
   private synchronized boolean enqueue(Runnable task) {
-    waiting.add(task);
+    queue.add(task);
     notify();
-    return waiting.size() > idle || threads < reserved;
+    return queue.size() > idleThreads || threads < reservedThreads;
   }
 
   /**
@@ -75,9 +75,9 @@ public final class KubernetesThreads implements Executor {
 
   /** Changes the number of reserved threads, and returns how many must still be started. */
   private synchronized int addReserve(int count) {
-    reserved += count;
+    reservedThreads += count;
     notifyAll();
-    return reserved - threads;
+    return reservedThreads - threads;
   }
 
   private void startThread() {
@@ -127,23 +127,24 @@ public final class KubernetesThreads implements Executor {
 
   /** Waits for the next task. Returns null if this thread is no longer needed. */
   private synchronized @Nullable Runnable next() {
-    long end = System.nanoTime() + IDLE_NANOS;
-    while (waiting.isEmpty()) {
-      long left = threads > reserved ? end - System.nanoTime() : Long.MAX_VALUE;
-      if (left <= 0) {
+    long idleDeadline = System.nanoTime() + KEEP_ALIVE_NANOS;
+    while (queue.isEmpty()) {
+      long remainingNanos =
+          threads > reservedThreads ? idleDeadline - System.nanoTime() : Long.MAX_VALUE;
+      if (remainingNanos <= 0) {
         threads--;
         return null;
       }
-      idle++;
+      idleThreads++;
       try {
-        TimeUnit.NANOSECONDS.timedWait(this, left);
+        TimeUnit.NANOSECONDS.timedWait(this, remainingNanos);
       } catch (InterruptedException ignored) {
         // The interrupt was meant for a request that has ended.
       } finally {
-        idle--;
+        idleThreads--;
       }
     }
-    return waiting.remove();
+    return queue.remove();
   }
 
   private static Thread daemon(String name, Runnable task) {

@@ -78,7 +78,7 @@ record KubeContext(
     String[] parts = text.split("://", 2);
     String address = parts[parts.length - 1].replaceFirst("^[^/]*@", "");
     boolean isLocal =
-        url("//" + address).filter(u -> IpAddress.isThisMachine(u.getHost())).isPresent();
+        url("//" + address).filter(u -> IpAddress.isLoopback(u.getHost())).isPresent();
     String scheme =
         parts.length == 2
             ? parts[0].toLowerCase(Locale.ROOT)

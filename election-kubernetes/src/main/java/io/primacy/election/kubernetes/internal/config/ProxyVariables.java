@@ -27,7 +27,7 @@ final class ProxyVariables {
   static Optional<URI> proxyFor(Route route, Function<String, @Nullable String> variables) {
     String host = route.server().getHost().toLowerCase(Locale.ROOT);
     boolean isExempt =
-        IpAddress.isThisMachine(host)
+        IpAddress.isLoopback(host)
             || Stream.of(variable("NO_PROXY", variables).toLowerCase(Locale.ROOT).split(",", -1))
                 .anyMatch(entry -> matches(entry.strip(), host, route.port()));
     String proxy = variable("HTTPS_PROXY", variables);
