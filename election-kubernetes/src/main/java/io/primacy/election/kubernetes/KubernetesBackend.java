@@ -64,7 +64,7 @@ final class KubernetesBackend implements ElectionBackend {
       loop.close();
       throw e;
     }
-    this.calls = new Calls(callTimeout, loop, api::delay);
+    this.calls = new Calls(callTimeout, loop, api::timeoutAdvice);
     this.records = new LeaseRecords(api, loop, context);
     this.recovery = new KubernetesRecovery(api, records, context);
     this.changeWatch = new ChangeWatch(api, records, watchers, loop, time, callTimeout, namespace);

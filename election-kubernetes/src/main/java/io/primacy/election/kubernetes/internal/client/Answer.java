@@ -22,7 +22,7 @@ import java.util.Optional;
  */
 public record Answer(int status, JsonNode body, Duration retryAfter, String dateHeader) {
 
-  private static final String RULE =
+  private static final String LEASE_RBAC_RULE =
       "{apiGroups: [coordination.k8s.io], resources: [leases], verbs: [get, list, watch, create,"
           + " patch]}";
 
@@ -30,7 +30,7 @@ public record Answer(int status, JsonNode body, Duration retryAfter, String date
    * The limit is generous, because the cause, such as a missing Role, can be at the end of the
    * server's message.
    */
-  private static final int LONGEST_TEXT = 600;
+  private static final int MAX_MESSAGE_LENGTH = 600;
 
   /** What an answer means for a request about one object. */
   public enum Kind {
@@ -95,7 +95,7 @@ public record Answer(int status, JsonNode body, Duration retryAfter, String date
 
   /** Returns an exception that explains this unusable response, and suggests a remedy. */
   public BackendException failure(Access access) {
-    return failure(access, "Primacy's Lease objects", RULE);
+    return failure(access, "Primacy's Lease objects", LEASE_RBAC_RULE);
   }
 
   /** Like {@link #failure(Access)}, for a request about the leader's EndpointSlice. */
@@ -110,18 +110,20 @@ public record Answer(int status, JsonNode body, Duration retryAfter, String date
 
   private BackendException failure(Access access, String objects, String rule) {
     // Drop the long object name at the start, which says nothing about the cause.
-    String said = body.path("message").asText().replaceFirst(".* is forbidden: ", "");
-    String shown = said.replaceAll("\\p{C}", "?");
+    String serverMessage = body.path("message").asText().replaceFirst(".* is forbidden: ", "");
+    String printable = serverMessage.replaceAll("\\p{C}", "?");
     String message =
         "Kubernetes at "
             + access.server()
             + " answered "
             + status
-            + (said.isEmpty()
+            + (serverMessage.isEmpty()
                 ? ""
-                : " (" + (shown.length() > LONGEST_TEXT ? Excerpt.of(shown) : shown) + ")")
+                : " ("
+                    + (printable.length() > MAX_MESSAGE_LENGTH ? Excerpt.of(printable) : printable)
+                    + ")")
             + ". "
-            + remedy(access.namespace(), said, objects, rule);
+            + remedy(access.namespace(), serverMessage, objects, rule);
     return kind(false) == Kind.REFUSED || kind(true) == Kind.REFUSED
         ? BackendException.refused(message)
         : new BackendException(message);
@@ -132,15 +134,17 @@ public record Answer(int status, JsonNode body, Duration retryAfter, String date
     return status == 404 && body.path("details").path("kind").asText().equals("namespaces");
   }
 
-  private String remedy(String namespace, String said, String objects, String rule) {
+  private String remedy(String namespace, String serverMessage, String objects, String rule) {
     // Admission control reuses the status codes for missing permissions and invalid objects.
-    if (said.contains("ValidatingAdmissionPolicy") || said.contains("admission webhook")) {
+    if (serverMessage.contains("ValidatingAdmissionPolicy")
+        || serverMessage.contains("admission webhook")) {
       return "Ask an administrator to exempt " + objects + " from the admission policies.";
     }
-    if (status == 403 && said.matches("(?s)(exceeded|failed|status unknown for) quota.*")) {
+    if (status == 403
+        && serverMessage.matches("(?s)(exceeded|failed|status unknown for) quota.*")) {
       return "Check the quotas of the namespace " + namespace + ".";
     }
-    if (status == 403 && said.contains("because it is being terminated")) {
+    if (status == 403 && serverMessage.contains("because it is being terminated")) {
       return "Use another namespace, or create it again when it is gone.";
     }
     return switch (status) {

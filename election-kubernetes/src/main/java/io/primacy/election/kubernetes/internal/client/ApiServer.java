@@ -40,12 +40,12 @@ public final class ApiServer {
   private final ServerLink link;
   private final EventLoop loop;
   private final TimeSource time;
-  private final Duration longestPause;
+  private final Duration maxBackoff;
   private final ArrayDeque<Exchange> waiting = new ArrayDeque<>();
-  private final Set<Sent> underWay = ConcurrentHashMap.newKeySet();
+  private final Set<Sent> inFlight = ConcurrentHashMap.newKeySet();
   private final List<Registration> reservedThreads;
-  private int open; // How many of the MAX_CONNECTIONS slots are taken.
-  private long notBefore; // The server has asked us to back off until then.
+  private int usedSlots; // How many of the MAX_CONNECTIONS slots are taken.
+  private long backoffEndNanos; // The server has asked us to back off until then.
   private volatile boolean closed;
 
   /** A request in flight in the JDK's HTTP client. Compared by identity. */
@@ -67,9 +67,9 @@ public final class ApiServer {
     final long deadline;
     final CompletableFuture<Answer> answer = new CompletableFuture<>();
     @Nullable CompletableFuture<?> sent;
-    @Nullable SharedHttpClient used; // Set once the request is sent.
+    @Nullable SharedHttpClient client; // Set once the request is sent.
     @Nullable Registration timer;
-    boolean isOpen;
+    boolean holdsSlot;
 
     Exchange(String method, String path, byte @Nullable [] body, long deadline) {
       this.method = method;
@@ -81,15 +81,14 @@ public final class ApiServer {
 
   /**
    * @param source rereads the configuration, to pick up new credentials
-   * @param longestPause the maximum backoff when the server is busy
+   * @param maxBackoff the maximum backoff when the server is busy
    */
-  public ApiServer(
-      Supplier<Access> source, EventLoop loop, TimeSource time, Duration longestPause) {
+  public ApiServer(Supplier<Access> source, EventLoop loop, TimeSource time, Duration maxBackoff) {
     this.link = new ServerLink(source);
     this.loop = loop;
     this.time = time;
-    this.longestPause = longestPause;
-    this.notBefore = time.nanoTime();
+    this.maxBackoff = maxBackoff;
+    this.backoffEndNanos = time.nanoTime();
     // The watch and a renewal each block one thread, and the HTTP client needs one to answer them.
     this.reservedThreads =
         List.of(KubernetesThreads.SHARED.reserve(2), KubernetesThreads.HTTP.reserve(1));
@@ -100,7 +99,7 @@ public final class ApiServer {
   }
 
   /** Returns what an operator should check, for the message of a request that has timed out. */
-  public String delay() {
+  public String timeoutAdvice() {
     return access().credentials().delay().orElse("check " + access().routes().get(0) + ".");
   }
 
@@ -117,31 +116,31 @@ public final class ApiServer {
     Exchange exchange = new Exchange(method, path, body, deadline);
     loop.execute(
         () -> {
-          Duration left = Duration.ofNanos(Math.max(0, deadline - time.nanoTime()));
-          exchange.timer = loop.schedule(left, () -> late(exchange));
+          Duration remaining = Duration.ofNanos(Math.max(0, deadline - time.nanoTime()));
+          exchange.timer = loop.schedule(remaining, () -> onTimeout(exchange));
           waiting.add(exchange);
-          next();
+          dispatchWaiting();
         });
     return exchange.answer;
   }
 
-  private void next() {
-    while (open < MAX_CONNECTIONS && !waiting.isEmpty() && !closed) {
-      long pause = notBefore - time.nanoTime();
+  private void dispatchWaiting() {
+    while (usedSlots < MAX_CONNECTIONS && !waiting.isEmpty() && !closed) {
+      long pause = backoffEndNanos - time.nanoTime();
       if (pause > 0) {
-        loop.schedule(Duration.ofNanos(pause), this::next);
+        loop.schedule(Duration.ofNanos(pause), this::dispatchWaiting);
         return;
       }
       Exchange exchange = waiting.remove();
       if (!exchange.answer.isDone()) {
-        open++;
-        exchange.isOpen = true;
-        begin(exchange);
+        usedSlots++;
+        exchange.holdsSlot = true;
+        prepareAndTransmit(exchange);
       }
     }
   }
 
-  private void begin(Exchange exchange) {
+  private void prepareAndTransmit(Exchange exchange) {
     KubernetesThreads.SHARED.execute(
         () -> {
           try {
@@ -150,24 +149,24 @@ public final class ApiServer {
             loop.execute(
                 () -> {
                   if (!exchange.answer.isDone()) { // Getting the token may have taken too long.
-                    transmit(exchange, request, prepared.connections());
+                    transmit(exchange, request, prepared.httpClient());
                   }
                 });
           } catch (IOException | BackendException | LinkageError e) {
-            link.failed();
-            loop.execute(() -> end(exchange, () -> fail(exchange, e)));
+            link.markStale();
+            loop.execute(() -> finish(exchange, () -> fail(exchange, e)));
           }
         });
   }
 
   private ServerLink.Prepared prepare(Exchange exchange) throws IOException {
     ServerLink.Prepared prepared = link.prepare();
-    long left = (exchange.deadline - time.nanoTime()) / 1_000_000;
+    long remaining = (exchange.deadline - time.nanoTime()) / 1_000_000;
     String separator = exchange.path.indexOf('?') < 0 ? "?" : "&";
     // Make the server give up slightly earlier; otherwise a write could take effect a minute later.
-    long limit = Math.max(1, Math.min(left * 7 / 8, MAX_TIMEOUT_MILLIS));
+    long serverTimeoutMillis = Math.max(1, Math.min(remaining * 7 / 8, MAX_TIMEOUT_MILLIS));
     HttpRequest.Builder request =
-        prepared.at(exchange.path + separator + "timeout=" + limit + "ms");
+        prepared.at(exchange.path + separator + "timeout=" + serverTimeoutMillis + "ms");
     if (exchange.body == null) {
       request.method(exchange.method, BodyPublishers.noBody());
     } else {
@@ -182,56 +181,56 @@ public final class ApiServer {
     return prepared;
   }
 
-  private void transmit(Exchange exchange, HttpRequest request, SharedHttpClient used) {
+  private void transmit(Exchange exchange, HttpRequest request, SharedHttpClient client) {
     CompletableFuture<HttpResponse<byte[]>> sent =
-        send(request, used, head -> new LimitedBody(null));
+        send(request, client, head -> new LimitedBody(null));
     exchange.sent = sent;
-    exchange.used = used;
+    exchange.client = client;
     sent.whenComplete(
         (response, failure) ->
             loop.execute(
                 () ->
-                    end(
+                    finish(
                         exchange,
                         () -> {
                           if (failure == null) {
-                            used.worked();
-                            answered(exchange, response);
+                            client.recordSuccess();
+                            onResponse(exchange, response);
                           } else {
-                            failed(used);
+                            onConnectionFailure(client);
                             fail(exchange, failure);
                           }
                         })));
   }
 
   private CompletableFuture<HttpResponse<byte[]>> send(
-      HttpRequest request, SharedHttpClient used, BodyHandler<byte[]> body) {
-    CompletableFuture<HttpResponse<byte[]>> sent = used.send(request, body);
-    Sent one = new Sent(sent);
-    underWay.add(one);
-    sent.whenComplete((answer, failure) -> underWay.remove(one));
+      HttpRequest request, SharedHttpClient client, BodyHandler<byte[]> body) {
+    CompletableFuture<HttpResponse<byte[]>> sent = client.send(request, body);
+    Sent tracked = new Sent(sent);
+    inFlight.add(tracked);
+    sent.whenComplete((answer, failure) -> inFlight.remove(tracked));
     if (closed) {
       sent.cancel(true);
     }
     return sent;
   }
 
-  private void answered(Exchange exchange, HttpResponse<byte[]> response) {
+  private void onResponse(Exchange exchange, HttpResponse<byte[]> response) {
     String retryAfter = response.headers().firstValue("Retry-After").orElse("");
     String date = response.headers().firstValue("Date").orElse("");
     Answer answer = Answer.of(response.statusCode(), response.body(), retryAfter, date);
     if (answer.status() == 401) {
-      link.rejected();
+      link.onCredentialsRejected();
     }
     if (answer.kind(false) == Answer.Kind.BUSY) {
       Duration pause = answer.retryAfter();
-      notBefore =
-          time.nanoTime() + (pause.compareTo(longestPause) > 0 ? longestPause : pause).toNanos();
+      backoffEndNanos =
+          time.nanoTime() + (pause.compareTo(maxBackoff) > 0 ? maxBackoff : pause).toNanos();
     }
     exchange.answer.complete(answer);
   }
 
-  private void late(Exchange exchange) {
+  private void onTimeout(Exchange exchange) {
     if (!exchange.answer.isDone()) {
       IOException failure =
           new IOException(
@@ -239,12 +238,12 @@ public final class ApiServer {
                   .credentials()
                   .delay()
                   .orElse("there was no answer in time. Check the network."));
-      end(
+      finish(
           exchange,
           () -> {
-            if (exchange.sent != null && exchange.used != null) {
+            if (exchange.sent != null && exchange.client != null) {
               exchange.sent.cancel(true);
-              failed(exchange.used);
+              onConnectionFailure(exchange.client);
             }
             fail(exchange, failure);
           });
@@ -255,7 +254,7 @@ public final class ApiServer {
    * Ends a request and frees its slot, exactly once, whether the response or the timeout comes
    * first.
    */
-  private void end(Exchange exchange, Runnable action) {
+  private void finish(Exchange exchange, Runnable action) {
     if (exchange.answer.isDone()) {
       return;
     }
@@ -265,9 +264,9 @@ public final class ApiServer {
     try {
       action.run();
     } finally {
-      if (exchange.isOpen) {
-        open--;
-        next();
+      if (exchange.holdsSlot) {
+        usedSlots--;
+        dispatchWaiting();
       } else {
         waiting.remove(exchange);
       }
@@ -275,51 +274,54 @@ public final class ApiServer {
   }
 
   private void fail(Exchange exchange, Throwable failure) {
-    exchange.answer.completeExceptionally(link.problem(failure));
+    exchange.answer.completeExceptionally(link.toException(failure));
   }
 
-  private void failed(SharedHttpClient used) {
+  private void onConnectionFailure(SharedHttpClient client) {
     if (!closed) { // Closing aborts the requests, which says nothing about the shared connections.
-      used.failed();
-      link.failed();
+      client.recordFailure();
+      link.markStale();
     }
   }
 
   /**
    * Starts a streaming request whose response has one line per event.
    *
-   * @param line called on other threads, one line at a time
+   * @param lineConsumer called on other threads, one line at a time
    * @return completes on the loop when the response ends, with a body if it is an error. Cancelling
    *     it aborts the request
    */
-  public CompletableFuture<Answer> follow(String path, Consumer<byte[]> line) {
-    CompletableFuture<Answer> end = new CompletableFuture<>();
+  public CompletableFuture<Answer> stream(String path, Consumer<byte[]> lineConsumer) {
+    CompletableFuture<Answer> completion = new CompletableFuture<>();
     KubernetesThreads.SHARED.execute(
         () -> {
           try {
             ServerLink.Prepared prepared = link.prepare();
             HttpRequest request = prepared.at(path).GET().build();
-            loop.execute(() -> follow(request, prepared.connections(), line, end));
+            loop.execute(() -> stream(request, prepared.httpClient(), lineConsumer, completion));
           } catch (IOException | BackendException | LinkageError e) {
-            loop.execute(() -> end.completeExceptionally(link.problem(e)));
+            loop.execute(() -> completion.completeExceptionally(link.toException(e)));
           }
         });
-    return end;
+    return completion;
   }
 
-  private void follow(
+  private void stream(
       HttpRequest request,
-      SharedHttpClient used,
-      Consumer<byte[]> line,
-      CompletableFuture<Answer> end) {
-    if (closed || end.isDone()) {
+      SharedHttpClient client,
+      Consumer<byte[]> lineConsumer,
+      CompletableFuture<Answer> completion) {
+    if (closed || completion.isDone()) {
       return;
     }
     CompletableFuture<HttpResponse<byte[]>> sent =
-        send(request, used, head -> new LimitedBody(head.statusCode() == 200 ? line : null));
-    end.whenComplete(
+        send(
+            request,
+            client,
+            head -> new LimitedBody(head.statusCode() == 200 ? lineConsumer : null));
+    completion.whenComplete(
         (answer, failure) -> {
-          if (end.isCancelled()) {
+          if (completion.isCancelled()) {
             sent.cancel(true);
           }
         });
@@ -329,11 +331,11 @@ public final class ApiServer {
                 () -> {
                   if (failure == null) {
                     if (response.statusCode() == 401) {
-                      link.rejected();
+                      link.onCredentialsRejected();
                     }
-                    end.complete(Answer.of(response.statusCode(), response.body(), "", ""));
+                    completion.complete(Answer.of(response.statusCode(), response.body(), "", ""));
                   } else {
-                    end.completeExceptionally(link.problem(failure));
+                    completion.completeExceptionally(link.toException(failure));
                   }
                 }));
   }
@@ -346,6 +348,6 @@ public final class ApiServer {
     closed = true;
     reservedThreads.forEach(Registration::close);
     link.close();
-    underWay.forEach(sent -> sent.response.cancel(true));
+    inFlight.forEach(sent -> sent.response.cancel(true));
   }
 }

@@ -20,13 +20,13 @@ final class LimitedBody implements BodySubscriber<byte[]> {
   /** The limit for a body or a line, which is more than Kubernetes stores in one object. */
   static final int MAX_BYTES = 4 * 1024 * 1024;
 
-  private final @Nullable Consumer<byte[]> lines;
+  private final @Nullable Consumer<byte[]> lineConsumer;
   private final ByteArrayOutputStream collected = new ByteArrayOutputStream();
   private final CompletableFuture<byte[]> body = new CompletableFuture<>();
   private @Nullable Subscription subscription;
 
-  LimitedBody(@Nullable Consumer<byte[]> lines) {
-    this.lines = lines;
+  LimitedBody(@Nullable Consumer<byte[]> lineConsumer) {
+    this.lineConsumer = lineConsumer;
   }
 
   @Override
@@ -56,14 +56,14 @@ final class LimitedBody implements BodySubscriber<byte[]> {
     byte[] bytes = new byte[buffer.remaining()];
     buffer.get(bytes);
     int start = 0;
-    if (lines != null) {
+    if (lineConsumer != null) {
       for (int i = 0; i < bytes.length; i++) {
         if (bytes[i] == '\n') {
           append(bytes, start, i);
           byte[] line = collected.toByteArray();
           collected.reset();
           start = i + 1;
-          lines.accept(line);
+          lineConsumer.accept(line);
         }
       }
     }

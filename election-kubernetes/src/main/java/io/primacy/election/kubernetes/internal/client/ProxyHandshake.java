@@ -19,14 +19,14 @@ import org.jspecify.annotations.Nullable;
 /** Asks a proxy for a connection to the API server, with HTTP CONNECT or SOCKS 5. */
 final class ProxyHandshake {
 
-  private static final int MAX_HEAD = 16 * 1024;
+  private static final int MAX_HEAD_BYTES = 16 * 1024;
 
   /* SOCKS 5 constants, see RFC 1928 and RFC 1929. */
-  private static final int SOCKS = 5;
-  private static final int ANONYMOUS = 0;
-  private static final int PASSWORD = 2;
+  private static final int SOCKS_VERSION = 5;
+  private static final int AUTH_NONE = 0;
+  private static final int AUTH_PASSWORD = 2;
   private static final int IPV4 = 1;
-  private static final int NAME = 3;
+  private static final int DOMAIN_NAME = 3;
   private static final int IPV6 = 4;
 
   private ProxyHandshake() {}
@@ -38,11 +38,11 @@ final class ProxyHandshake {
       socksLogin(socket, login);
       socksConnect(socket, host, port);
     } else {
-      http(socket, login, host + ":" + port);
+      httpConnect(socket, login, host + ":" + port);
     }
   }
 
-  private static void http(Socket socket, @Nullable String login, String target)
+  private static void httpConnect(Socket socket, @Nullable String login, String target)
       throws IOException {
     String request = "CONNECT " + target + " HTTP/1.1\r\nHost: " + target + "\r\n";
     if (login != null) {
@@ -50,7 +50,7 @@ final class ProxyHandshake {
       request += "Proxy-Authorization: Basic " + encoded + "\r\n";
     }
     socket.getOutputStream().write((request + "\r\n").getBytes(ISO_8859_1));
-    String head = head(socket.getInputStream());
+    String head = readHead(socket.getInputStream());
     String status = head.matches("(?s)HTTP/1\\.\\d \\d{3}.*") ? head.substring(9, 12) : "no HTTP";
     if (!status.equals("200")) {
       throw new IOException(
@@ -59,11 +59,11 @@ final class ProxyHandshake {
   }
 
   /** Reads the HTTP start line and headers, without consuming any further byte. */
-  static String head(InputStream in) throws IOException {
+  static String readHead(InputStream in) throws IOException {
     StringBuilder head = new StringBuilder();
     while (head.indexOf("\r\n\r\n", head.length() - 4) < 0) {
       int next = in.read();
-      if (next < 0 || head.length() == MAX_HEAD) {
+      if (next < 0 || head.length() == MAX_HEAD_BYTES) {
         throw new EOFException("the proxy gave no complete answer. Check the scheme of its URL.");
       }
       head.append((char) next);
@@ -77,17 +77,17 @@ final class ProxyHandshake {
         .getOutputStream()
         .write(
             login == null
-                ? new byte[] {SOCKS, 1, ANONYMOUS}
-                : new byte[] {SOCKS, 2, ANONYMOUS, PASSWORD});
+                ? new byte[] {SOCKS_VERSION, 1, AUTH_NONE}
+                : new byte[] {SOCKS_VERSION, 2, AUTH_NONE, AUTH_PASSWORD});
     // The reply is the version and the chosen method. With another version, no method matches.
-    int method = in.readUnsignedShort() - (SOCKS << 8);
-    boolean isAccepted = method == ANONYMOUS;
-    if (method == PASSWORD && login != null) {
+    int method = in.readUnsignedShort() - (SOCKS_VERSION << 8);
+    boolean isAccepted = method == AUTH_NONE;
+    if (method == AUTH_PASSWORD && login != null) {
       ByteArrayOutputStream request = new ByteArrayOutputStream();
       // The password exchange has its own version number, 1.
       request.write(1);
       for (String part : login.split(":", 2)) {
-        writeText(request, part);
+        writeLengthPrefixed(request, part);
       }
       request.writeTo(socket.getOutputStream());
       isAccepted = (in.readUnsignedShort() & 0xff) == 0;
@@ -100,14 +100,14 @@ final class ProxyHandshake {
   private static void socksConnect(Socket socket, String host, int port) throws IOException {
     ByteArrayOutputStream request = new ByteArrayOutputStream();
     // The version is followed by the command CONNECT and a reserved byte.
-    request.writeBytes(new byte[] {SOCKS, 1, 0});
+    request.writeBytes(new byte[] {SOCKS_VERSION, 1, 0});
     Optional<byte[]> address = IpAddress.parse(host).map(InetAddress::getAddress);
     if (address.isPresent()) {
       request.write(address.get().length == 4 ? IPV4 : IPV6);
       request.writeBytes(address.get());
     } else { // Often only the proxy can resolve the name.
-      request.write(NAME);
-      writeText(request, host);
+      request.write(DOMAIN_NAME);
+      writeLengthPrefixed(request, host);
     }
     request.write(port >> 8);
     request.write(port);
@@ -122,7 +122,8 @@ final class ProxyHandshake {
     in.readFully(new byte[length + 2]); // Skip the address and port that the proxy uses.
   }
 
-  private static void writeText(ByteArrayOutputStream out, String text) throws IOException {
+  private static void writeLengthPrefixed(ByteArrayOutputStream out, String text)
+      throws IOException {
     byte[] bytes = text.getBytes(UTF_8);
     if (bytes.length > 0xff) {
       throw new IOException("SOCKS allows 255 bytes for a name or password. Use a shorter one.");

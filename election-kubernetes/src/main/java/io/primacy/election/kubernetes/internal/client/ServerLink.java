@@ -47,10 +47,10 @@ final class ServerLink {
    * because firewalls often drop packets silently.
    */
   private static final Duration HEAD_START = Duration.ofSeconds(1);
-  private static final Duration PROBE_LIMIT = Duration.ofSeconds(10);
+  private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(10);
 
   /** The headers of one request, and the HTTP client that must send it. */
-  record Prepared(Route route, HttpRequest.Builder request, SharedHttpClient connections) {
+  record Prepared(Route route, HttpRequest.Builder request, SharedHttpClient httpClient) {
 
     /** Sets the path and query, relative to the server's address. */
     HttpRequest.Builder at(String path) {
@@ -59,16 +59,16 @@ final class ServerLink {
   }
 
   /** The result of trying a route. */
-  private record Probe(Route route, Optional<String> problem) {}
+  private record Probe(Route route, Optional<String> toException) {}
 
   private final Supplier<Access> source;
-  private final SharedRun<Access> renewal = new SharedRun<>(this::renew);
+  private final SharedRun<Access> accessRefresh = new SharedRun<>(this::refreshAccess);
   private final AtomicBoolean isStale = new AtomicBoolean();
   private final Map<Route, Tunnel> tunnels = new ConcurrentHashMap<>();
   private volatile Access access;
   // Keeps the client from being garbage collected, since the shared cache refers to it weakly.
-  private volatile SharedHttpClient connections;
-  private volatile boolean hasReportedMove;
+  private volatile SharedHttpClient httpClient;
+  private volatile boolean hasWarnedOfChange;
   private volatile boolean closed;
 
   /**
@@ -79,7 +79,7 @@ final class ServerLink {
   ServerLink(Supplier<Access> source) {
     this.source = source;
     this.access = source.get();
-    this.connections = SharedHttpClient.with(access.server(), access.tls(), Optional.empty());
+    this.httpClient = SharedHttpClient.getOrCreate(access.server(), access.tls(), Optional.empty());
   }
 
   Access access() {
@@ -89,10 +89,12 @@ final class ServerLink {
   /** Prepares a request. This may read files, run an exec plugin and probe routes. */
   Prepared prepare() throws IOException {
     // Several routes mean that none has been chosen yet.
-    Access now = isStale.get() || access.routes().size() > 1 ? renewal.get() : access;
-    Optional<String> token = now.credentials().token();
-    Prepared prepared = prepare(now.routes().get(0), now.credentials().tls(now.tls()));
-    now.headers().forEach(header -> prepared.request.header(header.getKey(), header.getValue()));
+    Access current = isStale.get() || access.routes().size() > 1 ? accessRefresh.get() : access;
+    Optional<String> token = current.credentials().token();
+    Prepared prepared = prepare(current.routes().get(0), current.credentials().tls(current.tls()));
+    current
+        .headers()
+        .forEach(header -> prepared.request.header(header.getKey(), header.getValue()));
     try {
       token.ifPresent(text -> prepared.request.setHeader("Authorization", "Bearer " + text));
     } catch (IllegalArgumentException e) {
@@ -114,10 +116,10 @@ final class ServerLink {
       request.header(Tunnel.KEY_HEADER, tunnel.key());
       proxy = Optional.of(tunnel.address());
     }
-    SharedHttpClient chosen = connections;
+    SharedHttpClient chosen = httpClient;
     try {
-      chosen = SharedHttpClient.with(route.server(), tls, proxy);
-      connections = chosen;
+      chosen = SharedHttpClient.getOrCreate(route.server(), tls, proxy);
+      httpClient = chosen;
     } catch (OutOfMemoryError | UncheckedIOException e) {
       // The system is out of threads or file descriptors, so keep the old client if it fits.
       if (!chosen.isFor(tls, proxy)) {
@@ -145,22 +147,22 @@ final class ServerLink {
    * Makes the next request reload the configuration. Called after a request has failed, because the
    * certificates may have been replaced.
    */
-  void failed() {
+  void markStale() {
     isStale.set(true);
   }
 
   /** Makes the next request get new credentials, after the server has rejected the current ones. */
-  void rejected() {
+  void onCredentialsRejected() {
     access.credentials().rejected();
     isStale.set(true);
   }
 
-  private Access renew() throws IOException, InterruptedException {
+  private Access refreshAccess() throws IOException, InterruptedException {
     if (isStale.getAndSet(false)) {
       reload();
     }
     if (access.routes().size() > 1) {
-      Route chosen = choose(access.routes());
+      Route chosen = chooseRoute(access.routes());
       if (!chosen.equals(access.routes().get(0))) {
         LOG.log(Level.INFO, "Kubernetes answers at {0}, not at {1}", chosen, access.server());
       }
@@ -171,35 +173,36 @@ final class ServerLink {
 
   private void reload() {
     Access old = access;
-    Access read;
+    Access reloaded;
     try {
-      read = source.get();
-      if (!read.tls().equals(old.tls())) {
-        connections = SharedHttpClient.with(read.server(), read.tls(), Optional.empty());
+      reloaded = source.get();
+      if (!reloaded.tls().equals(old.tls())) {
+        httpClient =
+            SharedHttpClient.getOrCreate(reloaded.server(), reloaded.tls(), Optional.empty());
       }
     } catch (BackendException e) { // A file may be half written. The next failure tries again.
       LOG.log(Level.DEBUG, "The previous credentials stay in use: {0}", e.getMessage());
       return;
     }
-    if (read.namespace().equals(old.namespace())
-        && read.routes().stream().map(Route::server).anyMatch(old.server()::equals)) {
-      boolean isSame = old.credentials().isSameAs(read.credentials());
-      access = read.with(old.routes(), isSame ? old.credentials() : read.credentials());
+    if (reloaded.namespace().equals(old.namespace())
+        && reloaded.routes().stream().map(Route::server).anyMatch(old.server()::equals)) {
+      boolean isSame = old.credentials().isSameAs(reloaded.credentials());
+      access = reloaded.with(old.routes(), isSame ? old.credentials() : reloaded.credentials());
       if (!isSame) {
         old.credentials().close();
       }
-    } else if (!hasReportedMove) {
-      hasReportedMove = true;
+    } else if (!hasWarnedOfChange) {
+      hasWarnedOfChange = true;
       LOG.log(
           Level.WARNING,
           "The configuration now names {0}. This process keeps using {1} until it is restarted.",
-          read,
+          reloaded,
           old);
     }
   }
 
   /* Returns the first route on which a server with the right certificate answers. */
-  private Route choose(List<Route> routes) throws IOException, InterruptedException {
+  private Route chooseRoute(List<Route> routes) throws IOException, InterruptedException {
     BlockingQueue<Probe> results = new LinkedBlockingQueue<>();
     List<CompletableFuture<?>> started = new ArrayList<>();
     List<String> problems = new ArrayList<>();
@@ -210,14 +213,14 @@ final class ServerLink {
         }
         boolean isLast = started.size() == routes.size();
         Probe result =
-            results.poll((isLast ? PROBE_LIMIT : HEAD_START).toNanos(), TimeUnit.NANOSECONDS);
+            results.poll((isLast ? PROBE_TIMEOUT : HEAD_START).toNanos(), TimeUnit.NANOSECONDS);
         if (result == null && isLast) {
           problems.add("no answer on the rest of " + routes);
           break;
-        } else if (result != null && result.problem.isEmpty()) {
+        } else if (result != null && result.toException.isEmpty()) {
           return result.route;
         } else if (result != null) {
-          problems.add(result.route + ": " + result.problem.get().replaceFirst("\\.$", ""));
+          problems.add(result.route + ": " + result.toException.get().replaceFirst("\\.$", ""));
         }
       }
     } finally {
@@ -229,7 +232,7 @@ final class ServerLink {
   private CompletableFuture<?> probe(Route route, BlockingQueue<Probe> results) throws IOException {
     Prepared prepared = prepare(route, access.tls());
     CompletableFuture<HttpResponse<byte[]>> sent =
-        prepared.connections.send(prepared.at("/version").build(), h -> new LimitedBody(null));
+        prepared.httpClient.send(prepared.at("/version").build(), h -> new LimitedBody(null));
     sent.whenComplete(
         (answer, failure) -> {
           Optional<String> problem = Optional.empty();
@@ -244,39 +247,39 @@ final class ServerLink {
   }
 
   /** Returns an exception that explains why a request got no response. */
-  BackendException problem(Throwable failure) {
+  BackendException toException(Throwable failure) {
     Route route = access.routes().get(0);
-    String what = describe(route, failure);
+    String reason = describe(route, failure);
     return new BackendException(
         "Kubernetes at "
             + route
             + " cannot be used: "
-            + what
-            + (what.endsWith(".") ? "" : ". Check its address, and that it is running."),
+            + reason
+            + (reason.endsWith(".") ? "" : ". Check its address, and that it is running."),
         failure);
   }
 
   private String describe(Route route, Throwable failure) {
-    String what = failure.getClass().getSimpleName();
+    String reason = failure.getClass().getSimpleName();
     // The innermost cause is the most specific.
     for (Throwable each = failure; each != null; each = each.getCause()) {
-      what = each.getMessage() == null ? what : each.getMessage();
+      reason = each.getMessage() == null ? reason : each.getMessage();
       if (each instanceof CertificateException) {
         return "its certificate is not trusted ("
             + each.getMessage()
             + "). Check certificate-authority in the kubeconfig, and the name of the server.";
       } else if (each instanceof UnresolvedAddressException
           || each instanceof UnknownHostException) {
-        what = "its host name cannot be resolved";
+        reason = "its host name cannot be resolved";
       } else if (each instanceof ConnectException && each.getMessage() == null) {
-        what = "it does not accept connections";
+        reason = "it does not accept connections";
       }
     }
     // A 502 from our own tunnel hides the real cause, so report the tunnel's failure.
     Optional<Exception> inTunnel = Optional.ofNullable(tunnels.get(route)).flatMap(Tunnel::failure);
-    return what.contains("502") && inTunnel.isPresent() && !inTunnel.get().equals(failure)
+    return reason.contains("502") && inTunnel.isPresent() && !inTunnel.get().equals(failure)
         ? describe(route, inTunnel.get())
-        : what;
+        : reason;
   }
 
   void close() {

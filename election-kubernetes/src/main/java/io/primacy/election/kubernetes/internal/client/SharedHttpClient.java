@@ -33,8 +33,8 @@ final class SharedHttpClient {
   private final KubernetesTls tls;
   private final Optional<InetSocketAddress> proxy;
   private final HttpClient client;
-  private volatile boolean hasWorked;
-  private volatile boolean hasFailed;
+  private volatile boolean hasSucceeded;
+  private volatile boolean isRetired;
 
   private SharedHttpClient(URI server, KubernetesTls tls, Optional<InetSocketAddress> proxy) {
     this.tls = tls;
@@ -66,14 +66,15 @@ final class SharedHttpClient {
    * @param proxy empty for the JVM's default proxy, which is usually none
    * @throws BackendException if the certificates cannot be used
    */
-  static SharedHttpClient with(URI server, KubernetesTls tls, Optional<InetSocketAddress> proxy) {
+  static SharedHttpClient getOrCreate(
+      URI server, KubernetesTls tls, Optional<InetSocketAddress> proxy) {
     synchronized (SHARED) {
       for (Iterator<WeakReference<SharedHttpClient>> all = SHARED.iterator(); all.hasNext(); ) {
-        SharedHttpClient one = all.next().get();
-        if (one == null || one.hasFailed) {
+        SharedHttpClient cached = all.next().get();
+        if (cached == null || cached.isRetired) {
           all.remove();
-        } else if (one.isFor(tls, proxy)) {
-          return one;
+        } else if (cached.isFor(tls, proxy)) {
+          return cached;
         }
       }
       SharedHttpClient created = new SharedHttpClient(server, tls, proxy);
@@ -112,8 +113,8 @@ final class SharedHttpClient {
     return response;
   }
 
-  void worked() {
-    hasWorked = true;
+  void recordSuccess() {
+    hasSucceeded = true;
   }
 
   /**
@@ -121,9 +122,9 @@ final class SharedHttpClient {
    * too, and each would fail one more request. A client that has never succeeded has no pooled
    * connections, so it is kept.
    */
-  void failed() {
-    if (hasWorked) {
-      hasFailed = true;
+  void recordFailure() {
+    if (hasSucceeded) {
+      isRetired = true;
     }
   }
 }

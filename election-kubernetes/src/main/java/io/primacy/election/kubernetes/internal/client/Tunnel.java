@@ -33,7 +33,7 @@ final class Tunnel {
   /** Carries the key. The JDK's client sends headers that begin with "Proxy-" only to its proxy. */
   static final String KEY_HEADER = "Proxy-Primacy-Key";
 
-  private static final int HANDSHAKE_MILLIS = 10_000;
+  private static final int HANDSHAKE_TIMEOUT_MILLIS = 10_000;
   private static final int MAX_SOCKETS = 512;
 
   private final Route route;
@@ -87,51 +87,52 @@ final class Tunnel {
   }
 
   private void serve(Socket client) {
-    Socket wire = new Socket();
+    Socket upstream = new Socket();
     sockets.add(client);
-    sockets.add(wire);
+    sockets.add(upstream);
     try (client;
-        wire) {
-      client.setSoTimeout(HANDSHAKE_MILLIS);
-      if (isClosed() || !ProxyHandshake.head(client.getInputStream()).contains(key)) {
+        upstream) {
+      client.setSoTimeout(HANDSHAKE_TIMEOUT_MILLIS);
+      if (isClosed() || !ProxyHandshake.readHead(client.getInputStream()).contains(key)) {
         return;
       }
       Socket server;
       try {
-        server = connect(wire);
+        server = connect(upstream);
         failure = Optional.empty();
       } catch (IOException | GeneralSecurityException e) {
         failure = Optional.of(e);
-        answer(client, "502 Bad Gateway\r\nContent-Length: 0");
+        sendStatus(client, "502 Bad Gateway\r\nContent-Length: 0");
         return;
       }
-      answer(client, "200 OK");
+      sendStatus(client, "200 OK");
       client.setTcpNoDelay(true);
       client.setSoTimeout(0); // The client has its own timeouts and closes its side.
       server.setSoTimeout(0);
-      KubernetesThreads.SHARED.execute(() -> copy(client, server, wire));
+      KubernetesThreads.SHARED.execute(() -> copy(client, server, upstream));
       copy(server, client, client);
     } catch (IOException e) {
       // The client has given up, and reports that itself.
     } finally {
       sockets.remove(client);
-      sockets.remove(wire);
+      sockets.remove(upstream);
     }
   }
 
-  private Socket connect(Socket wire) throws IOException, GeneralSecurityException {
+  private Socket connect(Socket upstream) throws IOException, GeneralSecurityException {
     String host = route.proxy().orElse(route.server()).getHost();
     int port = route.proxy().map(URI::getPort).orElse(route.port());
-    wire.connect(new InetSocketAddress(host, port), HANDSHAKE_MILLIS);
-    wire.setSoTimeout(HANDSHAKE_MILLIS);
-    wire.setTcpNoDelay(true);
+    upstream.connect(new InetSocketAddress(host, port), HANDSHAKE_TIMEOUT_MILLIS);
+    upstream.setSoTimeout(HANDSHAKE_TIMEOUT_MILLIS);
+    upstream.setTcpNoDelay(true);
     if (route.proxy().isEmpty()) {
-      return wire;
+      return upstream;
     }
-    Socket socket = wire;
+    Socket socket = upstream;
     if (route.proxy().get().getScheme().equals("https")) {
       SSLSocket secure =
-          (SSLSocket) tls.get().context().getSocketFactory().createSocket(wire, host, port, true);
+          (SSLSocket)
+              tls.get().context().getSocketFactory().createSocket(upstream, host, port, true);
       SSLParameters parameters = secure.getSSLParameters();
       parameters.setEndpointIdentificationAlgorithm("HTTPS");
       secure.setSSLParameters(parameters);
@@ -141,7 +142,7 @@ final class Tunnel {
     return socket;
   }
 
-  private static void answer(Socket client, String status) throws IOException {
+  private static void sendStatus(Socket client, String status) throws IOException {
     client.getOutputStream().write(("HTTP/1.1 " + status + "\r\n\r\n").getBytes(ISO_8859_1));
   }
 

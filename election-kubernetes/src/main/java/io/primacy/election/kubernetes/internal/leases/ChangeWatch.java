@@ -174,7 +174,7 @@ public final class ChangeWatch {
     stream = started;
     records.markerFreshness().watching(position);
     started.end =
-        api.follow(
+        api.stream(
             records.collection()
                 + selector
                 + "&watch=true&allowWatchBookmarks=true&timeoutSeconds="

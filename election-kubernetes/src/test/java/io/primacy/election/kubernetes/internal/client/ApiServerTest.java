@@ -35,8 +35,8 @@ final class ApiServerTest {
           Stores.context(Map.of("kubeconfig", file.toString()), Stores.PATIENCE).settings();
       Access access = Access.find(settings, name -> null, directory);
       ServerLink otherStore = new ServerLink(() -> access);
-      SharedHttpClient shared = otherStore.prepare().connections();
-      shared.worked();
+      SharedHttpClient shared = otherStore.prepare().httpClient();
+      shared.recordSuccess();
       ApiServer api = new ApiServer(() -> access, loop, time, Stores.PATIENCE);
 
       var answer = api.send("GET", "/version", null, time.nanoTime() + Stores.PATIENCE.toNanos());
@@ -46,7 +46,7 @@ final class ApiServerTest {
         assertThrows(CompletionException.class, () -> Stores.join(answer));
       }
 
-      assertSame(shared, otherStore.prepare().connections());
+      assertSame(shared, otherStore.prepare().httpClient());
     } finally {
       loop.close();
     }

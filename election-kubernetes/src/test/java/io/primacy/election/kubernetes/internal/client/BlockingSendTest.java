@@ -50,9 +50,9 @@ final class BlockingSendTest {
         Stores.context(Map.of("kubeconfig", file.toString()), Stores.PATIENCE).settings();
     Access access = Access.find(settings, name -> null, directory);
     // The shortage would not apply to the thread of an earlier test's client.
-    SharedHttpClient earlier = new ServerLink(() -> access).prepare().connections();
-    earlier.worked();
-    earlier.failed();
+    SharedHttpClient earlier = new ServerLink(() -> access).prepare().httpClient();
+    earlier.recordSuccess();
+    earlier.recordFailure();
     api = new ApiServer(() -> access, loop, Environment.system().time(), Stores.PATIENCE);
   }
 
@@ -68,7 +68,7 @@ final class BlockingSendTest {
   @Test
   void requestsAreAnsweredBesideAWatchWithoutNewThreads() throws IOException {
     shortage.begin();
-    var watch = api.follow("/watch", line -> {});
+    var watch = api.stream("/watch", line -> {});
     Socket watching = accept();
     try (watching) {
       var answers = Stream.generate(() -> send(Stores.PATIENCE)).limit(20).toList();
@@ -97,7 +97,7 @@ final class BlockingSendTest {
   @Test
   void closingEndsAnOpenWatchAndItsConnection() throws IOException {
     CompletableFuture<byte[]> event = new CompletableFuture<>();
-    var watch = api.follow("/watch", event::complete);
+    var watch = api.stream("/watch", event::complete);
     try (Socket request = accept()) {
       answer(request, "Transfer-Encoding: chunked\r\n\r\n3\r\n{}\n\r\n");
       assertThat(Stores.join(event)).asString(UTF_8).isEqualTo("{}");

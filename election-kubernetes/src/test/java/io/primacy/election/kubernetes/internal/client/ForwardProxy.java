@@ -65,7 +65,7 @@ public final class ForwardProxy implements AutoCloseable {
   }
 
   private static String http(DataInputStream in, OutputStream out) throws IOException {
-    String head = ProxyHandshake.head(in);
+    String head = ProxyHandshake.readHead(in);
     String encoded = head.contains("Basic ") ? head.replaceAll("(?s).*Basic (\\S+).*", "$1") : "";
     String login = new String(Base64.getDecoder().decode(encoded), ISO_8859_1);
     String status = login.contains("wrong") ? "407 No" : "200 OK";
