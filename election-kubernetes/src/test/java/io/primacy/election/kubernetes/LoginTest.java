@@ -165,7 +165,7 @@ final class LoginTest {
         CompletableFuture<?> first = store.read(Stores.LEDGER).toCompletableFuture();
         Stores.await("program").until(() -> sleeps("602"));
 
-        access.credentials().rejected(); // The event loop calls this.
+        access.credentials().onRejected(); // The event loop calls this.
         String problem = assertThrows(CompletionException.class, () -> read(store)).getMessage();
 
         assertTrue(first.isCompletedExceptionally());

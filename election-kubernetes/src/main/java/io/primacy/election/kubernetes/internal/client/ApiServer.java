@@ -100,7 +100,10 @@ public final class ApiServer {
 
   /** Returns what an operator should check, for the message of a request that has timed out. */
   public String timeoutAdvice() {
-    return access().credentials().delay().orElse("check " + access().routes().get(0) + ".");
+    return access()
+        .credentials()
+        .describePendingLogin()
+        .orElse("check " + access().routes().get(0) + ".");
   }
 
   /**
@@ -236,7 +239,7 @@ public final class ApiServer {
           new IOException(
               access()
                   .credentials()
-                  .delay()
+                  .describePendingLogin()
                   .orElse("there was no answer in time. Check the network."));
       finish(
           exchange,

@@ -153,7 +153,7 @@ final class ServerLink {
 
   /** Makes the next request get new credentials, after the server has rejected the current ones. */
   void onCredentialsRejected() {
-    access.credentials().rejected();
+    access.credentials().onRejected();
     isStale.set(true);
   }
 

@@ -39,7 +39,7 @@ public record Access(
   public static final Path SERVICE_ACCOUNT =
       Path.of("/var/run/secrets/kubernetes.io/serviceaccount");
 
-  private static final String HOST = "KUBERNETES_SERVICE_HOST";
+  private static final String HOST_VARIABLE = "KUBERNETES_SERVICE_HOST";
 
   /** Returns the server's address, without a trailing slash. */
   public URI server() {
@@ -55,12 +55,12 @@ public record Access(
    * service account and ~/.kube/config, in that order.
    *
    * @param variables the environment variables
-   * @param account the directory that contains the pod's token
+   * @param serviceAccountDir the directory that contains the pod's token
    * @throws BackendException if none is found, or a file cannot be used
    */
   public static Access find(
-      Settings settings, Function<String, @Nullable String> variables, Path account) {
-    return new Finder(settings, variables, account).find();
+      Settings settings, Function<String, @Nullable String> variables, Path serviceAccountDir) {
+    return new Finder(settings, variables, serviceAccountDir).find();
   }
 
   /** Omits secrets. */
@@ -70,46 +70,46 @@ public record Access(
   }
 
   private record Finder(
-      Settings settings, Function<String, @Nullable String> variables, Path account) {
+      Settings settings, Function<String, @Nullable String> variables, Path serviceAccountDir) {
 
     Access find() {
       Optional<String> configured = settings.find(KubernetesSettings.KUBECONFIG);
       if (configured.isPresent()) {
-        return of(new Kubeconfig(files(configured.get())));
+        return fromKubeconfig(new Kubeconfig(files(configured.get())));
       }
       boolean isPod =
           settings.find(KubernetesSettings.CONTEXT).isEmpty()
-              && Files.isReadable(account.resolve("token"));
+              && Files.isReadable(serviceAccountDir.resolve("token"));
       Optional<String> listed = variable("KUBECONFIG");
       if (listed.isPresent()) {
         List<Path> files = files(listed.get());
-        if (isPod && variable(HOST).isPresent() && selectsNoContext(files)) {
-          return ofPod(
+        if (isPod && variable(HOST_VARIABLE).isPresent() && selectsNoContext(files)) {
+          return fromServiceAccount(
               List.of(
                   "KUBECONFIG ("
                       + listed.get()
                       + ") selects no context, so the service account of this pod is used, as"
                       + " kubectl does. Correct the variable, or remove it."));
         }
-        return of(new Kubeconfig(files));
+        return fromKubeconfig(new Kubeconfig(files));
       }
       Path file = Path.of(variable("HOME").orElse(""), ".kube", "config");
       if (variable("HOME").isEmpty() && !Files.exists(file)) {
         file = Path.of(System.getProperty("user.home"), ".kube", "config");
       }
       // Setting KUBERNETES_SERVICE_HOST to "" is the usual way to make kubectl ignore the pod.
-      if (isPod && !("".equals(variables.apply(HOST)) && Files.exists(file))) {
-        return ofPod(List.of());
+      if (isPod && !("".equals(variables.apply(HOST_VARIABLE)) && Files.exists(file))) {
+        return fromServiceAccount(List.of());
       }
       if (!Files.exists(file)) {
         throw new BackendException(
             "No Kubernetes cluster was found: there is neither a service account in "
-                + account
+                + serviceAccountDir
                 + " nor the file "
                 + file
                 + ". Run this in a pod, or set primacy.election.kubernetes.kubeconfig.");
       }
-      return of(new Kubeconfig(List.of(file)));
+      return fromKubeconfig(new Kubeconfig(List.of(file)));
     }
 
     private Optional<String> variable(String name) {
@@ -128,7 +128,7 @@ public record Access(
           || new Kubeconfig(files).currentContext().isEmpty();
     }
 
-    private Access of(Kubeconfig files) {
+    private Access fromKubeconfig(Kubeconfig files) {
       KubeContext context = files.context(settings.find(KubernetesSettings.CONTEXT));
       Optional<String> namespace = settings.find(KubernetesSettings.NAMESPACE);
       return new Access(
@@ -140,9 +140,9 @@ public record Access(
           namespace.isPresent() ? List.of() : context.warnings());
     }
 
-    private Access ofPod(List<String> warnings) {
+    private Access fromServiceAccount(List<String> warnings) {
       // Some pods clear the environment before they start their program.
-      String host = variable(HOST).orElse("kubernetes.default.svc");
+      String host = variable(HOST_VARIABLE).orElse("kubernetes.default.svc");
       List<Route> routes =
           Stream.concat(
                   Stream.of(variable("KUBERNETES_SERVICE_PORT_HTTPS").orElse("443")),
@@ -152,13 +152,14 @@ public record Access(
               .toList();
       if (routes.isEmpty()) {
         throw new BackendException(
-            HOST + " and KUBERNETES_SERVICE_PORT are not a host and a port. Correct them.");
+            HOST_VARIABLE
+                + " and KUBERNETES_SERVICE_PORT are not a host and a port. Correct them.");
       }
       return new Access(
           withProxies(routes),
           settings.find(KubernetesSettings.NAMESPACE).orElseGet(this::podNamespace),
           new KubernetesTls(accountFile("ca.crt"), "", ""),
-          new TokenFile(account.resolve("token"), ""),
+          new TokenFile(serviceAccountDir.resolve("token"), ""),
           List.of(),
           warnings);
     }
@@ -183,15 +184,15 @@ public record Access(
      * A missing file reads as empty, because a projected volume may contain only the token.
      */
     private String accountFile(String name) {
-      Path file = account.resolve(name);
+      Path file = serviceAccountDir.resolve(name);
       try {
-        return Files.notExists(file) ? "" : Credentials.text(file);
+        return Files.notExists(file) ? "" : Credentials.readText(file);
       } catch (IOException e) {
         throw new BackendException(
             "The service account of this pod cannot be read ("
                 + e
                 + "). Check the volumes that are mounted at "
-                + account
+                + serviceAccountDir
                 + ".",
             e);
       }

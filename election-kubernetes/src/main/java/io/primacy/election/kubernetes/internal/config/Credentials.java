@@ -34,10 +34,10 @@ public interface Credentials {
   }
 
   /** Called when Kubernetes has rejected the last credentials. */
-  default void rejected() {}
+  default void onRejected() {}
 
   /** Describes a login that is holding up requests, with a remedy; empty if there is none. */
-  default Optional<String> delay() {
+  default Optional<String> describePendingLogin() {
     return Optional.empty();
   }
 
@@ -57,7 +57,7 @@ public interface Credentials {
   }
 
   /** Reads a small text file, such as a token, and strips surrounding whitespace. */
-  static String text(Path file) throws IOException {
+  static String readText(Path file) throws IOException {
     return new String(ShortFile.read(file, MAX_BYTES), StandardCharsets.UTF_8).strip();
   }
 }

@@ -32,14 +32,14 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ExecPlugin implements Credentials {
 
-  static final Duration LIMIT = Duration.ofSeconds(30);
+  static final Duration TIMEOUT = Duration.ofSeconds(30);
 
   private static final int MAX_OUTPUT = 1024 * 1024;
 
   /*
    * Backoff, so that a program that fails immediately is not started for every request.
    */
-  private static final long PAUSE_NANOS = TimeUnit.SECONDS.toNanos(1);
+  private static final long RETRY_DELAY_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   /**
    * How the program is run.
@@ -52,7 +52,7 @@ public final class ExecPlugin implements Credentials {
    *     because its earlier releases did, and the server may accept only the program's token
    */
   public record Program(
-      JsonNode entry, Path directory, JsonNode cluster, boolean isOptional, Duration limit) {}
+      JsonNode entry, Path directory, JsonNode cluster, boolean isOptional, Duration timeout) {}
 
   private record Login(String token, String certificate, String key, Instant expiry) {
 
@@ -63,13 +63,13 @@ public final class ExecPlugin implements Credentials {
 
   private record LoginOf(Program program, Login login) {}
 
-  private record Failure(IOException cause, long at) {}
+  private record Failure(IOException cause, long failedAtNanos) {}
 
   /*
    * A CLI command opens several stores, one after the other. They share the process's last login,
    * because the program can take seconds or ask for a one-time code.
    */
-  private static final AtomicReference<@Nullable LoginOf> LATEST = new AtomicReference<>();
+  private static final AtomicReference<@Nullable LoginOf> SHARED_LOGIN = new AtomicReference<>();
 
   private final Program program;
   private final SharedRun<Login> refresh = new SharedRun<>(this::refresh);
@@ -84,31 +84,33 @@ public final class ExecPlugin implements Credentials {
 
   @Override
   public Optional<String> token() throws IOException {
-    return Optional.of(valid().token).filter(token -> !token.isEmpty());
+    return Optional.of(validLogin().token).filter(token -> !token.isEmpty());
   }
 
   @Override
   public KubernetesTls tls(KubernetesTls configured) throws IOException {
     // The expiry is not checked here, because the same request has just called token().
     Login last = login;
-    Login present = last == null ? valid() : last;
+    Login present = last == null ? validLogin() : last;
     return present.certificate.isEmpty() || program.isOptional
         ? configured
         : new KubernetesTls(configured.authorities(), present.certificate, present.key);
   }
 
   @Override
-  public void rejected() {
+  public void onRejected() {
     Login last = login;
-    LATEST.updateAndGet(latest -> latest != null && latest.login.equals(last) ? null : latest);
+    SHARED_LOGIN.updateAndGet(
+        latest -> latest != null && latest.login.equals(last) ? null : latest);
     login = null;
   }
 
   @Override
-  public Optional<String> delay() {
+  public Optional<String> describePendingLogin() {
     return running == null
         ? Optional.empty()
-        : Optional.of(problem("is still running. Check that 'kubectl get leases' needs no input."));
+        : Optional.of(
+            errorMessage("is still running. Check that 'kubectl get leases' needs no input."));
   }
 
   @Override
@@ -125,25 +127,25 @@ public final class ExecPlugin implements Credentials {
     }
   }
 
-  private Login valid() throws IOException {
+  private Login validLogin() throws IOException {
     Login last = login;
     return last != null && last.isValid() ? last : refresh.get();
   }
 
   private Login refresh() throws IOException {
-    LoginOf latest = LATEST.get();
+    LoginOf latest = SHARED_LOGIN.get();
     if (latest != null && latest.program.equals(program) && latest.login.isValid()) {
       login = latest.login;
       return latest.login;
     }
     Failure last = failure;
-    if (last != null && System.nanoTime() - last.at < PAUSE_NANOS) {
+    if (last != null && System.nanoTime() - last.failedAtNanos < RETRY_DELAY_NANOS) {
       throw last.cause;
     }
     Login next;
     try {
-      next = read(run());
-      LATEST.set(new LoginOf(program, next));
+      next = parseLogin(run());
+      SHARED_LOGIN.set(new LoginOf(program, next));
     } catch (IOException e) {
       if (!program.isOptional) {
         failure = new Failure(e, System.nanoTime());
@@ -157,12 +159,12 @@ public final class ExecPlugin implements Credentials {
     return next;
   }
 
-  private Login read(byte[] printed) throws IOException {
+  private Login parseLogin(byte[] printed) throws IOException {
     JsonNode status;
     try {
       status = KubeYaml.parse(printed).path("status");
     } catch (IOException e) {
-      throw new IOException(problem("printed no ExecCredential. Check its arguments."));
+      throw new IOException(errorMessage("printed no ExecCredential. Check its arguments."));
     }
     String token = status.path("token").asText();
     String certificate = status.path("clientCertificateData").asText();
@@ -171,7 +173,8 @@ public final class ExecPlugin implements Credentials {
       certificate = "";
       if (token.isEmpty()) {
         throw new IOException(
-            problem("printed no token, and no certificate with its key. Check its arguments."));
+            errorMessage(
+                "printed no token, and no certificate with its key. Check its arguments."));
       }
     }
     Instant expiry;
@@ -184,40 +187,40 @@ public final class ExecPlugin implements Credentials {
   }
 
   private byte[] run() throws IOException {
-    long end = System.nanoTime() + program.limit.toNanos();
+    long deadline = System.nanoTime() + program.timeout.toNanos();
     Process process = start();
     running = process;
     try {
       if (closed) {
-        throw new IOException(problem("was stopped."));
+        throw new IOException(errorMessage("was stopped."));
       }
       process.getOutputStream().close();
       // A read from a pipe cannot time out, so do it on another thread.
       FutureTask<byte[]> output = new FutureTask<>(() -> output(process));
       KubernetesThreads.SHARED.execute(output);
-      byte[] printed = output.get(end - System.nanoTime(), TimeUnit.NANOSECONDS);
+      byte[] printed = output.get(deadline - System.nanoTime(), TimeUnit.NANOSECONDS);
       if (printed.length > MAX_OUTPUT) {
-        throw new IOException(problem("printed more than 1 MiB. Check its arguments."));
+        throw new IOException(errorMessage("printed more than 1 MiB. Check its arguments."));
       }
-      if (!process.waitFor(end - System.nanoTime(), TimeUnit.NANOSECONDS)) {
+      if (!process.waitFor(deadline - System.nanoTime(), TimeUnit.NANOSECONDS)) {
         throw new TimeoutException();
       }
       if (process.exitValue() != 0) {
         throw new IOException(
-            problem("failed with exit code " + process.exitValue() + ". Log in again."));
+            errorMessage("failed with exit code " + process.exitValue() + ". Log in again."));
       }
       return printed;
     } catch (TimeoutException e) {
       throw new IOException(
-          problem(
+          errorMessage(
               "did not finish in "
-                  + program.limit.toSeconds()
+                  + program.timeout.toSeconds()
                   + " s and was killed. Log in with 'kubectl get leases' first."));
     } catch (ExecutionException e) {
-      throw new IOException(problem("was stopped."));
+      throw new IOException(errorMessage("was stopped."));
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-      throw new IOException(problem("was stopped."));
+      throw new IOException(errorMessage("was stopped."));
     } finally {
       running = null;
       kill(process);
@@ -267,13 +270,13 @@ public final class ExecPlugin implements Credentials {
       return builder.start();
     } catch (IllegalArgumentException e) {
       // The exception's message can contain a secret, so it is dropped.
-      throw new IOException(problem("has an invalid command or env. Correct the kubeconfig."));
+      throw new IOException(errorMessage("has an invalid command or env. Correct the kubeconfig."));
     } catch (IOException e) {
       String hint = entry.path("installHint").asText().replaceAll("[\\s\\p{C}]+", " ").strip();
       String remedy =
           hint.isEmpty() ? "Install it." : "Install it: " + hint.replaceFirst("\\.?$", ".");
       throw new IOException(
-          problem(
+          errorMessage(
               "cannot be started ("
                   + e.getMessage()
                   + "). "
@@ -294,8 +297,8 @@ public final class ExecPlugin implements Credentials {
         : besideFile.toString();
   }
 
-  private String problem(String what) {
+  private String errorMessage(String detail) {
     String command = program.entry.path("command").asText();
-    return "the login program '" + Excerpt.of(command) + "' " + what;
+    return "the login program '" + Excerpt.of(command) + "' " + detail;
   }
 }

@@ -45,7 +45,7 @@ record KubeContext(
 
   Route route() {
     if (!cluster.text("insecure-skip-tls-verify").matches("(?i)|false|no|n|off")) {
-      throw contains(
+      throw invalidConfig(
           "insecure-skip-tls-verify, which would let anybody on the network choose the leader."
               + " Replace it with certificate-authority, and with tls-server-name if the"
               + " certificate has another name.");
@@ -55,7 +55,7 @@ record KubeContext(
     if (!name.isEmpty() && route.isTls()) {
       if (!IpAddress.isLiteral(name)
           && url("https://" + name).filter(u -> name.equals(u.getHost())).isEmpty()) {
-        throw contains("an invalid tls-server-name. Write a host name.");
+        throw invalidConfig("an invalid tls-server-name. Write a host name.");
       }
       route = new Route(route.server(), Optional.empty(), Optional.of(name));
     }
@@ -64,10 +64,11 @@ record KubeContext(
     }
     Optional<URI> proxy = Route.parseProxy(cluster.text("proxy-url"));
     if (proxy.isEmpty()) {
-      throw contains("an invalid proxy-url. Write http://, https:// or socks5://, then host:port.");
+      throw invalidConfig(
+          "an invalid proxy-url. Write http://, https:// or socks5://, then host:port.");
     }
     if (!route.isTls()) {
-      throw contains("a proxy-url for a server without TLS. Write https://host:port.");
+      throw invalidConfig("a proxy-url for a server without TLS. Write https://host:port.");
     }
     return route.through(proxy.get());
   }
@@ -87,7 +88,7 @@ record KubeContext(
         .filter(any -> scheme.equals("https") || (scheme.equals("http") && isLocal))
         .orElseThrow(
             () ->
-                contains(
+                invalidConfig(
                     "the server '"
                         + text.replaceFirst("[^/]*@", "")
                         + "'. Write https://host:port; http is only allowed for this machine."));
@@ -123,7 +124,7 @@ record KubeContext(
       try {
         return new String(Base64.getDecoder().decode(data.replaceAll("\\s", "")), US_ASCII);
       } catch (IllegalArgumentException e) {
-        throw contains("an invalid " + key + "-data. Correct it.");
+        throw invalidConfig("an invalid " + key + "-data. Correct it.");
       }
     }
     try {
@@ -149,7 +150,7 @@ record KubeContext(
     if (!provider.isEmpty()) {
       String id = provider.path("config").path("id-token").asText();
       if (!provider.path("name").asText().equals("oidc") || id.isEmpty()) {
-        throw contains(
+        throw invalidConfig(
             "an auth-provider without the id-token of oidc. Log in with 'kubectl get leases', or"
                 + " use a login program (exec).");
       }
@@ -164,7 +165,7 @@ record KubeContext(
             user.directory,
             clusterInfo(),
             !tls().certificate().isEmpty(),
-            ExecPlugin.LIMIT));
+            ExecPlugin.TIMEOUT));
   }
 
   /* Returns the description of the cluster that an exec plugin gets with provideClusterInfo. */
@@ -208,10 +209,10 @@ record KubeContext(
     if (!user.text("as").isEmpty()) {
       headers.add(Map.entry("Impersonate-User", user.text("as")));
     } else if (!headers.isEmpty()) {
-      throw contains("as-uid, as-groups or as-user-extra without 'as'. Name the user there.");
+      throw invalidConfig("as-uid, as-groups or as-user-extra without 'as'. Name the user there.");
     }
     if (!headers.stream().allMatch(header -> header.getValue().matches("[ -~]*"))) {
-      throw contains("a name to impersonate that is not printable ASCII. Use another user.");
+      throw invalidConfig("a name to impersonate that is not printable ASCII. Use another user.");
     }
     if (hasPassword()) {
       String login = user.text("username") + ":" + user.text("password");
@@ -224,7 +225,7 @@ record KubeContext(
     return Base64.getEncoder().encodeToString(text.getBytes(UTF_8));
   }
 
-  private BackendException contains(String what) {
-    return new BackendException("The kubeconfig " + files + " contains " + what);
+  private BackendException invalidConfig(String problem) {
+    return new BackendException("The kubeconfig " + files + " contains " + problem);
   }
 }

@@ -42,9 +42,9 @@ public final class KubeYaml {
   private static final int MAX_DEPTH = 50;
   private static final int MAX_VALUES = 500_000;
 
-  private static final ObjectMapper PLAIN = new ObjectMapper(new YAMLFactory());
+  private static final ObjectMapper YAML_MAPPER = new ObjectMapper(new YAMLFactory());
 
-  private int values;
+  private int valueCount;
 
   private KubeYaml() {}
 
@@ -54,8 +54,9 @@ public final class KubeYaml {
    * @throws IOException with a message fragment that never quotes the input, which contains secrets
    */
   public static JsonNode parse(byte[] bytes) throws IOException {
-    boolean isWide = bytes.length > 1 && (bytes[0] & 0xfe) == 0xfe && (bytes[0] ^ bytes[1]) == 1;
-    String text = new String(bytes, isWide ? UTF_16 : UTF_8).replaceFirst("^\\x{FEFF}", "");
+    boolean hasUtf16Bom =
+        bytes.length > 1 && (bytes[0] & 0xfe) == 0xfe && (bytes[0] ^ bytes[1]) == 1;
+    String text = new String(bytes, hasUtf16Bom ? UTF_16 : UTF_8).replaceFirst("^\\x{FEFF}", "");
     LoaderOptions options = new LoaderOptions();
     options.setCodePointLimit(MAX_BYTES);
     options.setMaxAliasesForCollections(MAX_VALUES);
@@ -76,9 +77,9 @@ public final class KubeYaml {
    * Parses as earlier Primacy releases did, which ignored merge keys. Returns a missing node if
    * they could not parse the input.
    */
-  static JsonNode parseAsReleased(byte[] bytes) {
+  static JsonNode parseLegacy(byte[] bytes) {
     try {
-      return PLAIN.readTree(bytes);
+      return YAML_MAPPER.readTree(bytes);
     } catch (IOException e) {
       return MissingNode.getInstance();
     }
@@ -96,14 +97,14 @@ public final class KubeYaml {
   }
 
   private JsonNode convert(Node node, int depth) throws IOException {
-    if (depth > MAX_DEPTH || ++values > MAX_VALUES) {
+    if (depth > MAX_DEPTH || ++valueCount > MAX_VALUES) {
       throw new IOException("has recursive aliases, or too many values");
     }
     if (node instanceof MappingNode mapping) {
       return mapping(mapping, depth);
     }
     if (node instanceof SequenceNode sequence) {
-      ArrayNode array = PLAIN.createArrayNode();
+      ArrayNode array = YAML_MAPPER.createArrayNode();
       for (Node each : sequence.getValue()) {
         JsonNode value = convert(each, depth + 1);
         array.add(value.isMissingNode() ? TextNode.valueOf("") : value);
@@ -116,17 +117,18 @@ public final class KubeYaml {
     }
     // Convert numbers as earlier releases did, so that a numeric-looking namespace stays the same.
     boolean isText = !List.of(Tag.INT, Tag.FLOAT, Tag.BOOL).contains(node.getTag());
-    return isText ? TextNode.valueOf(text) : PLAIN.readTree(text);
+    return isText ? TextNode.valueOf(text) : YAML_MAPPER.readTree(text);
   }
 
   private JsonNode mapping(MappingNode mapping, int depth) throws IOException {
-    ObjectNode object = PLAIN.createObjectNode();
-    ObjectNode inherited = PLAIN.createObjectNode();
+    ObjectNode object = YAML_MAPPER.createObjectNode();
+    ObjectNode inherited = YAML_MAPPER.createObjectNode();
     for (NodeTuple entry : mapping.getValue()) {
       JsonNode value = convert(entry.getValueNode(), depth + 1);
       if (entry.getKeyNode().getTag().equals(Tag.MERGE)) {
         for (JsonNode each : value.isArray() ? value : List.of(value)) {
-          each.properties().forEach(one -> inherited.putIfAbsent(one.getKey(), one.getValue()));
+          each.properties()
+              .forEach(property -> inherited.putIfAbsent(property.getKey(), property.getValue()));
         }
       } else if (entry.getKeyNode() instanceof ScalarNode key) {
         object.set(key.getValue(), value);

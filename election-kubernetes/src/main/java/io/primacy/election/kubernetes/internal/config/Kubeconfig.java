@@ -23,7 +23,7 @@ final class Kubeconfig {
   private record Content(byte[] bytes, JsonNode root, Path directory) {}
 
   private final List<Content> contents = new ArrayList<>();
-  private final String names;
+  private final String fileNames;
 
   /**
    * Reads the files.
@@ -31,7 +31,7 @@ final class Kubeconfig {
    * @throws BackendException if they are missing or invalid
    */
   Kubeconfig(List<Path> files) {
-    this.names = files.size() == 1 ? files.get(0).toString() : files.toString();
+    this.fileNames = files.size() == 1 ? files.get(0).toString() : files.toString();
     for (Path file : files) {
       // kubectl accepts missing files in a list, too.
       if (files.size() == 1 || Files.exists(file)) {
@@ -40,7 +40,7 @@ final class Kubeconfig {
     }
     if (contents.isEmpty()) {
       throw new BackendException(
-          "No file of the kubeconfig " + names + " exists. Check the file names.");
+          "No file of the kubeconfig " + fileNames + " exists. Check the file names.");
     }
   }
 
@@ -81,16 +81,16 @@ final class Kubeconfig {
                 () ->
                     new BackendException(
                         "The kubeconfig "
-                            + names
+                            + fileNames
                             + " has no current context. Choose one with 'kubectl config"
                             + " use-context NAME', or set primacy.election.kubernetes.context."));
     JsonNode context = entry("context", name).content();
     KubeContext.Entry cluster = entry("cluster", context.path("cluster").asText());
     String userName = context.path("user").asText();
     // With plain HTTP, as behind 'kubectl proxy', the user does not matter and may be missing.
-    boolean isPlain = cluster.text("server").startsWith("http://");
+    boolean isPlainHttp = cluster.text("server").startsWith("http://");
     KubeContext.Entry user =
-        userName.isEmpty() || (isPlain && find("user", userName, Content::root).isEmpty())
+        userName.isEmpty() || (isPlainHttp && find("user", userName, Content::root).isEmpty())
             ? new KubeContext.Entry(MissingNode.getInstance(), cluster.directory())
             : entry("user", userName);
     String namespace = context.path("namespace").asText();
@@ -100,19 +100,19 @@ final class Kubeconfig {
           ("The context '%s' of the kubeconfig %s gets its namespace '%s' only from a merge key (<<)."
                   + " Earlier releases ignored that, so the namespace 'default' stays in use. To"
                   + " move, stop all nodes and set primacy.election.kubernetes.namespace.")
-              .formatted(name, names, namespace));
+              .formatted(name, fileNames, namespace));
       namespace = "";
     }
-    String alias = released("context", name).path("namespace").asText("");
-    if (!namespace.isEmpty() && !alias.isEmpty() && !alias.equals(namespace)) {
+    String legacyNamespace = legacyEntry("context", name).path("namespace").asText("");
+    if (!namespace.isEmpty() && !legacyNamespace.isEmpty() && !legacyNamespace.equals(namespace)) {
       warnings.add(
           ("The context '%s' of the kubeconfig %s gets its namespace '%s' from an alias. Earlier"
                   + " releases used a namespace '%s' instead. If nodes still run there, set"
                   + " primacy.election.kubernetes.namespace, or both will have a leader.")
-              .formatted(name, names, namespace, Excerpt.of(alias)));
+              .formatted(name, fileNames, namespace, Excerpt.of(legacyNamespace)));
     }
     return new KubeContext(
-        names, namespace.isEmpty() ? "default" : namespace, cluster, user, warnings);
+        fileNames, namespace.isEmpty() ? "default" : namespace, cluster, user, warnings);
   }
 
   /*
@@ -121,12 +121,14 @@ final class Kubeconfig {
    * namespace would create a second leader.
    */
   private boolean usedDefaultNamespace(String name, JsonNode context) {
-    JsonNode released = released("context", name);
-    if (released.has("namespace") || !released.path("cluster").equals(context.path("cluster"))) {
+    JsonNode legacyContext = legacyEntry("context", name);
+    if (legacyContext.has("namespace")
+        || !legacyContext.path("cluster").equals(context.path("cluster"))) {
       return false;
     }
-    String server = released("cluster", released.path("cluster").asText()).path("server").asText();
-    JsonNode user = released("user", released.path("user").asText());
+    String server =
+        legacyEntry("cluster", legacyContext.path("cluster").asText()).path("server").asText();
+    JsonNode user = legacyEntry("user", legacyContext.path("user").asText());
     boolean hadLogin = user.size() > (user.has("<<") ? 1 : 0);
     return server.startsWith("http://") || (server.startsWith("https://") && hadLogin);
   }
@@ -134,8 +136,8 @@ final class Kubeconfig {
   /*
    * Returns an entry as earlier Primacy releases read it, without resolving merge keys or aliases.
    */
-  private JsonNode released(String kind, String name) {
-    return find(kind, name, each -> KubeYaml.parseAsReleased(each.bytes))
+  private JsonNode legacyEntry(String kind, String name) {
+    return find(kind, name, each -> KubeYaml.parseLegacy(each.bytes))
         .map(KubeContext.Entry::content)
         .orElse(MissingNode.getInstance());
   }
@@ -164,7 +166,7 @@ final class Kubeconfig {
     return new BackendException(
         "The kubeconfig %s has no %s '%s'%s. Correct the name."
             .formatted(
-                names,
+                fileNames,
                 kind,
                 name,
                 others.isEmpty() ? "" : ", only " + Excerpt.of(others.toString())));

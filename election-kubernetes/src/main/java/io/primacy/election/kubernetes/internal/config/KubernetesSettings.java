@@ -89,8 +89,8 @@ public final class KubernetesSettings {
         "write a name as in 'kubectl get endpointslices'");
   }
 
-  private static void require(boolean holds, String remedy) {
-    if (!holds) {
+  private static void require(boolean condition, String remedy) {
+    if (!condition) {
       throw new IllegalArgumentException(remedy);
     }
   }

@@ -44,14 +44,15 @@ public record KubernetesTls(String authorities, String certificate, String key) 
       Pattern.compile("-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFICATE-----");
   // DER values and tags for converting a private key to PKCS #8.
   private static final byte[] VERSION_0 = {2, 1, 0};
-  private static final byte[] RSA = HexFormat.of().parseHex("06092a864886f70d0101010500");
-  private static final byte[] EC = HexFormat.of().parseHex("06072a8648ce3d0201");
+  private static final byte[] RSA_ALGORITHM_ID =
+      HexFormat.of().parseHex("06092a864886f70d0101010500");
+  private static final byte[] EC_ALGORITHM_ID = HexFormat.of().parseHex("06072a8648ce3d0201");
   private static final int SEQUENCE = 0x30;
-  private static final int OCTETS = 4;
+  private static final int OCTET_STRING = 4;
   private static final int PARAMETERS = 0xa0;
 
   public SSLContext context() throws IOException, GeneralSecurityException {
-    TrustManager[] trusted = null;
+    TrustManager[] trustManagers = null;
     if (!authorities.isEmpty()) {
       KeyStore store = emptyStore();
       int number = 0;
@@ -61,9 +62,9 @@ public record KubernetesTls(String authorities, String certificate, String key) 
       TrustManagerFactory factory =
           TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
       factory.init(store);
-      trusted = factory.getTrustManagers();
+      trustManagers = factory.getTrustManagers();
     }
-    KeyManager[] own = null;
+    KeyManager[] keyManagers = null;
     if (!certificate.isEmpty()) {
       KeyStore store = emptyStore();
       Certificate[] chain = chain(certificates(certificate));
@@ -71,10 +72,10 @@ public record KubernetesTls(String authorities, String certificate, String key) 
       KeyManagerFactory factory =
           KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
       factory.init(store, new char[0]);
-      own = factory.getKeyManagers();
+      keyManagers = factory.getKeyManagers();
     }
     SSLContext context = SSLContext.getInstance("TLS");
-    context.init(own, trusted, null);
+    context.init(keyManagers, trustManagers, null);
     return context;
   }
 
@@ -94,7 +95,7 @@ public record KubernetesTls(String authorities, String certificate, String key) 
       try {
         factory
             .generateCertificates(new ByteArrayInputStream(block.getBytes(UTF_8)))
-            .forEach(one -> found.add((X509Certificate) one));
+            .forEach(cert -> found.add((X509Certificate) cert));
       } catch (CertificateException e) {
         problem = "it contains no valid certificate in PEM format";
       }
@@ -117,8 +118,8 @@ public record KubernetesTls(String authorities, String certificate, String key) 
       chain.add(last);
       next =
           all.stream()
-              .filter(one -> one.getSubjectX500Principal().equals(last.getIssuerX500Principal()))
-              .filter(one -> !chain.contains(one))
+              .filter(cert -> cert.getSubjectX500Principal().equals(last.getIssuerX500Principal()))
+              .filter(cert -> !chain.contains(cert))
               .findFirst();
     }
     return chain.toArray(Certificate[]::new);
@@ -142,13 +143,17 @@ public record KubernetesTls(String authorities, String certificate, String key) 
     byte[] encoded =
         switch (found.group(1)) {
           case "RSA " ->
-              element(SEQUENCE, VERSION_0, element(SEQUENCE, RSA), element(OCTETS, content));
+              element(
+                  SEQUENCE,
+                  VERSION_0,
+                  element(SEQUENCE, RSA_ALGORITHM_ID),
+                  element(OCTET_STRING, content));
           case "EC " ->
               element(
                   SEQUENCE,
                   VERSION_0,
-                  element(SEQUENCE, EC, curve(content)),
-                  element(OCTETS, content));
+                  element(SEQUENCE, EC_ALGORITHM_ID, curve(content)),
+                  element(OCTET_STRING, content));
           default -> content;
         };
     for (String algorithm : List.of("RSA", "EC", "EdDSA")) {
@@ -168,12 +173,12 @@ public record KubernetesTls(String authorities, String certificate, String key) 
    */
   private static byte[] curve(byte[] key) throws GeneralSecurityException {
     try {
-      int version = (key[1] & 0x80) == 0 ? 2 : 2 + (key[1] & 0x7f);
-      int secret = version + 2 + key[version + 1];
-      int parameters = secret + 2 + key[secret + 1];
-      if ((key[parameters] & 0xff) == PARAMETERS) {
-        byte[] curve = new byte[key[parameters + 1]];
-        System.arraycopy(key, parameters + 2, curve, 0, curve.length);
+      int versionOffset = (key[1] & 0x80) == 0 ? 2 : 2 + (key[1] & 0x7f);
+      int keyOffset = versionOffset + 2 + key[versionOffset + 1];
+      int parametersOffset = keyOffset + 2 + key[keyOffset + 1];
+      if ((key[parametersOffset] & 0xff) == PARAMETERS) {
+        byte[] curve = new byte[key[parametersOffset + 1]];
+        System.arraycopy(key, parametersOffset + 2, curve, 0, curve.length);
         return curve;
       }
     } catch (IndexOutOfBoundsException | NegativeArraySizeException e) {

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 /** Chooses a proxy from the variables HTTPS_PROXY and NO_PROXY, as {@code kubectl} does. */
 final class ProxyVariables {
 
-  private static final Pattern NETWORK = Pattern.compile("(.+)/(\\d{1,3})");
+  private static final Pattern CIDR = Pattern.compile("(.+)/(\\d{1,3})");
   private static final Pattern WITH_PORT = Pattern.compile("(\\[.*]|[^:]*):(\\d+)");
 
   private ProxyVariables() {}
@@ -50,7 +50,7 @@ final class ProxyVariables {
    */
   private static boolean matches(String entry, String host, int port) {
     Optional<InetAddress> address = IpAddress.parse(host);
-    Matcher network = NETWORK.matcher(entry);
+    Matcher network = CIDR.matcher(entry);
     if (network.matches()) {
       Optional<InetAddress> first = IpAddress.parse(network.group(1));
       return address.isPresent()

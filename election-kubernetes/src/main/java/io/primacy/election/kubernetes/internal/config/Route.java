@@ -49,18 +49,18 @@ public record Route(URI server, Optional<URI> proxy, Optional<String> serverName
     try {
       URI proxy = URI.create(text.strip());
       String scheme = String.valueOf(proxy.getScheme()).toLowerCase(Locale.ROOT);
-      int usual =
+      int defaultPort =
           switch (scheme) {
             case "http" -> 80;
             case "https" -> 443;
             case "socks5", "socks5h" -> 1080;
             default -> 0;
           };
-      if (usual == 0 || proxy.getHost() == null || proxy.getPort() > 0xffff) {
+      if (defaultPort == 0 || proxy.getHost() == null || proxy.getPort() > 0xffff) {
         return Optional.empty();
       }
       String user = proxy.getRawUserInfo() == null ? "" : proxy.getRawUserInfo() + "@";
-      int port = proxy.getPort() < 0 ? usual : proxy.getPort();
+      int port = proxy.getPort() < 0 ? defaultPort : proxy.getPort();
       return Optional.of(URI.create(scheme + "://" + user + proxy.getHost() + ":" + port));
     } catch (IllegalArgumentException e) {
       // The exception's message contains the password, so it is dropped.

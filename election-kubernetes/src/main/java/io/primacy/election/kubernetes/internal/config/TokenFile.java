@@ -11,35 +11,37 @@ import java.util.Optional;
 final class TokenFile implements Credentials {
 
   private final Path file;
-  private final String first;
-  private volatile String last;
+  private final String initialToken;
+  private volatile String lastToken;
 
   /**
-   * @param first the token to use until the file can be read; empty if there is none
+   * @param initialToken the token to use until the file can be read; empty if there is none
    */
-  TokenFile(Path file, String first) {
+  TokenFile(Path file, String initialToken) {
     this.file = file;
-    this.first = first;
-    this.last = first;
+    this.initialToken = initialToken;
+    this.lastToken = initialToken;
   }
 
   @Override
   public Optional<String> token() throws IOException {
     try {
-      String token = Credentials.text(file);
+      String token = Credentials.readText(file);
       if (!token.isEmpty()) {
-        last = token;
+        lastToken = token;
       }
     } catch (IOException e) {
-      if (last.isEmpty()) {
+      if (lastToken.isEmpty()) {
         throw new IOException("the token cannot be read (" + e + "). Check the file.", e);
       }
     }
-    return Optional.of(last).filter(token -> !token.isEmpty());
+    return Optional.of(lastToken).filter(token -> !token.isEmpty());
   }
 
   @Override
   public boolean isSameAs(Credentials other) {
-    return other instanceof TokenFile that && that.file.equals(file) && that.first.equals(first);
+    return other instanceof TokenFile that
+        && that.file.equals(file)
+        && that.initialToken.equals(initialToken);
   }
 }

@@ -257,7 +257,7 @@ final class AccessTest {
     assertEquals(Optional.of("t-7"), credentials.token());
     assertEquals(Optional.of("t-7"), credentials.token());
     assertEquals(1, Files.readAllLines(directory.resolve("log")).size());
-    credentials.rejected();
+    credentials.onRejected();
     assertEquals(Optional.of("t-7"), credentials.token());
     assertEquals(2, Files.readAllLines(directory.resolve("log")).size());
   }
