@@ -123,7 +123,7 @@ final class KubernetesBackend implements ElectionBackend {
   }
 
   private void notifyEndpoint(RecordKey key, byte[] value, boolean isOwnWrite) {
-    endpoint.ifPresent(slice -> slice.seen(key, value, isOwnWrite));
+    endpoint.ifPresent(slice -> slice.onRecord(key, value, isOwnWrite));
   }
 
   @Override
@@ -185,7 +185,7 @@ final class KubernetesBackend implements ElectionBackend {
     calls.close(
         "kubernetes-close",
         () -> {
-          endpoint.ifPresent(LeaderEndpoint::finish);
+          endpoint.ifPresent(LeaderEndpoint::awaitIdle);
           api.close();
         });
   }

@@ -29,27 +29,28 @@ record EndpointRules(String election, List<String> addresses) {
    * has to change.
    *
    * @param term the current leadership, which must have been read after the slice
-   * @param own the session of this process
+   * @param localSession the session of this process
    * @throws BackendException if the slice cannot be used
    */
-  Optional<ObjectNode> change(JsonNode slice, Optional<Term> term, Optional<Session> own) {
+  Optional<ObjectNode> patchFor(
+      JsonNode slice, Optional<Term> term, Optional<Session> localSession) {
     JsonNode annotations = slice.path("metadata").path("annotations");
-    requireOurs(slice, annotations.path(ELECTION).asText());
+    requireNoOtherOwner(slice, annotations.path(ELECTION).asText());
     String address = address(slice);
-    String written = annotations.path(TOKEN).asText();
-    boolean isCurrent = term.filter(t -> Long.toString(t.token()).equals(written)).isPresent();
+    String sliceToken = annotations.path(TOKEN).asText();
+    boolean isCurrent = term.filter(t -> Long.toString(t.token()).equals(sliceToken)).isPresent();
     JsonNode endpoints = slice.path("endpoints");
 
     ObjectNode patch = JsonNodeFactory.instance.objectNode();
-    ObjectNode notes =
+    ObjectNode newAnnotations =
         patch
             .putObject("metadata")
             .put("resourceVersion", Long.toString(LeaseObject.resourceVersion(slice)))
             .putObject("annotations");
-    if (term.isPresent() && own.equals(term.map(Term::leader))) {
+    if (term.isPresent() && localSession.equals(term.map(Term::leader))) {
       // Writing the token changes the slice even if the address is the same, so older writes fail.
-      notes.put(ELECTION, election).put(TOKEN, Long.toString(term.get().token()));
-      notes.put(LEADER, term.get().leader().node());
+      newAnnotations.put(ELECTION, election).put(TOKEN, Long.toString(term.get().token()));
+      newAnnotations.put(LEADER, term.get().leader().node());
       ObjectNode endpoint = patch.putArray("endpoints").addObject();
       endpoint.putArray("addresses").add(address);
       endpoint.putObject("conditions").put("ready", true);
@@ -58,14 +59,14 @@ record EndpointRules(String election, List<String> addresses) {
           : Optional.of(patch);
     }
     // A former leader's address can be reassigned to another pod, so stop routing requests to it.
-    notes.putNull(LEADER);
+    newAnnotations.putNull(LEADER);
     patch.putArray("endpoints");
-    return isCurrent || written.isEmpty() || endpoints.isEmpty()
+    return isCurrent || sliceToken.isEmpty() || endpoints.isEmpty()
         ? Optional.empty()
         : Optional.of(patch);
   }
 
-  private void requireOurs(JsonNode slice, String owner) {
+  private void requireNoOtherOwner(JsonNode slice, String owner) {
     String manager =
         slice
             .path("metadata")

@@ -35,7 +35,7 @@ final class EndpointRulesTest {
   private static String change(String slice, Optional<Term> term) throws IOException {
     Optional<? extends JsonNode> patch =
         new EndpointRules("default/ledger", List.of("2001:db8::1", "192.0.2.1"))
-            .change(Json.MAPPER.readTree(slice), term, Optional.of(new Session("n1", 3)));
+            .patchFor(Json.MAPPER.readTree(slice), term, Optional.of(new Session("n1", 3)));
     patch.ifPresent(body -> assertEquals("42", body.at("/metadata/resourceVersion").asText()));
     return patch.map(body -> body.at("/endpoints/0/addresses/0").asText("nobody")).orElse("stays");
   }
