@@ -112,7 +112,7 @@ final class KubernetesBackend implements ElectionBackend {
         unwrapped(records.write(path(key), expectedVersion, value, deadline())),
         outcome -> {
           if (outcome instanceof WriteOutcome.Committed) {
-            changeWatch.written(records.latest());
+            changeWatch.expectEvent(records.latestResourceVersion());
             notifyEndpoint(key, value, true);
           } else if (outcome instanceof WriteOutcome.Conflict conflict) {
             conflict.current().ifPresent(record -> notifyEndpoint(key, record.value(), false));
@@ -130,7 +130,7 @@ final class KubernetesBackend implements ElectionBackend {
   public CompletionStage<Optional<Set<String>>> listRecords(int limit) {
     return calls.follow(
         "list the records",
-        unwrapped(new LeaseListing(api, records.collection(), limit, deadline()).paths()),
+        unwrapped(new LeaseListing(api, records.collectionUrl(), limit, deadline()).paths()),
         Optional::of,
         failure -> {
           throw failure;

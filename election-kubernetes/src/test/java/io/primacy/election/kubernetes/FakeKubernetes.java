@@ -227,7 +227,7 @@ public final class FakeKubernetes implements AutoCloseable {
       ObjectNode list = Json.MAPPER.createObjectNode();
       list.putObject("metadata").put("resourceVersion", "" + Math.max(1, events.size() - listLag));
       objects.values().stream()
-          .filter(each -> each.at("/metadata/labels").has(LeaseObject.NAMESPACE))
+          .filter(each -> each.at("/metadata/labels").has(LeaseObject.NAMESPACE_LABEL))
           .forEach(list.withArrayProperty("items")::add);
       return new Answered(200, list.toString());
     }

@@ -118,7 +118,7 @@ final class KubeconfigFormsTest {
     server.require("POST", "/api/v1/namespaces", "{\"metadata\": {\"name\": \"shop\"}}");
     for (String namespace : List.of("default", "shop")) {
       byte[] lease =
-          LeaseObject.created(
+          LeaseObject.createBody(
               "default", "default/" + Stores.LEDGER, namespace.getBytes(UTF_8), 0, 1);
       String leases = "/apis/coordination.k8s.io/v1/namespaces/" + namespace + "/leases";
       server.require("POST", leases, new String(lease, UTF_8));

@@ -224,7 +224,7 @@ final class KubernetesBackendTest {
         Stores.join(Stores.inspect(other).save(new byte[] {1}));
       }
       kubernetes.annotate(NAME, "changed", "after the marker");
-      long changed = LeaseObject.added(kubernetes.backup().get(NAME)) + kubernetes.version();
+      long changed = LeaseObject.offset(kubernetes.backup().get(NAME)) + kubernetes.version();
       Stores.await("hint").until(() -> hints.contains(changed));
 
       assertTrue(cause(write(store, second, "four")).isRefusal());
@@ -250,7 +250,7 @@ final class KubernetesBackendTest {
     assertTrue(cause(write(store, first, "wrong")).isRefusal());
 
     String added = Long.toString(second + 10_000_000_000L);
-    kubernetes.annotate(LeaseObject.name("default"), LeaseObject.ADDED, added);
+    kubernetes.annotate(LeaseObject.name("default"), LeaseObject.OFFSET_ANNOTATION, added);
     assertThat(Stores.inspect(store).findings().cause()).as("the old leader may lead").isPresent();
     Stores.join(Stores.inspect(store).save(new byte[] {1}));
     kubernetes.delete(NAME);

@@ -94,7 +94,7 @@ final class KubernetesHarness extends ServersHarness {
 
   @Override
   public Outage refuseWrites(String namespace) throws Exception {
-    return program.refuseWrites(LeaseObject.NAMESPACE, LeaseObject.label(namespace))::close;
+    return program.refuseWrites(LeaseObject.NAMESPACE_LABEL, LeaseObject.label(namespace))::close;
   }
 
   @Override

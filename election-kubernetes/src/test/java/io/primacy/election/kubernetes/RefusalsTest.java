@@ -122,7 +122,7 @@ final class RefusalsTest {
   @Test
   void anAdmissionPolicyIsNamed() throws Exception {
     server.shell("kubectl create namespace guarded");
-    AutoCloseable policy = server.refuseWrites(LeaseObject.NAMESPACE, "default");
+    AutoCloseable policy = server.refuseWrites(LeaseObject.NAMESPACE_LABEL, "default");
     try {
       assertCreationIsRefused("guarded", "read-only for a test", "admission policies");
     } finally {

@@ -30,13 +30,13 @@ import org.jspecify.annotations.Nullable;
 public final class ChangeWatch {
 
   private static final Logger LOG = System.getLogger("io.primacy.election.kubernetes.ChangeWatch");
-  private static final int GONE = 410;
+  private static final int HTTP_GONE = 410;
 
   /*
    * The watch timeout. It bounds how long a dead connection goes unnoticed, even if this process
    * writes nothing.
    */
-  private static final int SECONDS = 30;
+  private static final int WATCH_TIMEOUT_SECONDS = 30;
 
   private final ApiServer api;
   private final LeaseRecords records;
@@ -45,32 +45,32 @@ public final class ChangeWatch {
   private final TimeSource time;
   private final Duration callTimeout;
   private final String selector;
-  private final String marker; // The recovery marker's object name.
-  private final ReconnectPause pause = new ReconnectPause(Duration.ofMillis(200));
+  private final String markerName; // The recovery marker's object name.
+  private final ReconnectPause backoff = new ReconnectPause(Duration.ofMillis(200));
   private volatile @Nullable Stream stream; // Null between requests.
   private boolean isStarted;
-  private boolean isChecked;
+  private boolean isCheckScheduled;
   private volatile String problem = "";
 
   /** One watch request. */
   private final class Stream {
 
-    final long begun = time.nanoTime();
+    final long startNanos = time.nanoTime();
     final int era; // The VersionHistory.era() to which the position belongs.
     volatile long position; // The resourceVersion of the last event.
-    volatile boolean isGone;
-    CompletableFuture<Answer> end = new CompletableFuture<>();
+    volatile boolean needsRelist;
+    CompletableFuture<Answer> completion = new CompletableFuture<>();
 
     Stream(long position, int era) {
       this.era = era;
       this.position = position;
     }
 
-    boolean hasLasted() {
-      return time.nanoTime() - begun > callTimeout.toNanos();
+    boolean hasOutlivedCallTimeout() {
+      return time.nanoTime() - startNanos > callTimeout.toNanos();
     }
 
-    void line(byte[] line) {
+    void onEvent(byte[] line) {
       JsonNode event;
       try {
         event = Json.MAPPER.readTree(line);
@@ -80,23 +80,23 @@ public final class ChangeWatch {
       String type = event.path("type").asText();
       JsonNode object = event.path("object");
       if (type.equals("ERROR")) {
-        isGone = true; // Whatever the error is, start over with a list.
+        needsRelist = true; // Whatever the error is, start over with a list.
         return;
       }
       problem = "";
       long version = LeaseObject.resourceVersion(object);
-      if (LeaseObject.name(object).equals(marker)) {
+      if (LeaseObject.name(object).equals(markerName)) {
         records.markerFreshness().invalidate();
       } else if (!type.equals("BOOKMARK")) {
-        long added = LeaseObject.added(object);
+        long offset = LeaseObject.offset(object);
         // A record's version is its resourceVersion plus the offset. If the object's offset is
         // outdated, the sum would look like a version that is already known, so the hint has none.
-        boolean hasVersion = !type.equals("DELETED") && added >= records.offset();
-        watchers.hint(LeaseObject.name(object), hasVersion ? version + added : Hint.UNKNOWN);
+        boolean hasVersion = !type.equals("DELETED") && offset >= records.offset();
+        watchers.hint(LeaseObject.name(object), hasVersion ? version + offset : Hint.UNKNOWN);
       }
       position = version;
       if (this == stream) {
-        records.markerFreshness().watched(version);
+        records.markerFreshness().onWatchEvent(version);
       }
     }
   }
@@ -115,9 +115,9 @@ public final class ChangeWatch {
     this.loop = loop;
     this.time = time;
     this.callTimeout = callTimeout;
-    this.marker = LeaseObject.markerName(namespace);
+    this.markerName = LeaseObject.markerName(namespace);
     this.selector =
-        "?labelSelector=" + LeaseObject.NAMESPACE + "%3D" + LeaseObject.label(namespace);
+        "?labelSelector=" + LeaseObject.NAMESPACE_LABEL + "%3D" + LeaseObject.label(namespace);
   }
 
   /**
@@ -143,26 +143,26 @@ public final class ChangeWatch {
     int era = records.era();
     api.send(
             "GET",
-            records.collection() + selector + "&limit=1",
+            records.collectionUrl() + selector + "&limit=1",
             null,
             time.nanoTime() + callTimeout.toNanos())
         .whenComplete(
             (answer, failure) -> {
               if (failure != null || era != records.era()) {
-                again(this::list);
+                retryWithBackoff(this::list);
               } else if (answer.kind(false) != Answer.Kind.DONE) {
-                refused(answer);
-                again(this::list);
+                reportRefusal(answer);
+                retryWithBackoff(this::list);
               } else {
                 long version = LeaseObject.resourceVersion(answer.body());
-                records.listed(version);
+                records.onListed(version);
                 KubernetesThreads.SHARED.execute(watchers::hintAll);
-                follow(version, era);
+                watchFrom(version, era);
               }
             });
   }
 
-  private void follow(long position, int era) {
+  private void watchFrom(long position, int era) {
     if (era != records.era()) {
       // The position predates a restore of etcd, so list again. A watch would stay silent until the
       // cluster reached that resourceVersion a second time.
@@ -172,48 +172,51 @@ public final class ChangeWatch {
     }
     Stream started = new Stream(position, era);
     stream = started;
-    records.markerFreshness().watching(position);
-    started.end =
+    records.markerFreshness().onWatchStarted(position);
+    started.completion =
         api.stream(
-            records.collection()
+            records.collectionUrl()
                 + selector
                 + "&watch=true&allowWatchBookmarks=true&timeoutSeconds="
-                + SECONDS
+                + WATCH_TIMEOUT_SECONDS
                 + "&resourceVersion="
                 + position,
-            started::line);
-    loop.schedule(Duration.ofSeconds(SECONDS).plus(callTimeout), () -> started.end.cancel(true));
+            started::onEvent);
+    loop.schedule(
+        Duration.ofSeconds(WATCH_TIMEOUT_SECONDS).plus(callTimeout),
+        () -> started.completion.cancel(true));
     CompletableFuture<?> ignored =
-        started.end.whenComplete((answer, failure) -> ended(started, answer, failure));
+        started.completion.whenComplete(
+            (answer, failure) -> onStreamEnded(started, answer, failure));
   }
 
-  private void ended(Stream ended, @Nullable Answer answer, @Nullable Throwable failure) {
+  private void onStreamEnded(Stream ended, @Nullable Answer answer, @Nullable Throwable failure) {
     if (ended != stream) {
       return; // The stream was replaced.
     }
     stream = null;
     boolean isRefused = answer != null && answer.status() != 200;
-    if (answer != null && isRefused && answer.status() != GONE) {
-      refused(answer);
+    if (answer != null && isRefused && answer.status() != HTTP_GONE) {
+      reportRefusal(answer);
     } else if (failure == null) {
       problem = "";
     }
     // List again after any failure: a server that was down may return with a restored etcd, and a
     // resumed watch would not report the lost writes.
-    if (ended.isGone || isRefused || failure != null) {
-      again(this::list);
-    } else if (ended.hasLasted()) {
-      follow(ended.position, ended.era);
+    if (ended.needsRelist || isRefused || failure != null) {
+      retryWithBackoff(this::list);
+    } else if (ended.hasOutlivedCallTimeout()) {
+      watchFrom(ended.position, ended.era);
     } else {
-      again(() -> follow(ended.position, ended.era));
+      retryWithBackoff(() -> watchFrom(ended.position, ended.era));
     }
   }
 
-  private void again(Runnable attempt) {
-    loop.schedule(pause.begin(time.nanoTime(), false), attempt);
+  private void retryWithBackoff(Runnable attempt) {
+    loop.schedule(backoff.begin(time.nanoTime(), false), attempt);
   }
 
-  private void refused(Answer answer) {
+  private void reportRefusal(Answer answer) {
     String found = String.valueOf(answer.failure(api.access()).getMessage());
     if (!found.equals(problem)) {
       LOG.log(Level.WARNING, "Changes to records will be noticed late: {0}", found);
@@ -226,8 +229,8 @@ public final class ChangeWatch {
    */
   private void replace(Stream old) {
     if (old == stream) {
-      follow(old.position, old.era);
-      old.end.cancel(true);
+      watchFrom(old.position, old.era);
+      old.completion.cancel(true);
     }
   }
 
@@ -235,16 +238,16 @@ public final class ChangeWatch {
    * Checks that the watch reports a write of this process within the call timeout, and replaces the
    * watch if it does not.
    */
-  public void written(long resourceVersion) {
+  public void expectEvent(long resourceVersion) {
     Stream current = stream;
     if (current != null && current.era != records.era()) {
       replace(current);
-    } else if (!isChecked && current != null && current.position < resourceVersion) {
-      isChecked = true;
+    } else if (!isCheckScheduled && current != null && current.position < resourceVersion) {
+      isCheckScheduled = true;
       loop.schedule(
           callTimeout,
           () -> {
-            isChecked = false;
+            isCheckScheduled = false;
             if (current.position < resourceVersion) {
               replace(current);
             }

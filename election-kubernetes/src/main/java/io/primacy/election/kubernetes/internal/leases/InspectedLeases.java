@@ -25,8 +25,8 @@ record InspectedLeases(
    * Returns the cluster's resourceVersion at the start of the recovery, or its current one if no
    * recovery has started.
    */
-  long began() {
-    return marker.progress().isPresent() ? marker.began() : resourceVersion;
+  long startResourceVersion() {
+    return marker.progress().isPresent() ? marker.startResourceVersion() : resourceVersion;
   }
 
   /**
@@ -39,8 +39,8 @@ record InspectedLeases(
     objects.forEach(
         (path, object) -> {
           long version =
-              Math.max(LeaseObject.resourceVersion(object), marker.began())
-                  + Math.max(LeaseObject.added(object), offset());
+              Math.max(LeaseObject.resourceVersion(object), marker.startResourceVersion())
+                  + Math.max(LeaseObject.offset(object), offset());
           records.put(path, new StoredRecord(version, LeaseObject.value(object)));
         });
     return records;
@@ -54,7 +54,7 @@ record InspectedLeases(
    */
   long offsetFor(long floor) {
     return objects.values().stream()
-        .mapToLong(LeaseObject::added)
+        .mapToLong(LeaseObject::offset)
         .reduce(Math.max(offset(), floor - marker.resourceVersion()), Math::max);
   }
 
@@ -64,10 +64,10 @@ record InspectedLeases(
    * the offset, waits for the last leader, and then deletes the records, so it counts only once no
    * older record is left.
    */
-  long raisedAbove() {
-    long annotated = offsetLease.filter(OffsetLease::wasRaised).map(LeaseObject::added).orElse(0L);
+  long completedFloor() {
+    long annotated = offsetLease.filter(OffsetLease::wasRaised).map(LeaseObject::offset).orElse(0L);
     long byCommand =
-        objects.values().stream().mapToLong(LeaseObject::added).reduce(annotated, Math::min);
+        objects.values().stream().mapToLong(LeaseObject::offset).reduce(annotated, Math::min);
     return Math.max(marker.floor(), byCommand);
   }
 

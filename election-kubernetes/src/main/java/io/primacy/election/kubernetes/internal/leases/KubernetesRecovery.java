@@ -49,7 +49,7 @@ public final class KubernetesRecovery implements StoreRecovery {
 
   @Override
   public boolean isNeeded() {
-    return records.suspicion().isPresent();
+    return records.recoveryReason().isPresent();
   }
 
   @Override
@@ -64,14 +64,14 @@ public final class KubernetesRecovery implements StoreRecovery {
               return offsetLease
                   .findOrCreate(deadline())
                   .thenCompose(lease -> list(marker, lease))
-                  .thenApply(leases -> new Steps(leases, findings(leases, time(answer))));
+                  .thenApply(leases -> new Steps(leases, findings(leases, serverTime(answer))));
             });
   }
 
   private CompletableFuture<InspectedLeases> list(RecoveryMarker marker, Optional<JsonNode> lease) {
     Map<String, JsonNode> objects = new HashMap<>();
-    return new LeaseListing(api, records.collection(), Integer.MAX_VALUE, deadline())
-        .each(namespace, object -> objects.put(LeaseObject.path(object), object))
+    return new LeaseListing(api, records.collectionUrl(), Integer.MAX_VALUE, deadline())
+        .forEachRecord(namespace, object -> objects.put(LeaseObject.path(object), object))
         .thenApply(version -> new InspectedLeases(marker, lease, objects, version));
   }
 
@@ -79,7 +79,7 @@ public final class KubernetesRecovery implements StoreRecovery {
    * Returns the server's time. Rounds up, because the Date header has only whole seconds and the
    * recovery's time must not be too early.
    */
-  private Instant time(Answer answer) {
+  private Instant serverTime(Answer answer) {
     return answer
         .date()
         .orElseThrow(
@@ -93,25 +93,25 @@ public final class KubernetesRecovery implements StoreRecovery {
   }
 
   private Findings findings(InspectedLeases leases, Instant now) {
-    records.inspected(leases);
+    records.onInspected(leases);
     // A process never changes its API server address, so only the UID of the offset Lease can
     // reveal a different cluster.
     String cluster = leases.offsetLease().map(LeaseObject::uid).orElse(UNKNOWN_CLUSTER);
-    boolean isSame = offsetLease.firstUid().map(cluster::equals).orElse(true);
+    boolean isSameCluster = offsetLease.firstUid().map(cluster::equals).orElse(true);
     return new Findings(
         "Kubernetes",
-        records.suspicion(),
+        records.recoveryReason(),
         leases.marker().progress(),
         new Servers(
             cluster,
             cluster,
-            isSame ? Set.of() : Set.of(UNKNOWN_CLUSTER),
+            isSameCluster ? Set.of() : Set.of(UNKNOWN_CLUSTER),
             Set.of(),
             List.of(),
             false),
         leases.records(),
-        records.highest(),
-        new VersionClock(now, Instant.EPOCH, VersionHistory.PER_MILLI),
+        records.highestVersion(),
+        new VersionClock(now, Instant.EPOCH, VersionHistory.VERSIONS_PER_MILLI),
         Optional.empty(),
         false);
   }
@@ -126,7 +126,7 @@ public final class KubernetesRecovery implements StoreRecovery {
   private CompletableFuture<Void> write(String url, long resourceVersion, byte[] body) {
     boolean creates = resourceVersion == 0;
     return api.send(
-            creates ? "POST" : "PATCH", creates ? records.collection() : url, body, deadline())
+            creates ? "POST" : "PATCH", creates ? records.collectionUrl() : url, body, deadline())
         .thenAccept(
             answer -> {
               switch (answer.kind(creates)) {
@@ -153,7 +153,7 @@ public final class KubernetesRecovery implements StoreRecovery {
 
     @Override
     public CompletionStage<Void> save(byte[] progress) {
-      return mark(progress, RecoveryMarker.BEGAN, leases.began());
+      return writeMarker(progress, RecoveryMarker.START_ANNOTATION, leases.startResourceVersion());
     }
 
     /*
@@ -171,15 +171,15 @@ public final class KubernetesRecovery implements StoreRecovery {
 
     /* Writes the first record before all others, because it sets the time of the recovery. */
     @Override
-    public CompletionStage<Void> raise(long floor, List<Rewrite> all) {
+    public CompletionStage<Void> raise(long floor, List<Rewrite> rewrites) {
       long offset = leases.offsetFor(floor);
-      return all.isEmpty()
+      return rewrites.isEmpty()
           ? completedFuture(null)
-          : rewrite(all.get(0), offset)
+          : rewrite(rewrites.get(0), offset)
               .thenCompose(
                   first ->
                       CompletableFuture.allOf(
-                          all.stream()
+                          rewrites.stream()
                               .skip(1)
                               .map(record -> rewrite(record, offset))
                               .toArray(CompletableFuture<?>[]::new)));
@@ -193,15 +193,15 @@ public final class KubernetesRecovery implements StoreRecovery {
     public CompletionStage<Void> finish(long floor) {
       return offsetLease
           .publish(leases.offsetFor(floor), deadline())
-          .thenCompose(offset -> mark(new byte[0], RecoveryMarker.FLOOR, floor));
+          .thenCompose(offset -> writeMarker(new byte[0], RecoveryMarker.FLOOR_ANNOTATION, floor));
     }
 
-    private CompletableFuture<Void> mark(byte[] progress, String annotation, long number) {
+    private CompletableFuture<Void> writeMarker(byte[] progress, String annotation, long number) {
       long version = leases.marker().resourceVersion();
       return write(
           records.markerUrl(),
           version,
-          LeaseObject.marker(namespace, progress, annotation, number, version));
+          LeaseObject.markerBody(namespace, progress, annotation, number, version));
     }
 
     /** Rewrites one record. An offset of 0 leaves the object's own offset unchanged. */
@@ -216,10 +216,10 @@ public final class KubernetesRecovery implements StoreRecovery {
               .map(
                   value ->
                       version == 0
-                          ? LeaseObject.created(namespace, path, value, offset, nonce)
-                          : LeaseObject.replaced(namespace, path, value, offset, version, nonce))
-              .orElseGet(() -> LeaseObject.raised(offset, version, nonce));
-      return write(records.object(path), version, body);
+                          ? LeaseObject.createBody(namespace, path, value, offset, nonce)
+                          : LeaseObject.replaceBody(namespace, path, value, offset, version, nonce))
+              .orElseGet(() -> LeaseObject.raiseBody(offset, version, nonce));
+      return write(records.objectUrl(path), version, body);
     }
   }
 }

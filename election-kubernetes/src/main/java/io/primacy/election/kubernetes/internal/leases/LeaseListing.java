@@ -13,13 +13,13 @@ import java.util.function.Consumer;
 /** Lists Primacy's records in one Kubernetes namespace. */
 public final class LeaseListing {
 
-  private static final int PAGE = 500;
+  private static final int PAGE_SIZE = 500;
 
   /**
    * The page size after a failure, since the response may have been too large. This many
    * maximum-size records fit into one response; see {@code LimitedBody.MAX_BYTES}.
    */
-  private static final int SMALL_PAGE = 40;
+  private static final int FALLBACK_PAGE_SIZE = 40;
 
   private final ApiServer api;
   private final String collection;
@@ -39,20 +39,22 @@ public final class LeaseListing {
 
   /** Returns the paths of the records in all Primacy namespaces. */
   public CompletableFuture<Set<String>> paths() {
-    return from(LeaseObject.NAMESPACE, "", object -> {}).thenApply(version -> Set.copyOf(found));
+    return listFrom(LeaseObject.NAMESPACE_LABEL, "", object -> {})
+        .thenApply(version -> Set.copyOf(found));
   }
 
   /**
    * Passes each record of one namespace to the receiver, and returns the cluster's resourceVersion.
    */
-  CompletableFuture<Long> each(String namespace, Consumer<JsonNode> receiver) {
-    return from(LeaseObject.NAMESPACE + "%3D" + LeaseObject.label(namespace), "", receiver);
+  CompletableFuture<Long> forEachRecord(String namespace, Consumer<JsonNode> receiver) {
+    return listFrom(
+        LeaseObject.NAMESPACE_LABEL + "%3D" + LeaseObject.label(namespace), "", receiver);
   }
 
-  private CompletableFuture<Long> from(
-      String selector, String position, Consumer<JsonNode> receiver) {
-    return page(selector, position, PAGE)
-        .exceptionallyCompose(failure -> page(selector, position, SMALL_PAGE))
+  private CompletableFuture<Long> listFrom(
+      String selector, String continueToken, Consumer<JsonNode> receiver) {
+    return page(selector, continueToken, PAGE_SIZE)
+        .exceptionallyCompose(failure -> page(selector, continueToken, FALLBACK_PAGE_SIZE))
         .thenCompose(
             answer -> {
               if (answer.kind(false) != Answer.Kind.DONE) {
@@ -67,16 +69,16 @@ public final class LeaseListing {
               String next = answer.body().path("metadata").path("continue").asText();
               return next.isEmpty() || found.size() >= limit
                   ? CompletableFuture.completedFuture(LeaseObject.resourceVersion(answer.body()))
-                  : from(selector, next, receiver);
+                  : listFrom(selector, next, receiver);
             });
   }
 
-  private CompletableFuture<Answer> page(String selector, String position, int size) {
+  private CompletableFuture<Answer> page(String selector, String continueToken, int size) {
     String query = "?labelSelector=" + selector + "&limit=" + size;
     String rest =
-        position.isEmpty()
+        continueToken.isEmpty()
             ? ""
-            : "&continue=" + URLEncoder.encode(position, StandardCharsets.UTF_8);
+            : "&continue=" + URLEncoder.encode(continueToken, StandardCharsets.UTF_8);
     return api.send("GET", collection + query + rest, null, deadline);
   }
 }

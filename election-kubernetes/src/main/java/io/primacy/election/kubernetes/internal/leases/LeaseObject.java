@@ -25,18 +25,18 @@ import java.util.Locale;
 public final class LeaseObject {
 
   /** The label on all records of a Primacy namespace; see {@link #label}. */
-  public static final String NAMESPACE = "primacy.io/namespace";
+  public static final String NAMESPACE_LABEL = "primacy.io/namespace";
 
   /** The label on a Primacy namespace's {@link OffsetLease}. */
-  static final String VERSIONS = "primacy.io/versions";
+  static final String VERSIONS_LABEL = "primacy.io/versions";
 
   /** The annotation with the offset that is added to an object's resourceVersion. */
-  public static final String ADDED = "primacy.io/added-to-versions";
+  public static final String OFFSET_ANNOTATION = "primacy.io/added-to-versions";
 
   private static final String MANAGED_BY = "app.kubernetes.io/managed-by";
-  private static final String PATH = "primacy.io/path";
-  private static final String RECORD = "primacy.io/record";
-  private static final String WRITE = "primacy.io/write";
+  private static final String PATH_ANNOTATION = "primacy.io/path";
+  private static final String RECORD_ANNOTATION = "primacy.io/record";
+  private static final String NONCE_ANNOTATION = "primacy.io/write";
 
   private static final int HASH_BYTES = 16;
   private static final int READABLE_LENGTH = 200; // A name has at most 253 characters.
@@ -78,14 +78,14 @@ public final class LeaseObject {
   /**
    * Returns the body of a request that creates a record's object.
    *
-   * @param added the object's version offset; see {@link VersionHistory}
-   * @param write a random number: without it, Kubernetes would not give equal content a new version
+   * @param offset the object's version offset; see {@link VersionHistory}
+   * @param nonce a random number: without it, Kubernetes would not give equal content a new version
    */
-  public static byte[] created(
-      String namespace, String path, byte[] value, long added, long write) {
+  public static byte[] createBody(
+      String namespace, String path, byte[] value, long offset, long nonce) {
     ObjectNode object = Json.MAPPER.createObjectNode();
     object.put("apiVersion", "coordination.k8s.io/v1").put("kind", "Lease");
-    withAdded(content(object, namespace, path, value, write), added).put("name", name(path));
+    withOffset(putContent(object, namespace, path, value, nonce), offset).put("name", name(path));
     return bytes(object);
   }
 
@@ -93,20 +93,20 @@ public final class LeaseObject {
    * Returns the body of a request that creates the {@link OffsetLease}. Its label differs from the
    * records', so that an administrator can delete the records without deleting it.
    */
-  static byte[] offsetCreated(String namespace, long added) {
+  static byte[] createOffsetLeaseBody(String namespace, long offset) {
     ObjectNode object = Json.MAPPER.createObjectNode();
     object.put("apiVersion", "coordination.k8s.io/v1").put("kind", "Lease");
     ObjectNode metadata = object.putObject("metadata").put("name", name(namespace));
-    metadata.putObject("labels").put(MANAGED_BY, "primacy").put(VERSIONS, label(namespace));
-    metadata.putObject("annotations").put(PATH, namespace);
-    withAdded(metadata, added);
+    metadata.putObject("labels").put(MANAGED_BY, "primacy").put(VERSIONS_LABEL, label(namespace));
+    metadata.putObject("annotations").put(PATH_ANNOTATION, namespace);
+    withOffset(metadata, offset);
     return bytes(object);
   }
 
   /** Returns the body of a PATCH that sets the offset if the object has this resourceVersion. */
-  static byte[] offsetRaised(long added, long resourceVersion) {
+  static byte[] raiseOffsetLeaseBody(long offset, long resourceVersion) {
     ObjectNode object = Json.MAPPER.createObjectNode();
-    withAdded(object.putObject("metadata"), added)
+    withOffset(object.putObject("metadata"), offset)
         .put("resourceVersion", Long.toString(resourceVersion));
     return bytes(object);
   }
@@ -115,11 +115,11 @@ public final class LeaseObject {
    * Returns the body of a PATCH that gives a record a new version and offset, and keeps its
    * content.
    */
-  static byte[] raised(long added, long resourceVersion, long write) {
+  static byte[] raiseBody(long offset, long resourceVersion, long nonce) {
     ObjectNode object = Json.MAPPER.createObjectNode();
     ObjectNode metadata = object.putObject("metadata");
-    metadata.putObject("annotations").put(WRITE, Long.toHexString(write));
-    withAdded(metadata, added).put("resourceVersion", Long.toString(resourceVersion));
+    metadata.putObject("annotations").put(NONCE_ANNOTATION, Long.toHexString(nonce));
+    withOffset(metadata, offset).put("resourceVersion", Long.toString(resourceVersion));
     return bytes(object);
   }
 
@@ -129,15 +129,15 @@ public final class LeaseObject {
    *
    * @param resourceVersion the expected version; 0 to create the marker
    */
-  static byte[] marker(
+  static byte[] markerBody(
       String namespace, byte[] progress, String annotation, long number, long resourceVersion) {
     ObjectNode object = Json.MAPPER.createObjectNode();
     object.put("apiVersion", "coordination.k8s.io/v1").put("kind", "Lease");
     ObjectNode metadata = object.putObject("metadata").put("name", markerName(namespace));
-    metadata.putObject("labels").put(MANAGED_BY, "primacy").put(NAMESPACE, label(namespace));
+    metadata.putObject("labels").put(MANAGED_BY, "primacy").put(NAMESPACE_LABEL, label(namespace));
     metadata
         .putObject("annotations")
-        .put(RECORD, Base64.getEncoder().encodeToString(progress))
+        .put(RECORD_ANNOTATION, Base64.getEncoder().encodeToString(progress))
         .put(annotation, Long.toString(number));
     if (resourceVersion > 0) {
       metadata.put("resourceVersion", Long.toString(resourceVersion));
@@ -153,9 +153,9 @@ public final class LeaseObject {
     return "recovery-of-" + name(namespace);
   }
 
-  private static ObjectNode withAdded(ObjectNode metadata, long added) {
-    if (added > 0) {
-      metadata.withObjectProperty("annotations").put(ADDED, Long.toString(added));
+  private static ObjectNode withOffset(ObjectNode metadata, long offset) {
+    if (offset > 0) {
+      metadata.withObjectProperty("annotations").put(OFFSET_ANNOTATION, Long.toString(offset));
     }
     return metadata;
   }
@@ -163,24 +163,24 @@ public final class LeaseObject {
   /**
    * Returns the body of a PATCH that replaces the record if the object has this resourceVersion.
    */
-  static byte[] replaced(
-      String namespace, String path, byte[] value, long added, long resourceVersion, long write) {
+  static byte[] replaceBody(
+      String namespace, String path, byte[] value, long offset, long resourceVersion, long nonce) {
     ObjectNode object = Json.MAPPER.createObjectNode();
-    withAdded(content(object, namespace, path, value, write), added)
+    withOffset(putContent(object, namespace, path, value, nonce), offset)
         .put("resourceVersion", Long.toString(resourceVersion));
     return bytes(object);
   }
 
   /* Adds a record's labels, annotations and spec to the object, and returns its metadata. */
-  private static ObjectNode content(
-      ObjectNode object, String namespace, String path, byte[] value, long write) {
+  private static ObjectNode putContent(
+      ObjectNode object, String namespace, String path, byte[] value, long nonce) {
     ObjectNode metadata = object.putObject("metadata");
-    metadata.putObject("labels").put(MANAGED_BY, "primacy").put(NAMESPACE, label(namespace));
+    metadata.putObject("labels").put(MANAGED_BY, "primacy").put(NAMESPACE_LABEL, label(namespace));
     metadata
         .putObject("annotations")
-        .put(PATH, path)
-        .put(RECORD, Base64.getEncoder().encodeToString(value))
-        .put(WRITE, Long.toHexString(write));
+        .put(PATH_ANNOTATION, path)
+        .put(RECORD_ANNOTATION, Base64.getEncoder().encodeToString(value))
+        .put(NONCE_ANNOTATION, Long.toHexString(nonce));
     object.set("spec", LeaseSpec.of(path, value));
     return metadata;
   }
@@ -198,7 +198,7 @@ public final class LeaseObject {
    * which no node can parse.
    */
   static byte[] value(JsonNode object) {
-    String text = annotation(object, RECORD);
+    String text = annotation(object, RECORD_ANNOTATION);
     try {
       return Base64.getDecoder().decode(text);
     } catch (IllegalArgumentException e) {
@@ -207,14 +207,14 @@ public final class LeaseObject {
   }
 
   /** Returns the version offset in the object's annotation; 0 if it has none. */
-  public static long added(JsonNode object) {
-    return count(object, ADDED);
+  public static long offset(JsonNode object) {
+    return numericAnnotation(object, OFFSET_ANNOTATION);
   }
 
   /** Returns the positive number in an annotation; 0 if the annotation is missing. */
-  static long count(JsonNode object, String annotation) {
+  static long numericAnnotation(JsonNode object, String annotation) {
     String text = annotation(object, annotation);
-    return text.isEmpty() ? 0 : number(annotation, text);
+    return text.isEmpty() ? 0 : parsePositive(annotation, text);
   }
 
   /**
@@ -234,7 +234,8 @@ public final class LeaseObject {
 
   /** Returns the resourceVersion of an object or of a list. */
   public static long resourceVersion(JsonNode object) {
-    return number("resourceVersion", object.path("metadata").path("resourceVersion").asText());
+    return parsePositive(
+        "resourceVersion", object.path("metadata").path("resourceVersion").asText());
   }
 
   /** Returns when the API server created the object, on its own clock. */
@@ -258,14 +259,14 @@ public final class LeaseObject {
 
   /** Returns the path of the record that an object contains, as {@code NAMESPACE/KIND/NAME}. */
   static String path(JsonNode object) {
-    return annotation(object, PATH);
+    return annotation(object, PATH_ANNOTATION);
   }
 
   private static String annotation(JsonNode object, String name) {
     return object.path("metadata").path("annotations").path(name).asText();
   }
 
-  private static long number(String what, String text) {
+  private static long parsePositive(String field, String text) {
     try {
       long number = Long.parseLong(text);
       if (number > 0) {
@@ -276,7 +277,7 @@ public final class LeaseObject {
     }
     throw BackendException.refused(
         "the "
-            + what
+            + field
             + " of an object in Kubernetes is '"
             + text
             + "', and Primacy needs a positive number of at most 63 bits. Use another store.");

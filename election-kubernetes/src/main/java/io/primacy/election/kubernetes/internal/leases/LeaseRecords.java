@@ -39,7 +39,7 @@ public final class LeaseRecords {
   private final MarkerFreshness freshness;
   private final OffsetLease offsetLease;
   // Set when the marker shows a recovery in progress. Only an inspection clears it.
-  private volatile boolean isMarked;
+  private volatile boolean isRecovering;
   private @Nullable CompletableFuture<Void> markerRead;
   private @Nullable CompletableFuture<Answer> namespaceCheck;
   private @Nullable CompletableFuture<Void> offsetRead;
@@ -52,17 +52,17 @@ public final class LeaseRecords {
     this.time = context.environment().time();
     this.nonce = context.environment()::nonce;
     this.freshness = new MarkerFreshness(context.lease().dividedBy(2));
-    this.offsetLease = new OffsetLease(api, this::collection, namespace);
+    this.offsetLease = new OffsetLease(api, this::collectionUrl, namespace);
   }
 
   /** Returns the URL path of all Lease objects. */
-  public String collection() {
+  public String collectionUrl() {
     return "/apis/coordination.k8s.io/v1/namespaces/" + api.access().namespace() + "/leases";
   }
 
   /** Returns the URL path of a record. */
-  String object(String path) {
-    return collection() + "/" + LeaseObject.name(path);
+  String objectUrl(String path) {
+    return collectionUrl() + "/" + LeaseObject.name(path);
   }
 
   public CompletableFuture<Optional<StoredRecord>> read(String path, long deadline) {
@@ -100,29 +100,32 @@ public final class LeaseRecords {
 
   /* The GET names no resourceVersion, so its response reflects every write committed before it. */
   private CompletableFuture<Optional<StoredRecord>> readNow(String path, long deadline) {
-    long least = history.least(path);
+    long minResourceVersion = history.minResourceVersion(path);
     int era = history.era();
-    return api.send("GET", object(path), null, deadline)
+    return api.send("GET", objectUrl(path), null, deadline)
         .thenCompose(
             answer ->
                 switch (answer.kind(false)) {
                   case DONE ->
                       whenOffsetIsKnown(deadline)
-                          .thenApply(known -> Optional.of(record(path, answer.body(), least, era)));
+                          .thenApply(
+                              known ->
+                                  Optional.of(
+                                      record(path, answer.body(), minResourceVersion, era)));
                   case MISSING -> completedFuture(Optional.<StoredRecord>empty());
                   default -> throw answer.failure(api.access());
                 });
   }
 
-  private StoredRecord record(String path, JsonNode object, long least, int era) {
+  private StoredRecord record(String path, JsonNode object, long minResourceVersion, int era) {
     requireEra(era);
-    long version = history.read(path, seen(object), least);
+    long version = history.onRead(path, seen(object), minResourceVersion);
     requireTrusted();
     return new StoredRecord(version, LeaseObject.value(object));
   }
 
   private static Seen seen(JsonNode object) {
-    return new Seen(LeaseObject.resourceVersion(object), LeaseObject.added(object));
+    return new Seen(LeaseObject.resourceVersion(object), LeaseObject.offset(object));
   }
 
   public CompletableFuture<WriteOutcome> write(
@@ -148,26 +151,28 @@ public final class LeaseRecords {
         .thenCompose(
             published -> {
               byte[] body =
-                  LeaseObject.created(namespace, path, value, history.offset(), nonce.getAsLong());
-              return write("POST", collection(), body, path, deadline);
+                  LeaseObject.createBody(
+                      namespace, path, value, history.offset(), nonce.getAsLong());
+              return write("POST", collectionUrl(), body, path, deadline);
             });
   }
 
   private CompletableFuture<WriteOutcome> replace(
       String path, long expectedVersion, byte[] value, long deadline) {
-    long added = history.offset();
-    long resourceVersion = expectedVersion - added;
+    long currentOffset = history.offset();
+    long resourceVersion = expectedVersion - currentOffset;
     if (resourceVersion <= 0) { // The expected version predates the current offset.
       return readNow(path, deadline).thenApply(WriteOutcome.Conflict::new);
     }
     byte[] body =
-        LeaseObject.replaced(namespace, path, value, added, resourceVersion, nonce.getAsLong());
-    return write("PATCH", object(path), body, path, deadline);
+        LeaseObject.replaceBody(
+            namespace, path, value, currentOffset, resourceVersion, nonce.getAsLong());
+    return write("PATCH", objectUrl(path), body, path, deadline);
   }
 
   private CompletableFuture<WriteOutcome> write(
       String method, String url, byte[] body, String path, long deadline) {
-    long before = history.latest();
+    long latestBeforeWrite = history.latestResourceVersion();
     int era = history.era();
     long sentAt = time.nanoTime();
     return api.send(method, url, body, deadline)
@@ -177,8 +182,8 @@ public final class LeaseRecords {
                   case DONE -> {
                     requireEra(era);
                     Seen seen = seen(answer.body());
-                    long version = history.committed(path, seen, before);
-                    freshness.written(seen.resourceVersion(), sentAt);
+                    long version = history.onCommitted(path, seen, latestBeforeWrite);
+                    freshness.onWrite(seen.resourceVersion(), sentAt);
                     requireTrusted();
                     yield completedFuture(new WriteOutcome.Committed(version));
                   }
@@ -226,9 +231,9 @@ public final class LeaseRecords {
 
   /* ---- Restored clusters ---- */
 
-  /** See {@link VersionHistory#listed}. */
-  void listed(long resourceVersion) {
-    history.listed(resourceVersion);
+  /** See {@link VersionHistory#onListed}. */
+  void onListed(long resourceVersion) {
+    history.onListed(resourceVersion);
   }
 
   /** See {@link VersionHistory#era}. */
@@ -236,14 +241,14 @@ public final class LeaseRecords {
     return history.era();
   }
 
-  /** See {@link VersionHistory#latest}. */
-  public long latest() {
-    return history.latest();
+  /** See {@link VersionHistory#latestResourceVersion}. */
+  public long latestResourceVersion() {
+    return history.latestResourceVersion();
   }
 
-  /** See {@link VersionHistory#highest}. */
-  long highest() {
-    return history.highest();
+  /** See {@link VersionHistory#highestVersion}. */
+  long highestVersion() {
+    return history.highestVersion();
   }
 
   OffsetLease offsetLease() {
@@ -255,33 +260,33 @@ public final class LeaseRecords {
   }
 
   String markerUrl() {
-    return collection() + "/" + LeaseObject.markerName(namespace);
+    return collectionUrl() + "/" + LeaseObject.markerName(namespace);
   }
 
   /**
    * Returns why calls are refused until a recovery has ended; empty if they are allowed. Can be
    * called on any thread.
    */
-  Optional<String> suspicion() {
+  Optional<String> recoveryReason() {
     return history
-        .restore()
-        .or(() -> isMarked ? Optional.of("a recovery has begun") : Optional.empty());
+        .restoreEvidence()
+        .or(() -> isRecovering ? Optional.of("a recovery has begun") : Optional.empty());
   }
 
   /**
    * Applies the result of a recovery's inspection. Only an inspection clears a suspected restore,
    * because the verdict can depend on all records.
    */
-  void inspected(InspectedLeases leases) {
-    isMarked = leases.marker().progress().isPresent();
+  void onInspected(InspectedLeases leases) {
+    isRecovering = leases.marker().progress().isPresent();
     freshness.invalidate();
-    if (!isMarked) {
-      raisedAbove(leases.raisedAbove());
+    if (!isRecovering) {
+      applyFloor(leases.completedFloor());
     }
   }
 
-  private void raisedAbove(long floor) {
-    if (history.raisedAbove(floor)) {
+  private void applyFloor(long floor) {
+    if (history.applyFloor(floor)) {
       offsetRead = null;
       offsetPublished = null;
       offsetLease.forgetUid();
@@ -306,25 +311,25 @@ public final class LeaseRecords {
 
   private CompletableFuture<Void> readMarker(long deadline) {
     if (markerRead == null || markerRead.isDone()) {
-      Runnable unmarked = freshness.reading(time.nanoTime());
+      Runnable markFresh = freshness.beginRead(time.nanoTime());
       markerRead =
           api.send("GET", markerUrl(), null, deadline)
               .thenAccept(
                   answer -> {
                     RecoveryMarker marker = RecoveryMarker.of(answer, api.access());
                     if (marker.progress().isPresent()) {
-                      isMarked = true;
+                      isRecovering = true;
                     }
                     requireTrusted();
-                    raisedAbove(marker.floor()); // This process may have missed an entire recovery.
-                    unmarked.run();
+                    applyFloor(marker.floor()); // This process may have missed an entire recovery.
+                    markFresh.run();
                   });
     }
     return markerRead;
   }
 
   private void requireTrusted() {
-    Optional<String> cause = suspicion();
+    Optional<String> cause = recoveryReason();
     if (cause.isPresent()) {
       throw BackendException.refused(
           "Kubernetes must be recovered, because "

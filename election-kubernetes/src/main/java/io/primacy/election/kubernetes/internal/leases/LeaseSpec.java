@@ -30,7 +30,7 @@ final class LeaseSpec {
   private static final DateTimeFormatter MICROSECONDS =
       DateTimeFormatter.ofPattern("uuuu-MM-dd'T'HH:mm:ss.SSSSSS'Z'", Locale.ROOT)
           .withZone(ZoneOffset.UTC);
-  private static final long LATEST_MILLIS = Instant.parse("9999-01-01T00:00:00Z").toEpochMilli();
+  private static final long MAX_MILLIS = Instant.parse("9999-01-01T00:00:00Z").toEpochMilli();
   private static final String PRINTABLE = "[!-~]{1,512}";
 
   private LeaseSpec() {}
@@ -46,14 +46,14 @@ final class LeaseSpec {
     spec.putNull(HOLDER).putNull(ACQUIRED).putNull(RENEWED).putNull(DURATION);
     String[] parts = path.split("/", -1);
     if (parts.length == 3 && parts[1].equals(RecordKinds.ELECTIONS)) {
-      election(spec, new RecordText(value));
+      putElectionFields(spec, new RecordText(value));
     } else if (parts.length == 3 && parts[1].equals(RecordKinds.SESSIONS)) {
-      session(spec, parts[2], new RecordText(value));
+      putSessionFields(spec, parts[2], new RecordText(value));
     }
     return spec;
   }
 
-  private static void election(ObjectNode spec, RecordText record) {
+  private static void putElectionFields(ObjectNode spec, RecordText record) {
     Optional<Term> term = record.term();
     if (term.isPresent()) {
       putHolder(spec, term.get().leader().node());
@@ -63,15 +63,19 @@ final class LeaseSpec {
     }
   }
 
-  private static void session(ObjectNode spec, String node, RecordText record) {
+  private static void putSessionFields(ObjectNode spec, String node, RecordText record) {
     if (record.openSession(node).isEmpty()) {
       return;
     }
     // Earlier releases carry over the process name from the previous session, so use it only if it
     // belongs to this run.
-    boolean isOwn = record.text("session", "process-run").equals(record.text("session", "run"));
+    boolean isCurrentRun =
+        record.text("session", "process-run").equals(record.text("session", "run"));
     putHolder(spec, node);
-    record.text("session", "process").filter(any -> isOwn).ifPresent(name -> putHolder(spec, name));
+    record
+        .text("session", "process")
+        .filter(any -> isCurrentRun)
+        .ifPresent(name -> putHolder(spec, name));
     putTime(spec, RENEWED, record.number("session", "at"));
     long seconds = (record.number("session", "lease").orElse(0) + 999) / 1000;
     if (seconds > 0 && seconds <= Integer.MAX_VALUE) {
@@ -86,7 +90,7 @@ final class LeaseSpec {
   }
 
   private static void putTime(ObjectNode spec, String field, OptionalLong millis) {
-    if (millis.isPresent() && millis.getAsLong() > 0 && millis.getAsLong() < LATEST_MILLIS) {
+    if (millis.isPresent() && millis.getAsLong() > 0 && millis.getAsLong() < MAX_MILLIS) {
       spec.put(field, MICROSECONDS.format(Instant.ofEpochMilli(millis.getAsLong())));
     }
   }

@@ -15,7 +15,7 @@ import java.time.Duration;
  */
 final class MarkerFreshness {
 
-  private final long lasts;
+  private final long maxAge;
   // Starts ahead of invalidationsAtRead, so that the first call reads the marker.
   private long invalidations = 1;
   private long invalidationsAtRead;
@@ -23,15 +23,15 @@ final class MarkerFreshness {
   private long watchedFrom = Long.MAX_VALUE;
   private long watchedTo;
   // The resourceVersion of a write that the watch has yet to report; 0 if there is none.
-  private long awaited;
+  private long awaitedVersion;
   private long awaitedSentAt;
 
-  MarkerFreshness(Duration lasts) {
-    this.lasts = lasts.toNanos();
+  MarkerFreshness(Duration maxAge) {
+    this.maxAge = maxAge.toNanos();
   }
 
   synchronized boolean isFresh(long now) {
-    return invalidationsAtRead == invalidations && now - unchangedAt < lasts;
+    return invalidationsAtRead == invalidations && now - unchangedAt < maxAge;
   }
 
   /** Forces a read before the next call, because the marker may have changed. */
@@ -40,12 +40,12 @@ final class MarkerFreshness {
   }
 
   /** Call this before reading the marker, and run the result if the read finds no recovery. */
-  synchronized Runnable reading(long now) {
+  synchronized Runnable beginRead(long now) {
     long before = invalidations;
-    return () -> read(before, now);
+    return () -> finishRead(before, now);
   }
 
-  private synchronized void read(long invalidationsBefore, long sentAt) {
+  private synchronized void finishRead(long invalidationsBefore, long sentAt) {
     invalidationsAtRead = invalidationsBefore;
     unchangedAt = sentAt;
   }
@@ -54,31 +54,31 @@ final class MarkerFreshness {
    * Records that a watch starts after this resourceVersion. Also forces a read, because that
    * version may predate a restore.
    */
-  synchronized void watching(long resourceVersion) {
+  synchronized void onWatchStarted(long resourceVersion) {
     invalidations++;
     watchedFrom = resourceVersion;
     watchedTo = resourceVersion;
-    awaited = 0;
+    awaitedVersion = 0;
   }
 
   /** Records that the watch has reported everything up to this resourceVersion. */
-  synchronized void watched(long resourceVersion) {
+  synchronized void onWatchEvent(long resourceVersion) {
     watchedTo = resourceVersion;
-    confirm();
+    confirmAwaitedWrite();
   }
 
   /** Records that a write by this process received this resourceVersion. */
-  synchronized void written(long resourceVersion, long sentAt) {
-    if (awaited == 0 && resourceVersion > watchedFrom) {
-      awaited = resourceVersion;
+  synchronized void onWrite(long resourceVersion, long sentAt) {
+    if (awaitedVersion == 0 && resourceVersion > watchedFrom) {
+      awaitedVersion = resourceVersion;
       awaitedSentAt = sentAt;
-      confirm();
+      confirmAwaitedWrite();
     }
   }
 
-  private void confirm() {
-    if (awaited != 0 && awaited <= watchedTo) {
-      awaited = 0;
+  private void confirmAwaitedWrite() {
+    if (awaitedVersion != 0 && awaitedVersion <= watchedTo) {
+      awaitedVersion = 0;
       if (awaitedSentAt - unchangedAt > 0) {
         unchangedAt = awaitedSentAt;
       }

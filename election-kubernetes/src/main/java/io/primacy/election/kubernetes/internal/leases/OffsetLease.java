@@ -39,7 +39,8 @@ final class OffsetLease {
 
   /** Reads the offset, which is 0 if the Lease is missing. Needs no permission to write. */
   CompletableFuture<Long> read(long deadline) {
-    return get(deadline).thenApply(found -> used(found).map(OffsetLease::offset).orElse(0L));
+    return get(deadline)
+        .thenApply(found -> rememberFirstUid(found).map(OffsetLease::offset).orElse(0L));
   }
 
   /**
@@ -64,7 +65,7 @@ final class OffsetLease {
     firstUid = Optional.empty();
   }
 
-  private Optional<JsonNode> used(Optional<JsonNode> found) {
+  private Optional<JsonNode> rememberFirstUid(Optional<JsonNode> found) {
     firstUid = firstUid.or(() -> found.map(LeaseObject::uid));
     return found;
   }
@@ -72,40 +73,41 @@ final class OffsetLease {
   /**
    * Returns the offset, after making sure that the annotation contains it.
    *
-   * @param known the highest offset that this process has seen
+   * @param knownOffset the highest offset that this process has seen
    */
-  CompletableFuture<Long> publish(long known, long deadline) {
-    return get(deadline).thenCompose(found -> publish(found, known, MAX_ATTEMPTS, deadline));
+  CompletableFuture<Long> publish(long knownOffset, long deadline) {
+    return get(deadline).thenCompose(found -> publish(found, knownOffset, MAX_ATTEMPTS, deadline));
   }
 
   private CompletableFuture<Long> publish(
-      Optional<JsonNode> found, long known, int attempts, long deadline) {
-    long wanted = Math.max(known, used(found).map(OffsetLease::offset).orElse(0L));
-    if (found.isPresent() && LeaseObject.added(found.get()) == wanted) {
+      Optional<JsonNode> found, long knownOffset, int attemptsLeft, long deadline) {
+    long wanted =
+        Math.max(knownOffset, rememberFirstUid(found).map(OffsetLease::offset).orElse(0L));
+    if (found.isPresent() && LeaseObject.offset(found.get()) == wanted) {
       return completedFuture(wanted);
     }
-    if (attempts == 0) {
+    if (attemptsLeft == 0) {
       throw new BackendException(
           "Something keeps deleting the Lease "
               + LeaseObject.name(namespace)
               + " or resetting its annotation "
-              + LeaseObject.ADDED
+              + LeaseObject.OFFSET_ANNOTATION
               + ". Exclude Primacy's Lease objects from tools that synchronize the namespace.");
     }
     return (found.isEmpty() ? create(wanted, deadline) : raise(found.get(), wanted, deadline))
-        .thenCompose(next -> publish(next, wanted, attempts - 1, deadline));
+        .thenCompose(next -> publish(next, wanted, attemptsLeft - 1, deadline));
   }
 
   /**
    * Returns whether the annotation is above the offset that the Lease has had since its creation.
    */
   static boolean wasRaised(JsonNode lease) {
-    return LeaseObject.added(lease) > VersionHistory.offsetAt(LeaseObject.createdAt(lease));
+    return LeaseObject.offset(lease) > VersionHistory.offsetAt(LeaseObject.createdAt(lease));
   }
 
   static long offset(JsonNode lease) {
     return Math.max(
-        LeaseObject.added(lease), VersionHistory.offsetAt(LeaseObject.createdAt(lease)));
+        LeaseObject.offset(lease), VersionHistory.offsetAt(LeaseObject.createdAt(lease)));
   }
 
   private CompletableFuture<Optional<JsonNode>> get(long deadline) {
@@ -120,7 +122,8 @@ final class OffsetLease {
   }
 
   private CompletableFuture<Optional<JsonNode>> create(long offset, long deadline) {
-    return write("POST", collection.get(), LeaseObject.offsetCreated(namespace, offset), deadline);
+    return write(
+        "POST", collection.get(), LeaseObject.createOffsetLeaseBody(namespace, offset), deadline);
   }
 
   /*
@@ -128,7 +131,7 @@ final class OffsetLease {
    * administrator is not overwritten.
    */
   private CompletableFuture<Optional<JsonNode>> raise(JsonNode lease, long offset, long deadline) {
-    byte[] body = LeaseObject.offsetRaised(offset, LeaseObject.resourceVersion(lease));
+    byte[] body = LeaseObject.raiseOffsetLeaseBody(offset, LeaseObject.resourceVersion(lease));
     return write("PATCH", url(), body, deadline);
   }
 

@@ -18,8 +18,8 @@ import java.util.Optional;
  */
 record RecoveryMarker(JsonNode object) {
 
-  static final String BEGAN = "primacy.io/recovery-began-at-version";
-  static final String FLOOR = "primacy.io/recovered-above";
+  static final String START_ANNOTATION = "primacy.io/recovery-began-at-version";
+  static final String FLOOR_ANNOTATION = "primacy.io/recovered-above";
 
   /** Returns the marker from the response to a GET request. */
   static RecoveryMarker of(Answer answer, Access access) {
@@ -41,8 +41,8 @@ record RecoveryMarker(JsonNode object) {
   }
 
   /** Returns the cluster's resourceVersion when the current recovery began; 0 if there is none. */
-  long began() {
-    return progress().isPresent() ? LeaseObject.count(object, BEGAN) : 0;
+  long startResourceVersion() {
+    return progress().isPresent() ? LeaseObject.numericAnnotation(object, START_ANNOTATION) : 0;
   }
 
   /**
@@ -50,6 +50,6 @@ record RecoveryMarker(JsonNode object) {
    * no recovery.
    */
   long floor() {
-    return LeaseObject.count(object, FLOOR);
+    return LeaseObject.numericAnnotation(object, FLOOR_ANNOTATION);
   }
 }

@@ -13,7 +13,7 @@ import java.util.Optional;
  * <p>Also detects that etcd was restored from a backup, which makes resourceVersions go backwards.
  * Nothing is then read or written until {@link KubernetesRecovery} has raised all versions.
  *
- * <p>Confined to one thread, except for {@link #offset} and {@link #restore}.
+ * <p>Confined to one thread, except for {@link #offset} and {@link #restoreEvidence}.
  */
 final class VersionHistory {
 
@@ -21,22 +21,22 @@ final class VersionHistory {
    * How fast the offset grows with time. This is more than a cluster uses, yet keeps versions below
    * 2^53 for 28,000 years.
    */
-  static final long PER_MILLI = 10;
+  static final long VERSIONS_PER_MILLI = 10;
 
   /** An object's resourceVersion and the offset in its annotation. */
-  record Seen(long resourceVersion, long added) {}
+  record Seen(long resourceVersion, long annotatedOffset) {}
 
-  private final Map<String, Long> seen = new HashMap<>();
-  private long latest;
-  private long highest; // Includes the offset.
+  private final Map<String, Long> resourceVersionsByPath = new HashMap<>();
+  private long latestResourceVersion;
+  private long highestVersion; // Includes the offset.
   private volatile long offset;
-  private volatile Optional<String> restore = Optional.empty();
+  private volatile Optional<String> restoreEvidence = Optional.empty();
   private long lastFloor;
   private int era;
 
   /** Returns the minimum offset for an {@link OffsetLease} that was created at the given time. */
   static long offsetAt(Instant time) {
-    return time.getEpochSecond() * 1000 * PER_MILLI;
+    return time.getEpochSecond() * 1000 * VERSIONS_PER_MILLI;
   }
 
   /**
@@ -48,13 +48,13 @@ final class VersionHistory {
   }
 
   /** Returns the highest resourceVersion that this process has seen in this era. */
-  long latest() {
-    return latest;
+  long latestResourceVersion() {
+    return latestResourceVersion;
   }
 
   /** Returns the highest version of a record that this process has ever seen. */
-  long highest() {
-    return highest;
+  long highestVersion() {
+    return highestVersion;
   }
 
   /** Returns the highest offset that this process has seen. */
@@ -67,79 +67,83 @@ final class VersionHistory {
   }
 
   boolean knowsAny() {
-    return !seen.isEmpty();
+    return !resourceVersionsByPath.isEmpty();
   }
 
   boolean knows(String path) {
-    return seen.containsKey(path);
+    return resourceVersionsByPath.containsKey(path);
   }
 
   /** Returns the lowest resourceVersion that a read of this record may return if it starts now. */
-  long least(String path) {
-    return seen.getOrDefault(path, 0L);
+  long minResourceVersion(String path) {
+    return resourceVersionsByPath.getOrDefault(path, 0L);
   }
 
   /**
    * Records the result of a read, and detects a restore if the resourceVersion went backwards.
    *
-   * @param least what {@link #least} returned when the request began. Its current value may be
-   *     higher, because a write can overtake a read
+   * @param minResourceVersion what {@link #minResourceVersion} returned when the request began. Its
+   *     current value may be higher, because a write can overtake a read
    * @return the version of the record
    */
-  long read(String path, Seen now, long least) {
-    if (now.resourceVersion() < least) {
-      restored(path + " has version " + now.resourceVersion() + ", and had " + least);
+  long onRead(String path, Seen observed, long minResourceVersion) {
+    if (observed.resourceVersion() < minResourceVersion) {
+      markRestored(
+          path + " has version " + observed.resourceVersion() + ", and had " + minResourceVersion);
     }
-    return remember(path, now);
+    return remember(path, observed);
   }
 
   /**
    * Records a committed write, and detects a restore if the resourceVersion went backwards.
    *
-   * @param before what {@link #latest} returned when the request began
+   * @param latestBeforeWrite what {@link #latestResourceVersion} returned when the request began
    * @return the version of the record
    */
-  long committed(String path, Seen now, long before) {
-    if (now.resourceVersion() < before) {
-      restored(
-          "the cluster has reached version " + now.resourceVersion() + " after version " + before);
+  long onCommitted(String path, Seen observed, long latestBeforeWrite) {
+    if (observed.resourceVersion() < latestBeforeWrite) {
+      markRestored(
+          "the cluster has reached version "
+              + observed.resourceVersion()
+              + " after version "
+              + latestBeforeWrite);
     }
-    return remember(path, now);
+    return remember(path, observed);
   }
 
   /**
    * Records the resourceVersion of a list. A low value does not prove a restore, because the list
    * can come from a lagging cache.
    */
-  void listed(long resourceVersion) {
-    latest = Math.max(latest, resourceVersion);
+  void onListed(long resourceVersion) {
+    latestResourceVersion = Math.max(latestResourceVersion, resourceVersion);
   }
 
-  private long remember(String path, Seen now) {
+  private long remember(String path, Seen observed) {
     if (isRestored()) {
       return 0; // The caller rejects the result.
     }
-    raiseOffset(now.added());
-    seen.merge(path, now.resourceVersion(), Math::max);
-    latest = Math.max(latest, now.resourceVersion());
-    long version = now.resourceVersion() + offset;
-    highest = Math.max(highest, version);
+    raiseOffset(observed.annotatedOffset());
+    resourceVersionsByPath.merge(path, observed.resourceVersion(), Math::max);
+    latestResourceVersion = Math.max(latestResourceVersion, observed.resourceVersion());
+    long version = observed.resourceVersion() + offset;
+    highestVersion = Math.max(highestVersion, version);
     return version;
   }
 
-  private void restored(String found) {
+  private void markRestored(String found) {
     if (!isRestored()) {
-      restore = Optional.of("etcd was restored from a backup (" + found + ")");
+      restoreEvidence = Optional.of("etcd was restored from a backup (" + found + ")");
     }
   }
 
   boolean isRestored() {
-    return restore.isPresent();
+    return restoreEvidence.isPresent();
   }
 
   /** Returns the evidence that etcd was restored, as a clause for an error message. */
-  Optional<String> restore() {
-    return restore;
+  Optional<String> restoreEvidence() {
+    return restoreEvidence;
   }
 
   /**
@@ -149,15 +153,15 @@ final class VersionHistory {
    * @param floor 0 if there has been no recovery
    * @return whether a new era has begun
    */
-  boolean raisedAbove(long floor) {
-    boolean isNews = floor > lastFloor && latest > 0;
+  boolean applyFloor(long floor) {
+    boolean isNewFloor = floor > lastFloor && latestResourceVersion > 0;
     lastFloor = Math.max(lastFloor, floor);
-    if (floor == 0 || floor < highest || !(isNews || isRestored())) {
+    if (floor == 0 || floor < highestVersion || !(isNewFloor || isRestored())) {
       return false;
     }
-    restore = Optional.empty();
-    seen.clear();
-    latest = 0;
+    restoreEvidence = Optional.empty();
+    resourceVersionsByPath.clear();
+    latestResourceVersion = 0;
     era++;
     return true;
   }

@@ -88,9 +88,9 @@ final class KubernetesRecoveryTest {
     assertEquals("kept", text(read(store)));
     assertEquals(floor + 1, read(store).orElseThrow().version());
     JsonNode object = kubernetes.backup().get(NAME);
-    assertEquals(floor + 1, LeaseObject.resourceVersion(object) + LeaseObject.added(object));
+    assertEquals(floor + 1, LeaseObject.resourceVersion(object) + LeaseObject.offset(object));
     JsonNode offset = kubernetes.backup().get(LeaseObject.name("default"));
-    assertEquals(LeaseObject.added(object), LeaseObject.added(offset));
+    assertEquals(LeaseObject.offset(object), LeaseObject.offset(offset));
     assertEquals(Optional.of(Set.of(PATH)), join(store.listRecords(10)));
   }
 

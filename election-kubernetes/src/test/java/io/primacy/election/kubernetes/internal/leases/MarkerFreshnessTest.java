@@ -12,14 +12,14 @@ final class MarkerFreshnessTest {
 
   @Test
   void aWriteExtendsAReadOnlyWhenTheWatchHasPassedIt() {
-    freshness.watching(100);
+    freshness.onWatchStarted(100);
     assertFalse(freshness.isFresh(0));
-    freshness.reading(0).run();
-    freshness.written(101, 5);
+    freshness.beginRead(0).run();
+    freshness.onWrite(101, 5);
     assertTrue(freshness.isFresh(9));
     assertFalse(freshness.isFresh(10));
 
-    freshness.watched(101);
+    freshness.onWatchEvent(101);
 
     assertTrue(freshness.isFresh(14));
     assertFalse(freshness.isFresh(15));
@@ -27,17 +27,17 @@ final class MarkerFreshnessTest {
 
   @Test
   void aWatchThatContinuesFromBeforeARestoreProvesNothing() {
-    freshness.watching(100);
-    freshness.reading(0).run();
+    freshness.onWatchStarted(100);
+    freshness.beginRead(0).run();
 
-    freshness.written(50, 5);
+    freshness.onWrite(50, 5);
 
     assertFalse(freshness.isFresh(10));
   }
 
   @Test
   void aChangeDuringTheReadNeedsAnotherRead() {
-    Runnable unmarked = freshness.reading(0);
+    Runnable unmarked = freshness.beginRead(0);
     freshness.invalidate();
     unmarked.run();
 

@@ -64,13 +64,14 @@ final class OffsetTest {
   }
 
   private long annotation(String name) {
-    return LeaseObject.added(kubernetes.backup().get(name));
+    return LeaseObject.offset(kubernetes.backup().get(name));
   }
 
   private void createAsAnEarlierRelease() throws IOException {
-    byte[] record = LeaseObject.created("default", "default/" + LEDGER, new byte[] {1}, 0, 1);
+    byte[] record = LeaseObject.createBody("default", "default/" + LEDGER, new byte[] {1}, 0, 1);
     kubernetes.create((ObjectNode) Json.MAPPER.readTree(record));
-    kubernetes.create((ObjectNode) Json.MAPPER.readTree(LeaseObject.offsetCreated("default", 0)));
+    kubernetes.create(
+        (ObjectNode) Json.MAPPER.readTree(LeaseObject.createOffsetLeaseBody("default", 0)));
   }
 
   @Test
@@ -94,7 +95,9 @@ final class OffsetTest {
     kubernetes.restore(backup, atBackup);
     assertThrows(CompletionException.class, () -> read(store));
     kubernetes.annotate(
-        OFFSET, LeaseObject.ADDED, Long.toString(VersionHistory.offsetAt(Instant.now())));
+        OFFSET,
+        LeaseObject.OFFSET_ANNOTATION,
+        Long.toString(VersionHistory.offsetAt(Instant.now())));
     kubernetes.delete(NAME);
     assertThat(Stores.inspect(store).findings().cause()).isEmpty();
     long accepted = commit(store, 0, "accepted");
@@ -157,7 +160,7 @@ final class OffsetTest {
   void aHigherOffsetIsKeptAndPutBack() {
     commit(newProcess(), 0, "one");
     long high = 2 * annotation(OFFSET);
-    kubernetes.annotate(OFFSET, LeaseObject.ADDED, Long.toString(high));
+    kubernetes.annotate(OFFSET, LeaseObject.OFFSET_ANNOTATION, Long.toString(high));
     kubernetes.delete(NAME);
     ElectionBackend store = newProcess();
     commit(store, 0, "two");

@@ -15,45 +15,46 @@ final class VersionHistoryTest {
 
   @Test
   void aReadThatAWriteOvertakesIsNoRestoredBackup() {
-    history.committed("ledger", new Seen(7, 0), 0);
-    long least = history.least("ledger");
-    history.committed("ledger", new Seen(8, 0), 7);
+    history.onCommitted("ledger", new Seen(7, 0), 0);
+    long least = history.minResourceVersion("ledger");
+    history.onCommitted("ledger", new Seen(8, 0), 7);
 
-    history.read("ledger", new Seen(7, 0), least);
+    history.onRead("ledger", new Seen(7, 0), least);
 
     assertFalse(history.isRestored());
-    assertEquals(8, history.least("ledger"));
+    assertEquals(8, history.minResourceVersion("ledger"));
   }
 
   @Test
   void aListThatLagsIsNoRestoredBackup() {
-    history.committed("ledger", new Seen(8, 0), 0);
+    history.onCommitted("ledger", new Seen(8, 0), 0);
 
-    history.listed(7);
+    history.onListed(7);
 
     assertFalse(history.isRestored());
-    assertEquals(8, history.latest());
+    assertEquals(8, history.latestResourceVersion());
   }
 
   @Test
   void aWriteWithALowerVersionThanAnEarlierOneIsARestoredBackup() {
-    history.committed("ledger", new Seen(8, 0), 0);
+    history.onCommitted("ledger", new Seen(8, 0), 0);
 
-    history.committed("orders", new Seen(7, 0), history.latest());
+    history.onCommitted("orders", new Seen(7, 0), history.latestResourceVersion());
 
     assertTrue(history.isRestored());
   }
 
   @Test
   void onlyAFloorAboveEverythingSeenEndsARestore() {
-    history.committed("ledger", new Seen(8, 100), 0);
-    history.read("ledger", new Seen(7, 100), 8);
+    history.onCommitted("ledger", new Seen(8, 100), 0);
+    history.onRead("ledger", new Seen(7, 100), 8);
 
-    assertFalse(history.raisedAbove(107));
+    assertFalse(history.applyFloor(107));
     assertTrue(history.isRestored());
-    assertTrue(history.raisedAbove(1_000));
+    assertTrue(history.applyFloor(1_000));
 
-    assertEquals(1_007, history.read("ledger", new Seen(7, 1_000), history.least("ledger")));
+    assertEquals(
+        1_007, history.onRead("ledger", new Seen(7, 1_000), history.minResourceVersion("ledger")));
   }
 
   @Test
@@ -64,9 +65,9 @@ final class VersionHistoryTest {
 
   @Test
   void aLowerVersionThanBeforeTheReadIsARestoredBackup() {
-    history.committed("ledger", new Seen(8, 0), 0);
+    history.onCommitted("ledger", new Seen(8, 0), 0);
 
-    history.read("ledger", new Seen(7, 0), history.least("ledger"));
+    history.onRead("ledger", new Seen(7, 0), history.minResourceVersion("ledger"));
 
     assertTrue(history.isRestored());
   }
