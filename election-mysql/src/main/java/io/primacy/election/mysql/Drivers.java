@@ -41,7 +41,7 @@ final class Drivers {
   private static final List<String> SCHEMES = List.of("jdbc:mariadb:", "jdbc:mysql:");
 
   /** The driver classes, in the same order as the schemes. */
-  private static final List<String> CLASSES =
+  private static final List<String> DRIVER_CLASSES =
       List.of("org.mariadb.jdbc.Driver", "com.mysql.cj.jdbc.Driver");
 
   private static final List<String> PACKAGES = List.of("com.mysql.cj.jdbc.", "org.mariadb.jdbc.");
@@ -51,7 +51,7 @@ final class Drivers {
       new ApplicationDataSource.Kind(
           "a MySQL or MariaDB database",
           "primacy.election.mysql.url",
-          url -> accepts(url) || anotherDriver(url).isPresent(),
+          url -> accepts(url) || wrappingDriver(url).isPresent(),
           List.of("com.mysql.cj.jdbc.MysqlDataSource", "org.mariadb.jdbc.MariaDbDataSource"),
           Drivers::dataSource);
 
@@ -87,7 +87,7 @@ final class Drivers {
   static Connection open(JdbcLogin login, Runnable whenUnverified) throws SQLException {
     Matcher url = URL.matcher(login.url());
     if (!url.matches()) {
-      Driver other = anotherDriver(login.url()).orElse(null);
+      Driver other = wrappingDriver(login.url()).orElse(null);
       Connection connection = other == null ? null : other.connect(login.url(), login.options());
       if (connection == null) {
         throw new SQLException("The database URL is not a MySQL or MariaDB URL.");
@@ -97,7 +97,7 @@ final class Drivers {
     boolean isMysql = login.url().startsWith("jdbc:mysql:");
     // Try the driver for the URL's scheme first. Index 0 is MariaDB, and index 1 is MySQL.
     for (int i : isMysql ? new int[] {1, 0} : new int[] {0, 1}) {
-      Optional<Driver> driver = driver(CLASSES.get(i));
+      Optional<Driver> driver = loadDriver(DRIVER_CLASSES.get(i));
       if (driver.isPresent()) {
         String host = i == 0 ? Hosts.forMariadb(url.group("hosts")) : url.group("hosts");
         Connection connection =
@@ -116,7 +116,7 @@ final class Drivers {
             + " org.mariadb.jdbc:mariadb-java-client to the class path.");
   }
 
-  private static Optional<Driver> anotherDriver(String url) {
+  private static Optional<Driver> wrappingDriver(String url) {
     try {
       return WRAPPING_DRIVER_URL.matcher(url).matches()
           ? Optional.of(DriverManager.getDriver(url))
@@ -134,7 +134,7 @@ final class Drivers {
   private static @Nullable Connection connect(
       Driver driver, String url, JdbcLogin login, Runnable whenUnverified) throws SQLException {
     Matcher mode = PREFERS_TLS.matcher(url);
-    String used = url;
+    String effectiveUrl = url;
     if (url.startsWith("jdbc:mariadb:") && mode.find()) {
       try {
         return driver.connect(mode.replaceAll("verify-full"), login.options());
@@ -142,10 +142,10 @@ final class Drivers {
         if (!MysqlErrors.lacksTls(e) && !MysqlErrors.isUntrusted(e)) {
           throw e;
         }
-        used = mode.replaceAll(MysqlErrors.lacksTls(e) ? "disable" : "trust");
+        effectiveUrl = mode.replaceAll(MysqlErrors.lacksTls(e) ? "disable" : "trust");
       }
     }
-    Connection connection = driver.connect(used, login.options());
+    Connection connection = driver.connect(effectiveUrl, login.options());
     // None of the TLS modes that a command chooses for its user verifies the server.
     whenUnverified.run();
     return connection;
@@ -158,7 +158,7 @@ final class Drivers {
   /**
    * Returns one URL for each host that can be the primary, which excludes hosts marked as replicas.
    */
-  static List<String> primaries(String text) {
+  static List<String> primaryUrls(String text) {
     Matcher url = URL.matcher(text);
     if (!url.matches()) {
       return WRAPPING_DRIVER_URL.matcher(text).matches() ? List.of(text) : List.of();
@@ -171,14 +171,14 @@ final class Drivers {
   }
 
   /** Returns one URL for each host, including replicas. */
-  static List<String> all(String text) {
+  static List<String> allUrls(String text) {
     Matcher url = URL.matcher(text);
     String scheme = SCHEMES.get(text.startsWith("jdbc:mysql:") ? 1 : 0);
     return url.matches()
         ? Hosts.all(url.group("hosts")).stream()
             .map(host -> scheme + "//" + host + url.group("database"))
             .toList()
-        : primaries(text);
+        : primaryUrls(text);
   }
 
   /** Returns the name and port of the only host in the URL. */
@@ -191,7 +191,7 @@ final class Drivers {
    * Loads a driver without DriverManager, which discovers drivers only once per process, using the
    * current thread's class loader. That loader may see only this store.
    */
-  private static Optional<Driver> driver(String name) {
+  private static Optional<Driver> loadDriver(String name) {
     for (ClassLoader loader :
         new ClassLoader[] {
           Drivers.class.getClassLoader(), Thread.currentThread().getContextClassLoader()

@@ -45,15 +45,15 @@ final class Hosts {
    */
   static List<String> primaries(String list, boolean isReplication, boolean isMysql) {
     List<String> hosts = split(list);
-    boolean hasDeclared = hosts.stream().anyMatch(host -> role(host) == Role.PRIMARY);
+    boolean hasDeclaredPrimary = hosts.stream().anyMatch(host -> role(host) == Role.PRIMARY);
     List<String> primaries = new ArrayList<>();
     for (int i = 0; i < hosts.size(); i++) {
-      boolean isInferred =
+      boolean isPrimaryByDefault =
           isMysql
-              ? !hasDeclared && (!isReplication || primaries.isEmpty())
+              ? !hasDeclaredPrimary && (!isReplication || primaries.isEmpty())
               : !isReplication || i == 0;
       Role role = role(hosts.get(i));
-      if (role == Role.PRIMARY || (role == Role.UNSTATED && isInferred)) {
+      if (role == Role.PRIMARY || (role == Role.UNSTATED && isPrimaryByDefault)) {
         // Strip the role: the drivers name roles differently, and either one may get this URL.
         primaries.add(ROLE_OF_ADDRESS.matcher(hosts.get(i)).replaceAll(""));
       }

@@ -17,7 +17,7 @@ record ImpliedTlsWarning(Optional<String> url) {
   /* One command opens its store several times, but should warn only once. */
   private static final Set<String> LOGGED = ConcurrentHashMap.newKeySet();
 
-  void connectedTo(JdbcLogin unverified) {
+  void warnOnce(JdbcLogin unverified) {
     if (url.isPresent() && !MysqlServerChecks.isLoopback(unverified) && LOGGED.add(url.get())) {
       // This is the only logger whose warnings the commands print.
       System.getLogger("primacy.config")

@@ -36,8 +36,10 @@ record Membership(MysqlConnection database, Map<String, String> variables, List<
       return false;
     }
     // With Group Replication, the server is outside if it was in the group before but is not now.
-    if (!group().isEmpty()) {
-      return (names.contains(owner) ? isNoted() : owner.startsWith("group ") || hasCommitsOfGroup())
+    if (!groupName().isEmpty()) {
+      return (names.contains(owner)
+              ? isGroupRecorded()
+              : owner.startsWith("group ") || hasCommitsOfGroup())
           && !isInGroup();
     }
     // With Galera, it is outside if a cluster owns the tables or its settings list other members.
@@ -48,13 +50,13 @@ record Membership(MysqlConnection database, Map<String, String> variables, List<
   }
 
   /** Writes the row {@link #PATH} if it is needed. */
-  void note() throws SQLException {
-    if (names.size() == 1 && !group().isEmpty() && !isNoted() && isInGroup()) {
-      rows().put(PATH, group().getBytes(US_ASCII));
+  void recordGroupIfNeeded() throws SQLException {
+    if (names.size() == 1 && !groupName().isEmpty() && !isGroupRecorded() && isInGroup()) {
+      rows().put(PATH, groupName().getBytes(US_ASCII));
     }
   }
 
-  private boolean isNoted() throws SQLException {
+  private boolean isGroupRecorded() throws SQLException {
     return rows().row(PATH).value().length > 0;
   }
 
@@ -66,7 +68,7 @@ record Membership(MysqlConnection database, Map<String, String> variables, List<
     return database.query(
             "SELECT 1 FROM DUAL WHERE INSTR(@@GLOBAL.gtid_executed, LOWER(?)) > 0",
             row -> {},
-            group())
+            groupName())
         > 0;
   }
 
@@ -79,7 +81,7 @@ record Membership(MysqlConnection database, Map<String, String> variables, List<
       return database.number(MysqlHistorySql.IS_ONLINE) > 0;
     } catch (SQLException e) {
       if (MysqlErrors.isMissingPrivilege(e)) {
-        return answersAsMember();
+        return probeMembership();
       }
       throw e;
     }
@@ -89,7 +91,7 @@ record Membership(MysqlConnection database, Map<String, String> variables, List<
    * Tests the membership with an SQL function that needs no privilege, and fails unless the member
    * is online in a majority.
    */
-  private boolean answersAsMember() throws SQLException {
+  private boolean probeMembership() throws SQLException {
     try {
       database.text("SELECT group_replication_get_communication_protocol()");
       return true;
@@ -101,7 +103,7 @@ record Membership(MysqlConnection database, Map<String, String> variables, List<
     }
   }
 
-  private String group() {
+  private String groupName() {
     return variables.getOrDefault("group_replication_group_name", "");
   }
 

@@ -46,17 +46,17 @@ final class MysqlConnection implements SqlConnection {
 
   private final Connection connection;
   private final JdbcLogin login;
-  private final String node;
+  private final String nodePrefix;
   // An SQL comment before each statement, which identifies this process in SHOW PROCESSLIST.
-  private final String comment;
-  private String here = "";
+  private final String processPrefix;
+  private String sameServerCondition = "";
   private boolean sawTables;
 
   MysqlConnection(Connection connection, JdbcLogin login, ConnectionName name) {
     this.login = login;
     this.connection = connection;
-    this.node = "/* " + name.node() + " ";
-    this.comment = this.node + name.run() + " */ ";
+    this.nodePrefix = "/* " + name.node() + " ";
+    this.processPrefix = this.nodePrefix + name.run() + " */ ";
   }
 
   JdbcLogin login() {
@@ -89,7 +89,7 @@ final class MysqlConnection implements SqlConnection {
    * Returns the result of a statement whose rows have a name and a value, such as {@code SHOW
    * STATUS}.
    */
-  Map<String, String> pairs(String sql, Object... parameters) throws SQLException {
+  Map<String, String> queryPairs(String sql, Object... parameters) throws SQLException {
     Map<String, String> found = new TreeMap<>();
     query(sql, row -> found.put(row.getString(1), String.valueOf(row.getString(2))), parameters);
     return found;
@@ -100,8 +100,8 @@ final class MysqlConnection implements SqlConnection {
    * omitted.
    */
   Map<String, String> variables() throws SQLException {
-    return pairs(
-        "SHOW GLOBAL VARIABLES WHERE Variable_name IN (" + parameters(VARIABLES.size()) + ")",
+    return queryPairs(
+        "SHOW GLOBAL VARIABLES WHERE Variable_name IN (" + placeholders(VARIABLES.size()) + ")",
         VARIABLES.toArray());
   }
 
@@ -141,7 +141,7 @@ final class MysqlConnection implements SqlConnection {
     execute("SET SESSION TRANSACTION ISOLATION LEVEL READ COMMITTED");
     // Compare read_only as text: newer servers may return text instead of a number, and a numeric
     // comparison with 0 would then be wrong.
-    here =
+    sameServerCondition =
         "("
             + (server.containsKey("server_uuid")
                 ? "@@server_uuid = '" + server.get("server_uuid") + "'"
@@ -157,8 +157,8 @@ final class MysqlConnection implements SqlConnection {
    * route each statement to a different server, and an administrator account can write even to a
    * replica.
    */
-  String here() {
-    return here;
+  String sameServerCondition() {
+    return sameServerCondition;
   }
 
   /**
@@ -168,17 +168,17 @@ final class MysqlConnection implements SqlConnection {
    */
   boolean hasEarlierStatements() throws SQLException {
     List<Long> earlier = new ArrayList<>();
-    long own = number("SELECT CONNECTION_ID()");
+    long connectionId = number("SELECT CONNECTION_ID()");
     query(
         "SHOW PROCESSLIST",
         row -> {
           String statement = String.valueOf(row.getString("Info"));
-          if (statement.startsWith(comment.strip())
-              || (statement.startsWith(node) && row.getLong("Time") > 1)) {
+          if (statement.startsWith(processPrefix.strip())
+              || (statement.startsWith(nodePrefix) && row.getLong("Time") > 1)) {
             earlier.add(row.getLong("Id"));
           }
         });
-    return earlier.stream().anyMatch(id -> id != own);
+    return earlier.stream().anyMatch(id -> id != connectionId);
   }
 
   @Override
@@ -193,7 +193,7 @@ final class MysqlConnection implements SqlConnection {
   /* ---- JDBC ---- */
 
   /** Returns the given number of comma-separated placeholders. */
-  static String parameters(int count) {
+  static String placeholders(int count) {
     return String.join(", ", java.util.Collections.nCopies(count, "?"));
   }
 
@@ -223,7 +223,7 @@ final class MysqlConnection implements SqlConnection {
 
   @SuppressWarnings("StatementSwitchToExpressionSwitch")
   private PreparedStatement prepare(String sql, List<Object> parameters) throws SQLException {
-    PreparedStatement statement = connection.prepareStatement(comment + sql);
+    PreparedStatement statement = connection.prepareStatement(processPrefix + sql);
     for (int i = 0; i < parameters.size(); i++) {
       if (parameters.get(i) instanceof byte[] bytes) {
         statement.setBytes(i + 1, bytes);

@@ -33,7 +33,7 @@ final class MysqlErrors {
   /* A deadlock, or a conflict with another member of a group. */
   private static final Set<Integer> WITHOUT_EFFECT = Set.of(1213, 3101);
 
-  private static final String ELSEWHERE =
+  private static final String SERVER_CHANGED =
       "The server changed, or is now read-only. If a proxy sends statements to several"
           + " servers, set primacy.election.mysql.url to the database itself.";
 
@@ -71,8 +71,8 @@ final class MysqlErrors {
    * Returns the error for a statement that reached a different server than before, or a read-only
    * one.
    */
-  static BackendException elsewhere() {
-    return new BackendException("MySQL: " + ELSEWHERE);
+  static BackendException serverChanged() {
+    return new BackendException("MySQL: " + SERVER_CHANGED);
   }
 
   /** Returns an exception with the database's error message, followed by the remedy. */
@@ -101,11 +101,11 @@ final class MysqlErrors {
   private static String withCause(SQLException e) {
     String message = firstLine(e);
     List<Throwable> causes = causes(e);
-    Throwable origin = causes.get(causes.size() - 1);
+    Throwable rootCause = causes.get(causes.size() - 1);
     return message.endsWith(LINK_FAILURE)
-            && (origin instanceof IOException || origin instanceof GeneralSecurityException)
-            && origin.getMessage() != null
-        ? message + ": " + firstLine(origin)
+            && (rootCause instanceof IOException || rootCause instanceof GeneralSecurityException)
+            && rootCause.getMessage() != null
+        ? message + ": " + firstLine(rootCause)
         : message;
   }
 
@@ -162,7 +162,7 @@ final class MysqlErrors {
               + " grant SELECT, INSERT, UPDATE and CREATE on the database.";
       case 1049 -> "Check the database name in the URL.";
       // A NULL in a NOT NULL column, which MysqlRecordSql provokes if the server has changed.
-      case 1048 -> ELSEWHERE;
+      case 1048 -> SERVER_CHANGED;
       case 1205 ->
           "Another transaction holds a lock on Primacy's tables. Look for it in SHOW"
               + " PROCESSLIST.";

@@ -27,7 +27,7 @@ final class MysqlHistorySql implements HistorySql {
 
   private final MysqlConnection database;
   private final MysqlDurability durability;
-  private @Nullable ServerState last;
+  private @Nullable ServerState lastState;
   private @Nullable Membership membership; // Null if the storage is trusted.
   private boolean isOutside;
 
@@ -41,7 +41,7 @@ final class MysqlHistorySql implements HistorySql {
     Map<String, String> variables = database.variables();
     MysqlServerChecks.requireOnePrimary(variables);
     MysqlServerChecks.requireSynced(variables, durability);
-    Optional<String> owner = stored(database);
+    Optional<String> owner = storedOwner(database);
     return owner.isEmpty() ? Optional.empty() : Optional.of(state(owner.get(), variables));
   }
 
@@ -53,11 +53,10 @@ final class MysqlHistorySql implements HistorySql {
       throw BackendException.refused(
           ("MySQL: %s runs outside its cluster, so Primacy creates no tables there. Let it rejoin. If it is to stay alone,"
                   + " ask an administrator to run this SQL, and then accept the server:\n%s")
-              .formatted(
-                  Drivers.address(database.login()), MysqlTables.forAdministrator(database)));
+              .formatted(Drivers.address(database.login()), MysqlTables.setupScript(database)));
     }
     MysqlTables.create(database);
-    return state(stored(database).orElse(""), variables);
+    return state(storedOwner(database).orElse(""), variables);
   }
 
   private ServerState state(String owner, Map<String, String> variables) throws SQLException {
@@ -66,8 +65,8 @@ final class MysqlHistorySql implements HistorySql {
     List<String> names = trustsStorage ? List.of() : names(database, variables);
     membership = trustsStorage ? null : new Membership(database, variables, names);
     isOutside = membership != null && membership.isOutside(owner);
-    String difference = trustsStorage ? "" : difference(owner, names.get(0));
-    last =
+    String difference = trustsStorage ? "" : describeDifference(owner, names.get(0));
+    lastState =
         new ServerState(
             owner,
             owner.equals(MysqlRecoverySql.MARK),
@@ -78,10 +77,10 @@ final class MysqlHistorySql implements HistorySql {
             false,
             lastVersion,
             0);
-    return last;
+    return lastState;
   }
 
-  private String difference(String owner, String name) {
+  private String describeDifference(String owner, String name) {
     String tables = "its tables belong to " + owner + ", and ";
     if (!isOutside) {
       return tables + "this is " + name;
@@ -98,19 +97,20 @@ final class MysqlHistorySql implements HistorySql {
 
   @Override
   public void claim() throws SQLException {
-    ServerState state = Objects.requireNonNull(last);
+    ServerState state = Objects.requireNonNull(lastState);
     if (!state.trustsStorage() && !state.owner().equals(state.names().get(0))) {
       database.update(
-          "UPDATE primacy_server SET history = ? WHERE history = ? AND " + database.here(),
+          "UPDATE primacy_server SET history = ? WHERE history = ? AND "
+              + database.sameServerCondition(),
           List.of(state.names().get(0), state.owner()));
     }
     if (membership != null) {
-      membership.note();
+      membership.recordGroupIfNeeded();
     }
   }
 
   /* Returns the server or cluster name stored in the table; empty if there is no table. */
-  static Optional<String> stored(MysqlConnection database) throws SQLException {
+  static Optional<String> storedOwner(MysqlConnection database) throws SQLException {
     if (database.lacksTables()) {
       return Optional.empty();
     }
@@ -140,7 +140,7 @@ final class MysqlHistorySql implements HistorySql {
     List<String> names = new ArrayList<>();
     if (MysqlConnection.isOn(variables, "wsrep_on")) {
       Map<String, String> cluster =
-          database.pairs(
+          database.queryPairs(
               "SHOW GLOBAL STATUS WHERE Variable_name IN"
                   + " ('wsrep_cluster_state_uuid', 'wsrep_cluster_status')");
       if (cluster.getOrDefault("wsrep_cluster_status", "").equalsIgnoreCase("Primary")) {
@@ -178,7 +178,7 @@ final class MysqlHistorySql implements HistorySql {
 
   @Override
   public String claimedOwner() {
-    ServerState state = Objects.requireNonNull(last);
+    ServerState state = Objects.requireNonNull(lastState);
     if (!state.trustsStorage()) {
       return state.names().get(0);
     }
@@ -195,6 +195,6 @@ final class MysqlHistorySql implements HistorySql {
     return Optional.of(
         new MysqlRaiseSql(
             new MysqlRecoverySql(database, this::claimedOwner),
-            Objects.requireNonNull(last).owner()));
+            Objects.requireNonNull(lastState).owner()));
   }
 }

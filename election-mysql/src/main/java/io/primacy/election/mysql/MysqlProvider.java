@@ -38,7 +38,7 @@ import org.jspecify.annotations.Nullable;
 public final class MysqlProvider implements ElectionProvider, SqlProvider {
 
   private static final String URL_FORM = "write jdbc:mariadb://host1:3306,host2:3306/database";
-  private static final Pattern PASSWORD = Pattern.compile("[?&(,]password=|//[^/?]*@");
+  private static final Pattern CREDENTIALS_IN_URL = Pattern.compile("[?&(,]password=|//[^/?]*@");
   private static final Pattern WITHOUT_DATABASE =
       Pattern.compile("jdbc:(mysql|mariadb):[\\w:-]*//[^/?]*/?(\\?.*)?");
 
@@ -47,7 +47,7 @@ public final class MysqlProvider implements ElectionProvider, SqlProvider {
           "url",
           "the JDBC URL of the database; name all hosts if it has replicas",
           URL_FORM,
-          MysqlProvider::url);
+          MysqlProvider::parseUrl);
 
   static final Setting<String> USER =
       Setting.text("user", "the user of the database that Primacy uses").optional().verbatim();
@@ -57,7 +57,7 @@ public final class MysqlProvider implements ElectionProvider, SqlProvider {
 
   static final Setting<Duration> POLL =
       Setting.duration("poll", "the time between two comparisons of versions")
-          .checked(MysqlProvider::requirePause)
+          .checked(MysqlProvider::requireNonZero)
           .withDefault(Duration.ofMillis(100));
 
   private final LoginSettings logins;
@@ -148,8 +148,8 @@ public final class MysqlProvider implements ElectionProvider, SqlProvider {
     return login;
   }
 
-  private static String url(String raw) {
-    if (PASSWORD.matcher(raw).find()) {
+  private static String parseUrl(String raw) {
+    if (CREDENTIALS_IN_URL.matcher(raw).find()) {
       throw new IllegalArgumentException(
           "write the user and the password into primacy.election.mysql.user and primacy.election.mysql.password");
     }
@@ -164,7 +164,7 @@ public final class MysqlProvider implements ElectionProvider, SqlProvider {
     if (!Drivers.accepts(url)) {
       throw new IllegalArgumentException(URL_FORM);
     }
-    if (Drivers.primaries(url).isEmpty()) {
+    if (Drivers.primaryUrls(url).isEmpty()) {
       throw new IllegalArgumentException("add the primary: each host has the role of a replica");
     }
     return url;
@@ -173,7 +173,7 @@ public final class MysqlProvider implements ElectionProvider, SqlProvider {
   /*
    * With an interval of zero, each node would send queries as fast as the database answers.
    */
-  private static void requirePause(Duration poll) {
+  private static void requireNonZero(Duration poll) {
     if (poll.isZero()) {
       throw new IllegalArgumentException("write at least 1ms");
     }

@@ -62,7 +62,7 @@ final class MysqlRecordSql implements RecordSql {
 
   @Override
   public Found read(Collection<String> paths) throws SQLException {
-    return new Found(read(database, database.here(), paths), false);
+    return new Found(read(database, database.sameServerCondition(), paths), false);
   }
 
   /**
@@ -113,7 +113,7 @@ final class MysqlRecordSql implements RecordSql {
     Map<String, Long> versions = new HashMap<>();
     select(
         database,
-        database.here(),
+        database.sameServerCondition(),
         paths,
         "1",
         row -> versions.put(row.getString(1), row.getLong(2)));
@@ -139,11 +139,11 @@ final class MysqlRecordSql implements RecordSql {
             + " FROM (SELECT "
             + condition
             + " AS here) s LEFT JOIN primacy_record r ON r.path IN ("
-            + MysqlConnection.parameters(paths.size())
+            + MysqlConnection.placeholders(paths.size())
             + ")",
         row -> {
           if (!row.getBoolean(3)) {
-            throw MysqlErrors.elsewhere();
+            throw MysqlErrors.serverChanged();
           }
           if (row.getString(1) != null) {
             reader.read(row);
@@ -166,11 +166,11 @@ final class MysqlRecordSql implements RecordSql {
     }
     writes.forEach(write -> parameters.addAll(List.of(write.path(), write.expectedVersion())));
     int count =
-        changed(
+        updateWithRetries(
             "UPDATE primacy_record FORCE INDEX (PRIMARY) SET writer = ?, value = CASE path"
                 + values
                 + " END, writes = writes + 1 WHERE "
-                + database.here()
+                + database.sameServerCondition()
                 + " AND ("
                 + records
                 + ")",
@@ -181,7 +181,7 @@ final class MysqlRecordSql implements RecordSql {
     }
     // The row count does not say which writes succeeded, so look for the rows with this writer id.
     if (count > 0 && count < writes.size()) {
-      versions.keySet().retainAll(writtenNow(versions.keySet()));
+      versions.keySet().retainAll(pathsWrittenByLastStatement(versions.keySet()));
       if (versions.size() != count) {
         throw new SQLException("Another node has already replaced a record that was written");
       }
@@ -189,13 +189,14 @@ final class MysqlRecordSql implements RecordSql {
     return versions;
   }
 
-  private Collection<String> writtenNow(Collection<String> paths) throws SQLException {
+  private Collection<String> pathsWrittenByLastStatement(Collection<String> paths)
+      throws SQLException {
     List<Object> parameters = new ArrayList<>(List.of(writer));
     parameters.addAll(paths);
     List<String> written = new ArrayList<>();
     database.query(
         "SELECT path FROM primacy_record WHERE writer = ? AND path IN ("
-            + MysqlConnection.parameters(paths.size())
+            + MysqlConnection.placeholders(paths.size())
             + ")",
         row -> written.add(row.getString(1)),
         parameters.toArray());
@@ -246,8 +247,8 @@ final class MysqlRecordSql implements RecordSql {
       throws SQLException {
     insertRows(
         writes,
-        database.here() + " AND " + reserved.stillApplies(),
-        reserved.firstOrigin() + ", LAST_INSERT_ID(" + reserved.firstWrites() + ")");
+        database.sameServerCondition() + " AND " + reserved.stillAppliesSql(),
+        reserved.firstOrigin() + ", LAST_INSERT_ID(" + reserved.firstWritesSql() + ")");
     Map<String, Long> versions = new HashMap<>();
     long first = reserved.firstOrigin() * Origins.PER_ORIGIN;
     // Without "0 +", a proxy may answer the query itself, and return the origin instead.
@@ -258,7 +259,7 @@ final class MysqlRecordSql implements RecordSql {
 
   /* The row count is known in advance, so the rows get consecutive auto-increment values. */
   private Map<String, Long> insertWithNewOrigins(List<Write> writes) throws SQLException {
-    insertRows(writes, database.here(), "NULL, 0");
+    insertRows(writes, database.sameServerCondition(), "NULL, 0");
     Map<String, Long> versions = new HashMap<>();
     database.query(
         "SELECT LAST_INSERT_ID(), @@auto_increment_increment",
@@ -279,7 +280,7 @@ final class MysqlRecordSql implements RecordSql {
     List<Object> parameters = new ArrayList<>();
     writes.forEach(write -> parameters.addAll(List.of(write.path(), writer, write.value())));
     String row = "(IF(" + condition + ", ?, NULL), ?, ?, " + originAndWrites + ")";
-    changed(
+    updateWithRetries(
         "INSERT INTO primacy_record (path, writer, value, origin, writes) VALUES "
             + String.join(", ", Collections.nCopies(writes.size(), row)),
         parameters);
@@ -288,7 +289,7 @@ final class MysqlRecordSql implements RecordSql {
   /*
    * Executes an update, and retries it after errors that guarantee that it had no effect.
    */
-  private int changed(String sql, List<Object> parameters) throws SQLException {
+  private int updateWithRetries(String sql, List<Object> parameters) throws SQLException {
     for (int attempt = 1; ; attempt++) {
       try {
         return database.update(sql, parameters);

@@ -164,14 +164,14 @@ final class MysqlRecoverySql implements RecoverySql {
    * Makes new records start above a floor. Setting a higher origin in any row raises the
    * auto-increment counter, which avoids the need for the ALTER privilege.
    *
-   * @param recoveries the version of the recovery's row once the floor applies
+   * @param progressVersion the version of the recovery's row once the floor applies
    * @return false if the given row has changed
    */
-  boolean raiseNewVersions(String path, long expectedVersion, long floor, long recoveries)
+  boolean raiseNewVersions(String path, long expectedVersion, long floor, long progressVersion)
       throws SQLException {
     ReservedVersions reserved =
         new ReservedVersions(
-            floor, database.number("SELECT " + ReservedVersions.TICKS), recoveries);
+            floor, database.number("SELECT " + ReservedVersions.TICKS), progressVersion);
     long origin = reserved.lastOrigin();
     update(
         "UPDATE primacy_record SET origin = GREATEST(origin, ?) WHERE path = ? AND writes = ?",
@@ -206,7 +206,7 @@ final class MysqlRecoverySql implements RecoverySql {
    */
   int update(String sql, List<Object> parameters) throws SQLException {
     try {
-      return database.update(sql + " AND " + database.here(), parameters);
+      return database.update(sql + " AND " + database.sameServerCondition(), parameters);
     } catch (SQLException e) {
       throw MysqlTables.explain(e, database);
     }

@@ -39,11 +39,11 @@ final class MysqlServerChecks {
   static void requireSynced(Map<String, String> variables, MysqlDurability durability) {
     Optional<String> unsynced = durability.unsyncedVariable(variables);
     if (unsynced.isPresent()) {
-      throw unsynced(unsynced.get(), String.valueOf(variables.get(unsynced.get())));
+      throw unsyncedRefusal(unsynced.get(), String.valueOf(variables.get(unsynced.get())));
     }
   }
 
-  private static BackendException unsynced(String setting, String value) {
+  private static BackendException unsyncedRefusal(String setting, String value) {
     return BackendException.refused(
         ("MySQL runs with %1$s = %2$s: after a power failure it lacks confirmed commits, and"
                 + " two nodes could lead. Ask an administrator to run SET GLOBAL %1$s = 1; and add"
@@ -56,7 +56,7 @@ final class MysqlServerChecks {
    * Returns a warning if the durability checks were turned off by auto-detection rather than by an
    * explicit setting.
    */
-  static Optional<String> assumedStorage(
+  static Optional<String> assumedStorageWarning(
       Map<String, String> variables, MysqlDurability durability) {
     return durability == MysqlDurability.AUTO && durability.trustsStorage(variables)
         ? Optional.of(
@@ -76,7 +76,7 @@ final class MysqlServerChecks {
       throws SQLException {
     List<String> found = new ArrayList<>();
     Map<String, String> variables = database.variables();
-    assumedStorage(variables, durability).ifPresent(found::add);
+    assumedStorageWarning(variables, durability).ifPresent(found::add);
     if (!durability.trustsStorage(variables) && hasReplicas(database)) {
       found.add(
           "MySQL has replicas, and a failover can lose the last commits, even with"
@@ -86,7 +86,7 @@ final class MysqlServerChecks {
               + " Group Replication does that.");
     }
     boolean isEncrypted =
-        database.pairs("SHOW SESSION STATUS LIKE 'Ssl_cipher'").values().stream()
+        database.queryPairs("SHOW SESSION STATUS LIKE 'Ssl_cipher'").values().stream()
             .anyMatch(cipher -> !cipher.isEmpty());
     if (!(isEncrypted && isVerified(login)) && !isLoopback(login)) {
       found.add(
@@ -107,10 +107,10 @@ final class MysqlServerChecks {
    */
   private static boolean isVerified(JdbcLogin login) {
     String mode = login.options().getProperty("sslMode", "");
-    String all = login.url() + (mode.isEmpty() ? "" : "&sslMode=" + mode);
-    all = all.toLowerCase(Locale.ROOT);
-    return all.contains("sslmode=verify")
-        || (all.startsWith("jdbc:mariadb:") && !all.contains("sslmode="));
+    String urlAndOptions = login.url() + (mode.isEmpty() ? "" : "&sslMode=" + mode);
+    urlAndOptions = urlAndOptions.toLowerCase(Locale.ROOT);
+    return urlAndOptions.contains("sslmode=verify")
+        || (urlAndOptions.startsWith("jdbc:mariadb:") && !urlAndOptions.contains("sslmode="));
   }
 
   /*

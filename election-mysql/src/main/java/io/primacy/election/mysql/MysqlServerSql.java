@@ -45,19 +45,19 @@ final class MysqlServerSql implements ServerSql<MysqlConnection> {
 
   @Override
   public List<JdbcLogin> servers(JdbcLogin login) {
-    return logins(login, Drivers.primaries(login.url()));
+    return logins(login, Drivers.primaryUrls(login.url()));
   }
 
   @Override
   public List<JdbcLogin> allServers(JdbcLogin login) {
-    return logins(login, Drivers.all(login.url()));
+    return logins(login, Drivers.allUrls(login.url()));
   }
 
   private List<JdbcLogin> logins(JdbcLogin login, List<String> urls) {
-    String limit = Long.toString(Math.max(100, callTimeout.toMillis() * 9 / 10));
+    String timeoutMillis = Long.toString(Math.max(100, callTimeout.toMillis() * 9 / 10));
     login
-        .with("connectTimeout", limit)
-        .with("socketTimeout", limit)
+        .with("connectTimeout", timeoutMillis)
+        .with("socketTimeout", timeoutMillis)
         .with("tcpKeepAlive", "true")
         .with("autoReconnect", "false") // The driver would reconnect silently.
         .with("useServerPrepStmts", "false"); // Saves a round trip per statement.
@@ -104,7 +104,7 @@ final class MysqlServerSql implements ServerSql<MysqlConnection> {
   @Override
   public MysqlConnection connect(JdbcLogin server) throws SQLException {
     return new MysqlConnection(
-        Drivers.open(server, () -> tlsWarning.connectedTo(server)), server, name);
+        Drivers.open(server, () -> tlsWarning.warnOnce(server)), server, name);
   }
 
   @Override
@@ -132,7 +132,7 @@ final class MysqlServerSql implements ServerSql<MysqlConnection> {
    * MySQL server keeps its server_uuid.
    */
   private static Map<String, String> installation(MysqlConnection database) throws SQLException {
-    return database.pairs(
+    return database.queryPairs(
         "SHOW GLOBAL VARIABLES WHERE Variable_name IN"
             + " ('hostname', 'port', 'datadir', 'server_id', 'server_uid')");
   }
@@ -147,11 +147,12 @@ final class MysqlServerSql implements ServerSql<MysqlConnection> {
       return false;
     }
     try {
-      Optional<String> own =
-          MysqlHistorySql.stored(database)
+      Optional<String> matchingOwner =
+          MysqlHistorySql.storedOwner(database)
               .filter(owner -> isManaged || owner.isEmpty() || names.contains(owner));
-      return own.isPresent()
-          && (isManaged || !new Membership(database, variables, names).isOutside(own.get()));
+      return matchingOwner.isPresent()
+          && (isManaged
+              || !new Membership(database, variables, names).isOutside(matchingOwner.get()));
     } catch (BackendException e) {
       if (e.getCause() instanceof SQLException cause && MysqlErrors.isConnectionError(cause)) {
         throw cause; // A Galera member that has lost its cluster also answers this way.

@@ -14,7 +14,7 @@ final class MysqlTables {
       "INSERT INTO primacy_server SELECT 1, 1, '' FROM DUAL WHERE NOT EXISTS (SELECT 1 FROM"
           + " primacy_server)";
 
-  private static final String COUNT =
+  private static final String COUNT_TABLES =
       "SELECT COUNT(*) FROM information_schema.tables WHERE table_schema = DATABASE()"
           + " AND table_name IN ('primacy_record', 'primacy_server')";
 
@@ -42,7 +42,7 @@ final class MysqlTables {
   static void create(MysqlConnection database) throws SQLException {
     // If both tables exist, as after restoring a dump without data, only add the row, because this
     // user may lack the CREATE privilege.
-    for (String statement : database.number(COUNT) == 2 ? new String[] {ADD_ROW} : CREATE) {
+    for (String statement : database.number(COUNT_TABLES) == 2 ? new String[] {ADD_ROW} : CREATE) {
       try {
         database.execute(statement);
       } catch (SQLException e) {
@@ -57,10 +57,10 @@ final class MysqlTables {
   /**
    * Returns the SQL that creates the tables and grants this connection's user a node's privileges.
    */
-  static String forAdministrator(MysqlConnection database) throws SQLException {
+  static String setupScript(MysqlConnection database) throws SQLException {
     String user = database.text("SELECT CURRENT_USER()");
-    int host = user.lastIndexOf('@');
-    String name = "'" + user.substring(0, host) + "'@'" + user.substring(host + 1) + "'";
+    int atSign = user.lastIndexOf('@');
+    String name = "'" + user.substring(0, atSign) + "'@'" + user.substring(atSign + 1) + "'";
     return "USE `"
         + database.text("SELECT DATABASE()")
         + "`; "
@@ -78,9 +78,8 @@ final class MysqlTables {
     }
     try {
       return BackendException.refused(
-          explained.getMessage() + " Ask an administrator to run:\n" + forAdministrator(database),
-          e);
-    } catch (SQLException ended) {
+          explained.getMessage() + " Ask an administrator to run:\n" + setupScript(database), e);
+    } catch (SQLException ignored) {
       return explained;
     }
   }

@@ -33,7 +33,8 @@ final class Origins {
   static long counter(MysqlConnection database) throws SQLException {
     String definition;
     try {
-      definition = String.join("", database.pairs("SHOW CREATE TABLE primacy_record").values());
+      definition =
+          String.join("", database.queryPairs("SHOW CREATE TABLE primacy_record").values());
     } catch (SQLException e) {
       throw MysqlTables.explain(e, database);
     }

@@ -92,7 +92,7 @@ record ReservedVersions(long floor, long since, long recoveries) {
    * Returns {@link #applies} as an SQL condition for the insert, because a process can freeze
    * between its query and its insert.
    */
-  String stillApplies() {
+  String stillAppliesSql() {
     return TICKS
         + " BETWEEN "
         + since
@@ -112,7 +112,7 @@ record ReservedVersions(long floor, long since, long recoveries) {
    * Returns the SQL expression for a new record's {@code writes}, its offset from {@link
    * #firstOrigin}.
    */
-  String firstWrites() {
+  String firstWritesSql() {
     return TICKS + " - " + since + " + " + (floor + 1) % Origins.PER_ORIGIN;
   }
 

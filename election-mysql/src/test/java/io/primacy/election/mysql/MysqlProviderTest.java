@@ -58,7 +58,7 @@ final class MysqlProviderTest {
     String start = hosts.startsWith("mysql") ? "jdbc:mysql://" : "jdbc:mariadb://";
     assertEquals(
         Stream.of(primaries.split(" ")).map(host -> start + host + "/app?sslMode=x").toList(),
-        Drivers.primaries(login.url()));
+        Drivers.primaryUrls(login.url()));
     assertEquals(Map.of("user", "shop", "password", "secret"), login.options());
   }
 
@@ -78,7 +78,7 @@ final class MysqlProviderTest {
     for (DataSource source : List.of(mysql, mariadb)) {
       assertEquals(
           List.of("a"),
-          Drivers.primaries(login(source).url()).stream()
+          Drivers.primaryUrls(login(source).url()).stream()
               .map(url -> Drivers.address(new JdbcLogin(url, new Properties())))
               .map(address -> address.replace(":3306", ""))
               .toList());

@@ -118,10 +118,10 @@ final class ProblemsTest {
     Map<String, String> aurora =
         Map.of("aurora_version", "3.08.0", "innodb_flush_log_at_trx_commit", "0");
     MysqlServerChecks.requireSynced(aurora, MysqlDurability.AUTO);
-    assertThat(MysqlServerChecks.assumedStorage(aurora, MysqlDurability.AUTO).orElseThrow())
+    assertThat(MysqlServerChecks.assumedStorageWarning(aurora, MysqlDurability.AUTO).orElseThrow())
         .contains("Global");
-    assertThat(MysqlServerChecks.assumedStorage(aurora, MysqlDurability.MANAGED)).isEmpty();
-    assertThat(MysqlServerChecks.assumedStorage(Map.of(), MysqlDurability.AUTO)).isEmpty();
+    assertThat(MysqlServerChecks.assumedStorageWarning(aurora, MysqlDurability.MANAGED)).isEmpty();
+    assertThat(MysqlServerChecks.assumedStorageWarning(Map.of(), MysqlDurability.AUTO)).isEmpty();
     assertFalse(MysqlDurability.REPLICATION.trustsStorage(aurora));
     assertThrows(
         BackendException.class,
