@@ -92,13 +92,13 @@ final class BackendsCommand implements Callable<Integer> {
     object.put("place", InstalledBackends.place());
     var list = object.putArray("backends");
     for (Found backend : found) {
-      ObjectNode one = list.addObject();
-      one.put("name", backend.name().orElse(null));
-      one.put("version", backend.version().orElse(null));
-      one.put("place", backend.place());
-      backend.capabilities().forEach(c -> one.withArray("capabilities").add(c.name()));
-      backend.jars().forEach(one.withArray("jars")::add);
-      backend.problems().forEach(one.withArray("problems")::add);
+      ObjectNode entry = list.addObject();
+      entry.put("name", backend.name().orElse(null));
+      entry.put("version", backend.version().orElse(null));
+      entry.put("place", backend.place());
+      backend.capabilities().forEach(c -> entry.withArray("capabilities").add(c.name()));
+      backend.jars().forEach(entry.withArray("jars")::add);
+      backend.problems().forEach(entry.withArray("problems")::add);
     }
     InstalledBackends.warnings().forEach(warning -> object.withArray("warnings").add(warning));
     return Json.line(object);

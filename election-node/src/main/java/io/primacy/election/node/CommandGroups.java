@@ -42,14 +42,14 @@ final class CommandGroups {
    * itself, and those that the development tools add.
    */
   static String render(Help help) {
-    Map<String, Help> left = new LinkedHashMap<>(help.subcommands());
+    Map<String, Help> remaining = new LinkedHashMap<>(help.subcommands());
     StringBuilder text = new StringBuilder();
     for (Group group : GROUPS) {
-      Map<String, Help> members = new LinkedHashMap<>(left);
+      Map<String, Help> members = new LinkedHashMap<>(remaining);
       members.values().removeIf(each -> !group.commands().contains(each.commandSpec().name()));
-      left.keySet().removeAll(members.keySet());
+      remaining.keySet().removeAll(members.keySet());
       text.append(help.createHeading("%n%s:%n", group.purpose())).append(help.commandList(members));
     }
-    return text + help.createHeading("%nOther:%n") + help.commandList(left);
+    return text + help.createHeading("%nOther:%n") + help.commandList(remaining);
   }
 }

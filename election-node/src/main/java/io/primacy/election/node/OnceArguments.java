@@ -84,9 +84,9 @@ final class OnceArguments {
         : Optional.empty();
   }
 
-  private static void require(boolean condition, String sentence) {
+  private static void require(boolean condition, String message) {
     if (!condition) {
-      throw CommandException.refused(sentence);
+      throw CommandException.refused(message);
     }
   }
 }

@@ -101,13 +101,13 @@ final class RunCommands {
       EventPrinter events =
           printer(node.elections(), output, requireNonNull(spec).commandLine().getOut());
       if (supervised) {
-        return Supervisor.run(node, events, unsupervised(), Optional.empty());
+        return Supervisor.run(node, events, childArguments(), Optional.empty());
       }
       Release.setLogsOnOpen(true);
       throw NodeProcess.run(node, events, new NoWork()); // Returns only if the node failed.
     }
 
-    private List<String> unsupervised() {
+    private List<String> childArguments() {
       List<String> arguments =
           new ArrayList<>(List.of(MAIN_CLASS, "run", "--config", String.valueOf(config)));
       if (output.json()) {
@@ -149,10 +149,10 @@ final class RunCommands {
   static final class Exec implements Callable<Integer> {
 
     /** The system property that tells the node which process group holds the program. */
-    private static final String GROUP = "primacy.group";
+    private static final String GROUP_PROPERTY = "primacy.group";
 
     /** The system property that tells the node when its supervisor started. */
-    private static final String STARTED = "primacy.started";
+    private static final String STARTED_PROPERTY = "primacy.started";
 
     @Parameters(index = "0", paramLabel = "ELECTION", description = "The election.")
     private String election = "";
@@ -186,7 +186,7 @@ final class RunCommands {
     public Integer call() throws InterruptedException {
       Optional<OnceOptions> once =
           onceArguments.read(
-              Long.getLong(STARTED, ManagementFactory.getRuntimeMXBean().getStartTime()));
+              Long.getLong(STARTED_PROPERTY, ManagementFactory.getRuntimeMXBean().getStartTime()));
       if (onceArguments.isQuiet()) {
         LogConfigurator.silence();
       }
@@ -210,7 +210,7 @@ final class RunCommands {
       if (onceArguments.isQuiet()) {
         events = new QuietEvents(events, once.orElseThrow());
       }
-      return isSupervisor ? supervise(node, once, events) : lead(node, once, events);
+      return isSupervisor ? supervise(node, once, events) : runNode(node, once, events);
     }
 
     private static StopMode parseStopMode(String text) {
@@ -235,8 +235,8 @@ final class RunCommands {
         group = ProcessGroup.withoutCgroup();
         events.accept(ProgramEvents.withoutCgroup(String.valueOf(e.getMessage())));
       }
-      List<String> arguments = new ArrayList<>(List.of("-D" + GROUP + "=" + group.id()));
-      once.ifPresent(options -> arguments.add("-D" + STARTED + "=" + options.startedAt()));
+      List<String> arguments = new ArrayList<>(List.of("-D" + GROUP_PROPERTY + "=" + group.id()));
+      once.ifPresent(options -> arguments.add("-D" + STARTED_PROPERTY + "=" + options.startedAt()));
       arguments.add(MAIN_CLASS);
       arguments.addAll(requireNonNull(spec).root().commandLine().getParseResult().originalArgs());
       return once.isPresent()
@@ -244,12 +244,12 @@ final class RunCommands {
           : Supervisor.run(node, events, arguments, Optional.of(group));
     }
 
-    private int lead(NodeConfig node, Optional<OnceOptions> once, EventSink events)
+    private int runNode(NodeConfig node, Optional<OnceOptions> once, EventSink events)
         throws InterruptedException {
       // The release is not logged for a single run, because cron mails any output, nor with --json,
       // because a script then parses standard error.
       Release.setLogsOnOpen(once.isEmpty() && !output.json());
-      ProcessGroup group = ProcessGroup.of(requireNonNull(System.getProperty(GROUP)));
+      ProcessGroup group = ProcessGroup.of(requireNonNull(System.getProperty(GROUP_PROPERTY)));
       CompletableFuture<Void> finished = new CompletableFuture<>();
       ProgramRunner runner =
           once.isPresent()

@@ -70,14 +70,14 @@ final class UsageErrors {
 
   private static String hint(UnmatchedArgumentException exception) {
     String word = exception.getUnmatched().stream().findFirst().orElse("");
-    boolean isCommand = exception.getCommandLine().getParent() == null;
-    if (isCommand && word.matches("(?s)(--url|--config|-c)(=.*)?")) {
+    boolean isTopLevel = exception.getCommandLine().getParent() == null;
+    if (isTopLevel && word.matches("(?s)(--url|--config|-c)(=.*)?")) {
       return " Write the command before its options.";
     }
     if (word.contains("://") && !word.startsWith("-")) {
       return " Write --url before a URL.";
     }
-    return Optional.ofNullable(isCommand ? SYNONYMS.get(word.replace("-", "")) : null)
+    return Optional.ofNullable(isTopLevel ? SYNONYMS.get(word.replace("-", "")) : null)
         .or(() -> exception.getSuggestions().stream().findFirst())
         .map(closest -> " Closest: " + closest + ".")
         .orElse("");
