@@ -38,19 +38,19 @@ final class DuplicateJars {
    */
   static List<String> warnings(List<Path> jars, List<Path> withProviders) {
     List<String> names = jars.stream().map(DuplicateJars::withoutVersion).toList();
-    Map<String, Set<Path>> holders = new LinkedHashMap<>();
+    Map<String, Set<Path>> jarsByType = new LinkedHashMap<>();
     for (Path jar : jars) {
       String name = withoutVersion(jar);
       // Jars with the same name count as duplicates only if they share a class, because unrelated
       // libraries use names such as "annotations".
-      boolean hasNamesake = names.indexOf(name) != names.lastIndexOf(name);
-      if (hasNamesake || withProviders.contains(jar)) {
-        for (String type : types(jar, hasNamesake)) {
-          holders.computeIfAbsent(type, any -> new LinkedHashSet<>()).add(jar);
+      boolean sharesName = names.indexOf(name) != names.lastIndexOf(name);
+      if (sharesName || withProviders.contains(jar)) {
+        for (String type : types(jar, sharesName)) {
+          jarsByType.computeIfAbsent(type, any -> new LinkedHashSet<>()).add(jar);
         }
       }
     }
-    return holders.values().stream()
+    return jarsByType.values().stream()
         .filter(copies -> copies.size() > 1)
         .distinct()
         .map(copies -> warning(List.copyOf(copies)))
@@ -62,7 +62,7 @@ final class DuplicateJars {
   }
 
   /* Returns the providers that a jar registers, and optionally all its classes. */
-  private static List<String> types(Path jar, boolean all) {
+  private static List<String> types(Path jar, boolean includeClasses) {
     List<String> types = new ArrayList<>();
     try (ZipFile zip = new ZipFile(jar.toFile())) {
       ZipEntry service = zip.getEntry(SERVICE);
@@ -75,7 +75,7 @@ final class DuplicateJars {
               .forEach(types::add);
         }
       }
-      if (all) {
+      if (includeClasses) {
         zip.stream()
             .map(ZipEntry::getName)
             .filter(name -> name.endsWith(".class") && !name.endsWith("-info.class"))

@@ -55,7 +55,7 @@ public final class InstalledBackends {
    * The folders whose warnings have been logged. A node asks for the providers at every reload, but
    * should warn only once.
    */
-  private static final Set<BackendFolder> CHECKED = ConcurrentHashMap.newKeySet();
+  private static final Set<BackendFolder> CHECKED_FOLDERS = ConcurrentHashMap.newKeySet();
 
   /**
    * A backend, or a folder that should contain one but does not.
@@ -81,7 +81,7 @@ public final class InstalledBackends {
    */
   public static Providers providers() {
     folders()
-        .filter(CHECKED::add)
+        .filter(CHECKED_FOLDERS::add)
         .flatMap(folder -> folder.warnings().stream())
         .forEach(
             text -> System.getLogger(InstalledBackends.class.getName()).log(Level.WARNING, text));
@@ -94,7 +94,7 @@ public final class InstalledBackends {
   /** Describes all backends, in the order of folders and names. */
   public static List<Found> list() {
     return directories().isEmpty()
-        ? all(Providers.onClassPath(), CLASS_PATH, List.of())
+        ? describeProviders(Providers.onClassPath(), CLASS_PATH, List.of())
         : folders().flatMap(InstalledBackends::in).toList();
   }
 
@@ -124,11 +124,11 @@ public final class InstalledBackends {
   }
 
   /** Returns the Java options with which another process finds and can use the same backends. */
-  public static List<String> asOption() {
+  public static List<String> jvmOptions() {
     List<String> options = new ArrayList<>();
     // Atomix reads private fields of classes in these packages, see docs/stores/atomix.md.
-    for (String read : List.of("java.util", "java.util.concurrent.atomic")) {
-      options.addAll(List.of("--add-opens", "java.base/" + read + "=ALL-UNNAMED"));
+    for (String packageName : List.of("java.util", "java.util.concurrent.atomic")) {
+      options.addAll(List.of("--add-opens", "java.base/" + packageName + "=ALL-UNNAMED"));
     }
     String value = System.getProperty(DIRECTORIES, "");
     if (!value.isBlank()) {
@@ -153,10 +153,11 @@ public final class InstalledBackends {
   private static Stream<Found> in(BackendFolder folder) {
     List<String> jars = folder.jars().stream().map(jar -> jar.getFileName().toString()).toList();
     String place = folder.place().toString();
-    return all(Providers.in(place, List.of(folder.loader())), place, jars).stream();
+    return describeProviders(Providers.in(place, List.of(folder.loader())), place, jars).stream();
   }
 
-  private static List<Found> all(Providers providers, String place, List<String> jars) {
+  private static List<Found> describeProviders(
+      Providers providers, String place, List<String> jars) {
     List<Found> found = new ArrayList<>();
     for (ElectionProvider provider : providers.available()) {
       Package pack = provider.getClass().getPackage();
@@ -208,8 +209,8 @@ public final class InstalledBackends {
      */
     ClassLoader loader() {
       synchronized (LOADERS) {
-        WeakReference<ClassLoader> known = LOADERS.get(this);
-        ClassLoader loader = known == null ? null : known.get();
+        WeakReference<ClassLoader> cached = LOADERS.get(this);
+        ClassLoader loader = cached == null ? null : cached.get();
         if (loader == null) {
           loader = newLoader();
           LOADERS.put(this, new WeakReference<>(loader));
@@ -227,10 +228,10 @@ public final class InstalledBackends {
 
     private ClassLoader newLoader() {
       String name = "backend-" + place.getFileName();
-      ClassLoader program = BackendFolder.class.getClassLoader();
+      ClassLoader appLoader = BackendFolder.class.getClassLoader();
       return isOnClassPath()
-          ? new OnClassPath(name, urls(jar -> jar.startsWith(PRIMACY_JAR_PREFIX)), program)
-          : new URLClassLoader(name, urls(jar -> true), new SharedClasses(program));
+          ? new OnClassPath(name, urls(jar -> jar.startsWith(PRIMACY_JAR_PREFIX)), appLoader)
+          : new URLClassLoader(name, urls(jar -> true), new SharedClasses(appLoader));
     }
 
     private URL[] urls(Predicate<String> byName) {
@@ -276,8 +277,8 @@ public final class InstalledBackends {
    */
   private static final class OnClassPath extends URLClassLoader {
 
-    OnClassPath(String name, URL[] urls, ClassLoader program) {
-      super(name, urls, program);
+    OnClassPath(String name, URL[] urls, ClassLoader appLoader) {
+      super(name, urls, appLoader);
     }
 
     @Override
@@ -303,11 +304,11 @@ public final class InstalledBackends {
     /* Shared, so that backends write to this program's log. */
     private static final String LOGGING = "org.slf4j";
 
-    private final ClassLoader program;
+    private final ClassLoader appLoader;
 
-    SharedClasses(ClassLoader program) {
+    SharedClasses(ClassLoader appLoader) {
       super("shared", ClassLoader.getPlatformClassLoader());
-      this.program = program;
+      this.appLoader = appLoader;
     }
 
     @Override
@@ -315,7 +316,7 @@ public final class InstalledBackends {
       int dot = name.lastIndexOf('.');
       String pack = dot < 0 ? "" : name.substring(0, dot);
       if (PACKAGES.contains(pack) || pack.equals(LOGGING) || pack.startsWith(LOGGING + ".")) {
-        return program.loadClass(name);
+        return appLoader.loadClass(name);
       }
       throw new ClassNotFoundException(name);
     }

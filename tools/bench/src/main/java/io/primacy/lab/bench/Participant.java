@@ -67,7 +67,7 @@ abstract class Participant implements AutoCloseable {
     process =
         JavaCommand.of(program)
             .options("-Xshare:auto", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-Xmx256m")
-            .options(InstalledBackends.asOption())
+            .options(InstalledBackends.jvmOptions())
             .options(options)
             .arguments(arguments)
             .toProcessBuilder()

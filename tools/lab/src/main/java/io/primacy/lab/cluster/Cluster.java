@@ -163,7 +163,7 @@ public final class Cluster implements AutoCloseable {
   }
 
   private static List<String> javaArguments(String classPath, List<String> arguments) {
-    List<String> all = new ArrayList<>(InstalledBackends.asOption());
+    List<String> all = new ArrayList<>(InstalledBackends.jvmOptions());
     all.addAll(List.of("-cp", classPath));
     all.addAll(arguments);
     return all;

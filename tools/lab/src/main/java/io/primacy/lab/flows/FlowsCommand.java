@@ -155,7 +155,7 @@ public final class FlowsCommand implements Callable<Integer> {
   private static Process start(String node, String url) throws IOException {
     return JavaCommand.of(ParentWatch.class)
         .options("-Xshare:auto", "-XX:TieredStopAtLevel=1", "-Xmx256m", "-Dprimacy.log=ERROR")
-        .options(InstalledBackends.asOption())
+        .options(InstalledBackends.jvmOptions())
         .arguments(FlowNode.class.getName(), node, url)
         .toProcessBuilder()
         .redirectOutput(Redirect.INHERIT)
