@@ -37,7 +37,7 @@ public final class CommandConfig {
   private static final String NAMESPACE = "election.namespace";
   private static final String MOVE_FROM = "election.move-from.";
   private static final Pattern HOSTS = Pattern.compile("jdbc:[\\w:-]+//([\\w.:,\\[\\]-]+)/");
-  private static final int LONGEST_PREFIX = 100; // Leaves room for the number of a node.
+  private static final int MAX_PREFIX_LENGTH = 100; // Leaves room for the number of a node.
   private static final String LEASE = "election.timing.lease";
 
   private final Map<String, String> keys;
@@ -101,7 +101,7 @@ public final class CommandConfig {
     Map<String, String> named = new TreeMap<>(keys);
     named.put(
         APPLICATION,
-        EXEC_PREFIX + election.substring(0, Math.min(election.length(), LONGEST_PREFIX)));
+        EXEC_PREFIX + election.substring(0, Math.min(election.length(), MAX_PREFIX_LENGTH)));
     // Nodes with different prefixes may share the namespace, because the prefix names an election
     // rather than an application.
     named.put("election.shared", "true");
@@ -145,7 +145,7 @@ public final class CommandConfig {
   }
 
   /** Returns whether the timing is just the default, which may differ from the nodes' timing. */
-  public boolean guessesTimes() {
+  public boolean assumesDefaultTiming() {
     return isAnonymous()
         && keys.keySet().stream().noneMatch(key -> key.startsWith("election.timing."));
   }
@@ -198,21 +198,21 @@ public final class CommandConfig {
   }
 
   /** Returns a message that says why the store cannot be used, and what to check. */
-  public String unusable(String why) {
+  public String unusableStoreMessage(String reason) {
     String provider = store.provider().name();
     if (store.moveFrom().isPresent()) {
       return "A store of the move from %s to %s cannot be used: %s"
           .formatted(
               store.moveFrom().get().provider().name(),
               provider,
-              why.endsWith(".") ? why : why + ".");
+              reason.endsWith(".") ? reason : reason + ".");
     }
     return "The store ("
         + provider
         + ") cannot be used: "
-        + why
-        + (why.endsWith(".") ? "" : ".")
-        + serversMissingFrom(why)
+        + reason
+        + (reason.endsWith(".") ? "" : ".")
+        + serversMissingFrom(reason)
         + (file.isPresent()
             ? " Also check the settings primacy.election." + provider + ".*."
             : " Also check the URL, --user and PRIMACY_PASSWORD.");
@@ -222,11 +222,11 @@ public final class CommandConfig {
    * Returns a sentence that lists the database servers, unless the reason already names them all. A
    * command can time out before the driver has reported where it is connecting.
    */
-  private String serversMissingFrom(String why) {
+  private String serversMissingFrom(String reason) {
     Matcher hosts =
         HOSTS.matcher(keys.getOrDefault("election." + store.provider().name() + ".url", ""));
     List<String> servers = hosts.lookingAt() ? List.of(hosts.group(1).split(",")) : List.of();
-    return servers.stream().allMatch(why::contains)
+    return servers.stream().allMatch(reason::contains)
         ? ""
         : servers.stream()
             .map(server -> server + JvmProxy.describe("socket://" + server))

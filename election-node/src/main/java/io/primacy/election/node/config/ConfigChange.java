@@ -21,14 +21,14 @@ import java.util.stream.Collectors;
  *
  * @param candidacies the new values of the candidacies that change
  * @param lifecycle the new settings for starting and stopping components
- * @param phrases a description of each difference; empty if there is none
+ * @param descriptions a description of each difference; empty if there is none
  */
 public record ConfigChange(
-    List<CandidacyConfig> candidacies, LifecycleSettings lifecycle, List<String> phrases) {
+    List<CandidacyConfig> candidacies, LifecycleSettings lifecycle, List<String> descriptions) {
 
   public ConfigChange {
     candidacies = List.copyOf(candidacies);
-    phrases = List.copyOf(phrases);
+    descriptions = List.copyOf(descriptions);
   }
 
   /**
@@ -36,36 +36,39 @@ public record ConfigChange(
    *
    * @throws ConfigurationException listing all changes that need a restart
    */
-  public static ConfigChange between(NodeConfig now, NodeConfig next) {
-    List<String> fixed = new ArrayList<>();
-    now.snapshot()
+  public static ConfigChange between(NodeConfig current, NodeConfig next) {
+    List<String> needRestart = new ArrayList<>();
+    current
+        .snapshot()
         .changedIn(next.snapshot())
-        .forEach((key, phrase) -> fixed.add(refusal(key, phrase)));
-    Map<String, CandidacyConfig> before = byElection(now);
+        .forEach((key, description) -> needRestart.add(restartMessage(key, description)));
+    Map<String, CandidacyConfig> before = byElection(current);
     Map<String, CandidacyConfig> after = byElection(next);
     before.forEach(
         (election, candidacy) -> {
           if (!after.containsKey(election)) {
-            fixed.add(refusal("primacy.elections", "no longer names '" + election + "'"));
+            needRestart.add(
+                restartMessage("primacy.elections", "no longer names '" + election + "'"));
           }
         });
     List<CandidacyConfig> candidacies = new ArrayList<>();
-    List<String> phrases = new ArrayList<>();
+    List<String> descriptions = new ArrayList<>();
     after.forEach(
         (election, candidacy) -> {
           CandidacyConfig old = before.get(election);
           if (old == null) {
-            fixed.add(refusal("primacy.elections", "names '" + election + "', which is new"));
+            needRestart.add(
+                restartMessage("primacy.elections", "names '" + election + "', which is new"));
           } else if (!old.equals(candidacy)) {
             candidacies.add(candidacy);
-            compare(election + ".", old.candidacy(), candidacy.candidacy(), phrases);
+            describeChanges(election + ".", old.candidacy(), candidacy.candidacy(), descriptions);
           }
         });
-    if (!fixed.isEmpty()) {
-      throw new ConfigurationException(fixed);
+    if (!needRestart.isEmpty()) {
+      throw new ConfigurationException(needRestart);
     }
-    compare(now.lifecycle(), next.lifecycle(), phrases);
-    return new ConfigChange(candidacies, next.lifecycle(), phrases);
+    describeChanges(current.lifecycle(), next.lifecycle(), descriptions);
+    return new ConfigChange(candidacies, next.lifecycle(), descriptions);
   }
 
   private static Map<String, CandidacyConfig> byElection(NodeConfig config) {
@@ -75,33 +78,36 @@ public record ConfigChange(
                 CandidacyConfig::election, Function.identity(), (a, b) -> a, LinkedHashMap::new));
   }
 
-  private static void compare(String prefix, Candidacy old, Candidacy now, List<String> phrases) {
-    compare(prefix + "priority", old.priority(), now.priority(), phrases);
-    compare(prefix + "eligible", old.eligible(), now.eligible(), phrases);
-    compare(prefix + "attributes", old.attributes(), now.attributes(), phrases);
-    compare(prefix + "failback", old.failback(), now.failback(), phrases);
+  private static void describeChanges(
+      String prefix, Candidacy old, Candidacy updated, List<String> descriptions) {
+    describeChanges(prefix + "priority", old.priority(), updated.priority(), descriptions);
+    describeChanges(prefix + "eligible", old.eligible(), updated.eligible(), descriptions);
+    describeChanges(prefix + "attributes", old.attributes(), updated.attributes(), descriptions);
+    describeChanges(prefix + "failback", old.failback(), updated.failback(), descriptions);
   }
 
-  private static void compare(LifecycleSettings old, LifecycleSettings now, List<String> phrases) {
-    compare("lifecycle.start-limit", old.startLimit(), now.startLimit(), phrases);
-    compare("lifecycle.stop-limit", old.stopLimit(), now.stopLimit(), phrases);
-    compare("lifecycle.when-stuck", old.whenStuck(), now.whenStuck(), phrases);
+  private static void describeChanges(
+      LifecycleSettings old, LifecycleSettings updated, List<String> descriptions) {
+    describeChanges("lifecycle.start-limit", old.startLimit(), updated.startLimit(), descriptions);
+    describeChanges("lifecycle.stop-limit", old.stopLimit(), updated.stopLimit(), descriptions);
+    describeChanges("lifecycle.when-stuck", old.whenStuck(), updated.whenStuck(), descriptions);
   }
 
-  private static void compare(String key, Object old, Object now, List<String> phrases) {
-    if (!Objects.equals(old, now)) {
-      phrases.add(key + " was " + text(old) + " and is " + text(now));
+  private static void describeChanges(
+      String key, Object old, Object updated, List<String> descriptions) {
+    if (!Objects.equals(old, updated)) {
+      descriptions.add(key + " was " + format(old) + " and is " + format(updated));
     }
   }
 
-  private static String text(Object value) {
+  private static String format(Object value) {
     if (value instanceof Duration duration) {
       return duration.toMillis() + "ms";
     }
     if (value instanceof Failback failback) {
       return failback.isWanted()
           ? "{hold-off="
-              + text(failback.holdOff())
+              + format(failback.holdOff())
               + ", moves-per-hour="
               + failback.movesPerHour()
               + "}"
@@ -112,7 +118,10 @@ public record ConfigChange(
         : String.valueOf(value);
   }
 
-  private static String refusal(String key, String phrase) {
-    return key + " " + phrase + ": it cannot change while the node runs. Restart it, or undo that.";
+  private static String restartMessage(String key, String description) {
+    return key
+        + " "
+        + description
+        + ": it cannot change while the node runs. Restart it, or undo that.";
   }
 }

@@ -31,7 +31,7 @@ record ConfigFile(SourceFiles files) {
    * password.
    */
   private static final Pattern QUOTED = Pattern.compile("'[^']{3,}'|\"[^\"]{3,}\"");
-  private static final Pattern ADVICE =
+  private static final Pattern LIBRARY_ADVICE =
       Pattern.compile(" \\((?:if you|perhaps|Reserved).*", Pattern.DOTALL);
   private static final Pattern SUBSTITUTION = Pattern.compile("\\$\\{[^}]*}");
 
@@ -56,50 +56,52 @@ record ConfigFile(SourceFiles files) {
    * Parses an application's file and returns only the key {@code primacy}. Substitutions that only
    * the application's own keys need may remain unresolved.
    *
-   * @param all receives the whole file, in which only {@code primacy} is resolved
+   * @param wholeFileConsumer receives the whole file, in which only {@code primacy} is resolved
    */
-  SettingTree parseOurs(Consumer<Map<String, Object>> all) {
+  SettingTree parsePrimacySection(Consumer<Map<String, Object>> wholeFileConsumer) {
     return parse(
         parsed -> {
-          Config ours = resolveOurs(parsed);
-          Map<String, Object> keys = known(parsed.root());
-          keys.putAll(ours.root());
-          all.accept(keys);
-          return ours;
+          Config primacy = resolvePrimacySection(parsed);
+          Map<String, Object> keys = toCollections(parsed.root());
+          keys.putAll(primacy.root());
+          wholeFileConsumer.accept(keys);
+          return primacy;
         });
   }
 
-  private static Config resolveOurs(Config parsed) {
-    Config ours = ConfigFactory.parseString("primacy = ${?primacy}");
+  private static Config resolvePrimacySection(Config parsed) {
+    Config primacy = ConfigFactory.parseString("primacy = ${?primacy}");
     try {
       // The first attempt is lenient: to look up one key of a merged object, the library resolves
       // all its keys, including those that Primacy does not need.
       Config lenient =
-          ours.resolveWith(parsed, ConfigResolveOptions.defaults().setAllowUnresolved(true));
+          primacy.resolveWith(parsed, ConfigResolveOptions.defaults().setAllowUnresolved(true));
       if (lenient.isResolved()) {
         return lenient;
       }
     } catch (ConfigException e) {
       // Falls through to the strict attempt, whose exception names the failing substitution.
     }
-    return ours.resolveWith(parsed);
+    return primacy.resolveWith(parsed);
   }
 
   /** Converts an object to nested maps and lists, as far as possible without resolving it. */
-  private static Map<String, Object> known(ConfigObject object) {
+  private static Map<String, Object> toCollections(ConfigObject object) {
     Map<String, Object> keys = new TreeMap<>();
     try {
-      object.forEach((key, value) -> keys.put(key, known(value)));
+      object.forEach((key, value) -> keys.put(key, toCollections(value)));
     } catch (ConfigException.NotResolved e) {
       // The object is skipped, because its keys depend on an unresolved substitution.
     }
     return keys;
   }
 
-  private static Object known(ConfigValue value) {
+  private static Object toCollections(ConfigValue value) {
     return value instanceof ConfigObject object
-        ? known(object)
-        : value instanceof ConfigList list ? list.stream().map(ConfigFile::known).toList() : value;
+        ? toCollections(object)
+        : value instanceof ConfigList list
+            ? list.stream().map(ConfigFile::toCollections).toList()
+            : value;
   }
 
   private static SettingTree tree(ConfigValue value) {
@@ -133,12 +135,13 @@ record ConfigFile(SourceFiles files) {
     } catch (StackOverflowError e) { // The HOCON library recurses for each level of nesting.
       throw tooDeep();
     } catch (ConfigException.UnresolvedSubstitution e) {
-      throw refused(place(e) + unresolved(e) + " Set it in the environment or in the file.");
+      throw refused(
+          locationPrefix(e) + unresolved(e) + " Set it in the environment or in the file.");
     } catch (ConfigException e) {
       throw refused(
           files
               .syntaxErrorBefore(files.place(e.origin()))
-              .orElse(place(e) + "is not HOCON: " + sentence(e) + "."));
+              .orElse(locationPrefix(e) + "is not HOCON: " + sanitizedMessage(e) + "."));
     }
   }
 
@@ -160,7 +163,7 @@ record ConfigFile(SourceFiles files) {
             + " levels deep. Close each bracket where its part ends.");
   }
 
-  private String place(ConfigException e) {
+  private String locationPrefix(ConfigException e) {
     return files.place(e.origin()) + ": ";
   }
 
@@ -170,11 +173,14 @@ record ConfigFile(SourceFiles files) {
   }
 
   /** Returns the library's message without its location, its advice and any quoted text. */
-  private static String sentence(ConfigException e) {
+  private static String sanitizedMessage(ConfigException e) {
     String message = String.valueOf(e.getMessage());
     int start = e.origin() == null ? -1 : message.indexOf(e.origin().description() + ": ");
     String bare =
         start < 0 ? message : message.substring(start + e.origin().description().length() + 2);
-    return QUOTED.matcher(ADVICE.matcher(bare).replaceFirst("")).replaceAll("'...'").strip();
+    return QUOTED
+        .matcher(LIBRARY_ADVICE.matcher(bare).replaceFirst(""))
+        .replaceAll("'...'")
+        .strip();
   }
 }

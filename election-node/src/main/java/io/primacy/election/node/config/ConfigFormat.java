@@ -47,14 +47,14 @@ final class ConfigFormat {
   private static final Pattern LOOKS_INTERPRETED = Pattern.compile("\\$\\{|^\".*\"$");
 
   /** The keys that only the Spring Boot starter has. */
-  private static final Pattern OF_STARTER =
+  private static final Pattern STARTER_KEYS =
       Pattern.compile("(?i)primacy\\.(candidate|lock[-_]?registry|test\\.isolated)");
 
   /**
    * A standalone node's keys with the prefix {@code primacy.} missing. Keys that applications often
    * use themselves are left out.
    */
-  private static final Pattern OF_NODE =
+  private static final Pattern UNPREFIXED_NODE_KEYS =
       Pattern.compile(
           "statistics\\.file|watchdog\\.(stall-limit|start-limit|device)|exec\\.(stop-)?command\\[0]");
 
@@ -94,7 +94,7 @@ final class ConfigFormat {
     boolean hasHoconValue =
         HOCON_VALUE.matcher(text).find() && new ConfigFile(SourceFiles.of(file)).isWellFormed();
     try {
-      reader(NodeConfigReader::wholeFile, Format.HOCON).readForCommands();
+      reader(NodeConfigReader::parseWholeFile, Format.HOCON).readForCommands();
       return hasHoconValue ? Format.HOCON : Format.BOTH;
     } catch (ConfigurationException invalid) {
       return hasHoconValue ? Format.MIXED : Format.PROPERTIES;
@@ -105,19 +105,19 @@ final class ConfigFormat {
     Format format = detect();
     boolean isFlat = format == Format.PROPERTIES || format == Format.MIXED;
     return read(
-        isFlat ? properties(text()) : reader(this::hocon, format),
+        isFlat ? propertiesReader(text()) : reader(this::parseApplicationHocon, format),
         NodeConfigReader::readForCommands);
   }
 
   /** Reads the file of a standalone node or a witness, which may contain only Primacy's keys. */
-  <T> T readOwn(Function<NodeConfigReader, T> role) {
+  <T> T readStandalone(Function<NodeConfigReader, T> readFunction) {
     Format format = detect();
     if (format != Format.PROPERTIES) {
-      return read(reader(NodeConfigReader::wholeFile, format), role);
+      return read(reader(NodeConfigReader::parseWholeFile, format), readFunction);
     }
     String text = text();
-    checkOwnProperties(text);
-    return read(properties(text), role);
+    checkStandaloneProperties(text);
+    return read(propertiesReader(text), readFunction);
   }
 
   private String text() {
@@ -128,15 +128,15 @@ final class ConfigFormat {
     return new NodeConfigReader(file, SourceFiles.of(file), () -> providers, parser, format);
   }
 
-  private static <T> T read(NodeConfigReader reader, Function<NodeConfigReader, T> role) {
-    T config = role.apply(reader);
+  private static <T> T read(NodeConfigReader reader, Function<NodeConfigReader, T> readFunction) {
+    T config = readFunction.apply(reader);
     reader.warnings().forEach(NodeConfig::warn);
     return config;
   }
 
-  private SettingTree hocon(SourceFiles files, ConfigProblems problems) {
+  private SettingTree parseApplicationHocon(SourceFiles files, ConfigProblems problems) {
     Map<String, Object> all = new TreeMap<>();
-    SettingTree root = new ConfigFile(files).parseOurs(all::putAll);
+    SettingTree root = new ConfigFile(files).parsePrimacySection(all::putAll);
     root.dropEmptyParts();
     files.reportWarnings(problems, key -> key.equals(FlatSettings.ROOT) || !all.containsKey(key));
     Map<String, Object> values = MisplacedKeys.flatten(all);
@@ -152,18 +152,21 @@ final class ConfigFormat {
     return root;
   }
 
-  private void checkOwnProperties(String text) {
+  private void checkStandaloneProperties(String text) {
     Map<String, ConfigOrigin> origins = origins(text);
     ConfigProblems problems = new ConfigProblems(SourceFiles.of(file), Format.PROPERTIES);
     load(ByteOrderMark.strip(text))
         .forEach(
             (name, value) -> {
               String key = name.toString();
-              if (!FlatSettings.isIn(FlatSettings.ROOT, key) || OF_STARTER.matcher(key).matches()) {
+              if (!FlatSettings.isIn(FlatSettings.ROOT, key)
+                  || STARTER_KEYS.matcher(key).matches()) {
                 problems.add(
                     key,
                     origins.get(key),
-                    Excerpt.of(key) + " is not a setting." + NodeConfigReader.ONLY_OWN_KEYS);
+                    Excerpt.of(key)
+                        + " is not a setting."
+                        + NodeConfigReader.APPLICATION_FILE_ADVICE);
               } else if (LOOKS_INTERPRETED.matcher(value.toString()).find()
                   && !key.contains("command[") // A shell may interpret a command.
                   && FlatSettings.misreadDirectory(key, value.toString()).isEmpty()) {
@@ -179,11 +182,11 @@ final class ConfigFormat {
   }
 
   private Map<String, ConfigOrigin> origins(String text) {
-    ConfigOrigin whole = ConfigOriginFactory.newSimple(String.valueOf(file.getFileName()));
+    ConfigOrigin fileOrigin = ConfigOriginFactory.newSimple(String.valueOf(file.getFileName()));
     Map<String, ConfigOrigin> origins = new HashMap<>();
     WrittenText.ofProperties(ByteOrderMark.strip(text))
         .values()
-        .forEach(value -> origins.put(value.key(), whole.withLineNumber(value.line())));
+        .forEach(value -> origins.put(value.key(), fileOrigin.withLineNumber(value.line())));
     return origins;
   }
 
@@ -199,7 +202,7 @@ final class ConfigFormat {
     return properties;
   }
 
-  private NodeConfigReader properties(String text) {
+  private NodeConfigReader propertiesReader(String text) {
     Properties properties = load(text);
     Map<String, Object> all = new ByteOrderMark(properties).all();
     if (all.get("spring.application.name") instanceof String name) {
@@ -212,7 +215,7 @@ final class ConfigFormat {
     }
     properties
         .keySet()
-        .removeIf(key -> OF_STARTER.matcher(ByteOrderMark.strip(key.toString())).matches());
+        .removeIf(key -> STARTER_KEYS.matcher(ByteOrderMark.strip(key.toString())).matches());
     Map<String, ConfigOrigin> origins = origins(text);
     // A byte-order mark corrupts the first key. That setting is ignored, unless the file is invalid
     // without it. Nodes and commands must agree on this, so both decide it with the commands'
@@ -245,7 +248,7 @@ final class ConfigFormat {
   private void reportMisplaced(
       Map<String, Object> values, Map<String, ConfigOrigin> origins, ConfigProblems problems) {
     values.keySet().stream()
-        .filter(OF_NODE.asMatchPredicate())
+        .filter(UNPREFIXED_NODE_KEYS.asMatchPredicate())
         .forEach(
             key ->
                 problems.warn(
@@ -255,16 +258,16 @@ final class ConfigFormat {
     MisplacedKeys.find(
         values,
         providers::available,
-        (key, meant, sentence) -> {
+        (key, intendedKey, message) -> {
           // Next to a main configuration, a key such as dev.primacy.* is probably a profile.
           boolean isProfile =
               key.contains(".primacy.") && values.containsKey("primacy.election.provider");
           if (!isProfile
-              && meant.matches("primacy\\.election.*\\..+")
-              && !values.containsKey(meant)) {
-            problems.add(key, origins.get(key), sentence);
+              && intendedKey.matches("primacy\\.election.*\\..+")
+              && !values.containsKey(intendedKey)) {
+            problems.add(key, origins.get(key), message);
           } else {
-            problems.warn(key, origins.get(key), sentence);
+            problems.warn(key, origins.get(key), message);
           }
         });
   }

@@ -21,10 +21,10 @@ import org.jspecify.annotations.Nullable;
 final class ConfigProblems implements Section.Problems {
 
   /** What is wrong with one key, and where it is. */
-  private record Located(String key, Place place, String sentence) {
+  private record Located(String key, Place place, String message) {
 
     Problem problem() {
-      String readable = LONG.matcher(sentence).replaceAll(Located::shortened);
+      String readable = LONG_WORD.matcher(message).replaceAll(Located::shortened);
       return new Problem(GeneralSettings.shortKey(key), place + ": " + readable);
     }
 
@@ -33,23 +33,23 @@ final class ConfigProblems implements Section.Problems {
     }
   }
 
-  private static final Comparator<Located> IN_ORDER =
+  private static final Comparator<Located> FILE_ORDER =
       Comparator.comparingInt((Located found) -> found.place().file())
           .thenComparingInt(found -> found.place().line());
 
   // Matches an overlong word, such as an invalid name, which is shortened in messages.
-  private static final Pattern LONG = Pattern.compile("\\S{200,}");
+  private static final Pattern LONG_WORD = Pattern.compile("\\S{200,}");
   private static final Pattern INDEXES = Pattern.compile("\\[\\d+]");
 
   /** Advice for a file that is valid both as HOCON and as properties. */
-  private static final String IF_PROPERTIES =
+  private static final String AMBIGUOUS_FORMAT_ADVICE =
       "This file is also valid HOCON, so standalone nodes and commands read it as such, unlike an"
           + " application. If you mean properties, add no quotes, but add the comment line '! properties'."
           + " If that changes a name for standalone nodes, stop all of them first.";
 
   private final SourceFiles files;
   private final Format format;
-  private final List<Located> found = new ArrayList<>();
+  private final List<Located> errors = new ArrayList<>();
   private final List<Located> warnings = new ArrayList<>();
 
   ConfigProblems(SourceFiles files, Format format) {
@@ -58,21 +58,21 @@ final class ConfigProblems implements Section.Problems {
   }
 
   @Override
-  public void add(String key, @Nullable Object origin, String sentence) {
-    found.add(new Located(key, place(key, origin), sentence));
+  public void add(String key, @Nullable Object origin, String message) {
+    errors.add(new Located(key, place(key, origin), message));
   }
 
   @Override
-  public void warn(String key, @Nullable Object origin, String sentence) {
-    warnAt(key, place(key, origin), sentence);
+  public void warn(String key, @Nullable Object origin, String message) {
+    warnAt(key, place(key, origin), message);
   }
 
   private Place place(String key, @Nullable Object origin) {
     return files.place(INDEXES.matcher(key).replaceAll(""), (ConfigOrigin) origin);
   }
 
-  void warnAt(String key, Place place, String sentence) {
-    warnings.add(new Located(key, place, sentence));
+  void warnAt(String key, Place place, String message) {
+    warnings.add(new Located(key, place, message));
   }
 
   @Override
@@ -82,18 +82,18 @@ final class ConfigProblems implements Section.Problems {
 
   @Override
   public String quoting(String advice) {
-    return format == Format.BOTH ? IF_PROPERTIES : advice;
+    return format == Format.BOTH ? AMBIGUOUS_FORMAT_ADVICE : advice;
   }
 
   @Override
   public int count() {
-    return found.size();
+    return errors.size();
   }
 
   /** Returns the warnings, in file order. */
   List<String> warnings() {
     return warnings.stream()
-        .sorted(IN_ORDER)
+        .sorted(FILE_ORDER)
         .map(warning -> warning.problem().sentence())
         .distinct()
         .toList();
@@ -104,9 +104,13 @@ final class ConfigProblems implements Section.Problems {
    * line and come first.
    */
   void throwIfAny() {
-    if (!found.isEmpty()) {
+    if (!errors.isEmpty()) {
       throw ConfigurationException.of(
-          found.stream().sorted(IN_ORDER).map(this::withWarnings).map(Located::problem).toList());
+          errors.stream()
+              .sorted(FILE_ORDER)
+              .map(this::withWarnings)
+              .map(Located::problem)
+              .toList());
     }
   }
 
@@ -116,9 +120,9 @@ final class ConfigProblems implements Section.Problems {
     String causes =
         warnings.stream()
             .filter(warning -> warning.key().equals(key) && warning.place().equals(problem.place()))
-            .map(warning -> " Cause: " + warning.sentence())
+            .map(warning -> " Cause: " + warning.message())
             .distinct()
             .collect(Collectors.joining());
-    return new Located(problem.key(), problem.place(), problem.sentence() + causes);
+    return new Located(problem.key(), problem.place(), problem.message() + causes);
   }
 }

@@ -19,38 +19,41 @@ import java.util.TreeSet;
 public final class ConfigSnapshot {
 
   /** Sections without secrets. */
-  private static final Set<String> PLAIN = Set.of("http", "statistics", "watchdog");
+  private static final Set<String> NON_SECRET_SECTIONS = Set.of("http", "statistics", "watchdog");
 
   private static final String HIDDEN = "a value that is not shown";
   private static final String ABSENT = "not there";
 
   private final Path file;
   private final Map<String, String> values;
-  private final Set<String> shown;
+  private final Set<String> showableKeys;
   private final Optional<String> nodeAsWritten;
 
   /** Returns the empty snapshot of a node that has no file, and therefore nothing to reload. */
-  public static ConfigSnapshot nothing() {
+  public static ConfigSnapshot empty() {
     return new ConfigSnapshot(Path.of(""), Map.of(), Set.of(), Optional.empty());
   }
 
   private ConfigSnapshot(
-      Path file, Map<String, String> values, Set<String> shown, Optional<String> nodeAsWritten) {
+      Path file,
+      Map<String, String> values,
+      Set<String> showableKeys,
+      Optional<String> nodeAsWritten) {
     this.nodeAsWritten = nodeAsWritten;
     this.file = file;
     this.values = Map.copyOf(values);
-    this.shown = Set.copyOf(shown);
+    this.showableKeys = Set.copyOf(showableKeys);
   }
 
   static ConfigSnapshot of(
       Path file,
       Section primacy,
-      Map<String, String> asRead,
+      Map<String, String> interpretedValues,
       Set<String> changeable,
       ElectionProvider provider,
       Optional<String> nodeAsWritten) {
     Map<String, String> values = new TreeMap<>();
-    Set<String> shown = new HashSet<>();
+    Set<String> showableKeys = new HashSet<>();
     primacy
         .values()
         .forEach(
@@ -62,12 +65,12 @@ public final class ConfigSnapshot {
               String key = primacy.key() + "." + name;
               // Stores the value as it was interpreted, because the same text can yield a different
               // name after an edit has turned a HOCON file into properties.
-              values.put(key, asRead.getOrDefault(name, value));
-              if (PLAIN.contains(section) || isPlain(name, provider)) {
-                shown.add(key);
+              values.put(key, interpretedValues.getOrDefault(name, value));
+              if (NON_SECRET_SECTIONS.contains(section) || isSafeToShow(name, provider)) {
+                showableKeys.add(key);
               }
             });
-    return new ConfigSnapshot(file, values, shown, nodeAsWritten);
+    return new ConfigSnapshot(file, values, showableKeys, nodeAsWritten);
   }
 
   boolean hasFile() {
@@ -93,10 +96,10 @@ public final class ConfigSnapshot {
     keys.addAll(later.values.keySet());
     for (String key : keys) {
       String before = values.getOrDefault(key, ABSENT);
-      String now = later.values.getOrDefault(key, ABSENT);
-      if (!before.equals(now)) {
+      String after = later.values.getOrDefault(key, ABSENT);
+      if (!before.equals(after)) {
         String old = show(key, before);
-        String next = later.show(key, now);
+        String next = later.show(key, after);
         changed.put(key, "was " + old + " and is " + (next.equals(old) ? "another one" : next));
       }
     }
@@ -104,26 +107,26 @@ public final class ConfigSnapshot {
   }
 
   private String show(String key, String value) {
-    return value.equals(ABSENT) || shown.contains(key) ? Secrets.redactValue(value) : HIDDEN;
+    return value.equals(ABSENT) || showableKeys.contains(key) ? Secrets.redactValue(value) : HIDDEN;
   }
 
   /*
    * Returns whether a value may be shown, which is true of general settings, and declared provider
    * settings that are not secret.
    */
-  private static boolean isPlain(String key, ElectionProvider provider) {
+  private static boolean isSafeToShow(String key, ElectionProvider provider) {
     if (!key.startsWith("election.")) {
       return false;
     }
-    String below = Section.withoutIndex(key.substring("election.".length()));
-    if (below.startsWith("timing.") || !below.contains(".")) {
+    String relativeKey = Section.withoutIndex(key.substring("election.".length()));
+    if (relativeKey.startsWith("timing.") || !relativeKey.contains(".")) {
       return true;
     }
     String prefix = provider.name() + ".";
-    return below.startsWith(prefix)
+    return relativeKey.startsWith(prefix)
         && provider.settings().stream()
             .filter(setting -> !setting.isSecret() && !setting.isPassThrough())
             .map(Setting::name)
-            .anyMatch(below.substring(prefix.length())::equals);
+            .anyMatch(relativeKey.substring(prefix.length())::equals);
   }
 }

@@ -20,10 +20,10 @@ import java.util.regex.Pattern;
 final class ExpandedSize {
 
   /** The limit in characters, which is far more than a configuration needs. */
-  static final long LARGEST = 4L << 20;
+  static final long MAX_SIZE = 4L << 20;
 
   /* The size that each value counts for in addition to its text. */
-  private static final int EACH = 50;
+  private static final int OVERHEAD_PER_VALUE = 50;
 
   /** The limit for the nesting of objects and lists. */
   static final int MAX_DEPTH = 32;
@@ -41,18 +41,18 @@ final class ExpandedSize {
 
   private final NavigableMap<String, List<Part>> parts = new TreeMap<>();
   private final Map<String, Long> sizes = new HashMap<>();
-  private final Map<String, Long> sizesWithInner = new HashMap<>();
+  private final Map<String, Long> descendantSizes = new HashMap<>();
   private final Set<String> lists = new HashSet<>();
 
   /**
    * Adds the values of a file.
    *
-   * @param outer the key of the object that includes the file; empty for the main file
+   * @param parentKey the key of the object that includes the file; empty for the main file
    */
-  void add(String outer, WrittenText written) {
+  void add(String parentKey, WrittenText written) {
     for (Value value : written.values()) {
-      String key = below(outer, value.key());
-      boolean isRepeated = value.isElement() || value.isAdded() || isInList(key);
+      String key = joinKeys(parentKey, value.key());
+      boolean isRepeated = value.isElement() || value.isAppended() || isInList(key);
       if (value.shape() == Shape.LIST) {
         lists.add(key);
       }
@@ -60,18 +60,18 @@ final class ExpandedSize {
           .computeIfAbsent(key, absent -> new ArrayList<>())
           .add(
               new Part(
-                  value.text().length() + EACH,
-                  references(outer, value.text()),
+                  value.text().length() + OVERHEAD_PER_VALUE,
+                  references(parentKey, value.text()),
                   !isRepeated && value.shape() != Shape.OBJECT));
     }
   }
 
   /** Returns whether all values together are too large. */
   boolean isTooLarge() {
-    long all = 0;
+    long total = 0;
     for (String key : parts.keySet()) {
-      all += size(key);
-      if (all > LARGEST) {
+      total += size(key);
+      if (total > MAX_SIZE) {
         return true;
       }
     }
@@ -93,23 +93,23 @@ final class ExpandedSize {
    * In an included file, a substitution can mean two keys: HOCON looks it up relative to the
    * including object first, and then from the root.
    */
-  private static List<List<String>> references(String outer, String text) {
+  private static List<List<String>> references(String parentKey, String text) {
     return REFERENCE
         .matcher(text)
         .results()
         .map(found -> found.group(1).strip().replace("\"", ""))
-        .map(key -> outer.isEmpty() ? List.of(key) : List.of(below(outer, key), key))
+        .map(key -> parentKey.isEmpty() ? List.of(key) : List.of(joinKeys(parentKey, key), key))
         .toList();
   }
 
-  private static String below(String outer, String key) {
-    return outer.isEmpty() ? key : outer + "." + key;
+  private static String joinKeys(String parentKey, String key) {
+    return parentKey.isEmpty() ? key : parentKey + "." + key;
   }
 
   private long size(String key) {
-    Long known = sizes.get(key);
-    if (known != null) {
-      return known;
+    Long cached = sizes.get(key);
+    if (cached != null) {
+      return cached;
     }
     // The provisional entry ends the recursion if references form a cycle.
     long size = 0;
@@ -118,35 +118,35 @@ final class ExpandedSize {
       long added = part.length();
       for (List<String> reference : part.references()) {
         for (String name : reference) {
-          added = atMost(added + sizeWithInner(name));
+          added = saturate(added + subtreeSize(name));
         }
       }
-      size = part.replaces() ? added : atMost(size + added);
+      size = part.replaces() ? added : saturate(size + added);
       sizes.put(key, size); // A value can refer to its key's previous value.
     }
     return size;
   }
 
   /** Returns the size of what a substitution expands to: a key's subtree, or a variable. */
-  private long sizeWithInner(String key) {
+  private long subtreeSize(String key) {
     // The key's own size is not cached with that of its descendants, because it grows while the key
     // itself is being measured.
-    long own = size(key);
-    Long inner = sizesWithInner.get(key);
-    if (inner == null) {
-      inner = 0L;
-      sizesWithInner.put(key, inner);
+    long ownSize = size(key);
+    Long descendantSize = descendantSizes.get(key);
+    if (descendantSize == null) {
+      descendantSize = 0L;
+      descendantSizes.put(key, descendantSize);
       // '/' follows '.' in ASCII, so this range contains exactly the keys below this key.
       for (String each : parts.subMap(key + ".", key + "/").keySet()) {
-        inner = atMost(inner + size(each));
+        descendantSize = saturate(descendantSize + size(each));
       }
-      sizesWithInner.put(key, inner);
+      descendantSizes.put(key, descendantSize);
     }
-    String variable = parts.containsKey(key) || inner > 0 ? null : System.getenv(key);
-    return atMost(own + inner + (variable == null ? 0 : variable.length()));
+    String variable = parts.containsKey(key) || descendantSize > 0 ? null : System.getenv(key);
+    return saturate(ownSize + descendantSize + (variable == null ? 0 : variable.length()));
   }
 
-  private static long atMost(long size) {
-    return Math.min(size, LARGEST + 1);
+  private static long saturate(long size) {
+    return Math.min(size, MAX_SIZE + 1);
   }
 }

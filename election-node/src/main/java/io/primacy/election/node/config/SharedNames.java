@@ -30,7 +30,8 @@ record SharedNames(Map<String, String> values, List<String> elections) {
    */
   static final String MOVE_FROM = "move-from.";
 
-  private static final Set<String> GENERAL = Set.of("node", "application", "namespace", "provider");
+  private static final Set<String> GENERAL_KEYS =
+      Set.of("node", "application", "namespace", "provider");
 
   static SharedNames of(ElectionsConfig config, List<CandidacyConfig> candidacies) {
     Map<String, String> values = new TreeMap<>();
@@ -50,7 +51,7 @@ record SharedNames(Map<String, String> values, List<String> elections) {
   /**
    * Returns the rule that decides which values in the section {@code election} are shared names.
    */
-  static Section.NameRule inElection(
+  static Section.NameRule nameRule(
       Optional<ElectionProvider> provider, Optional<ElectionProvider> oldProvider) {
     return (key, written, number) ->
         key.startsWith(MOVE_FROM)
@@ -60,10 +61,11 @@ record SharedNames(Map<String, String> values, List<String> elections) {
 
   private static boolean isName(
       Optional<ElectionProvider> provider, String key, String written, String number) {
-    return GENERAL.contains(key)
+    return GENERAL_KEYS.contains(key)
         || provider.stream()
-            .flatMap(store -> store.settings().stream().filter(isAt(store, key)))
-            .anyMatch(setting -> !setting.isVerbatim() && differ(setting, written, number));
+            .flatMap(store -> store.settings().stream().filter(hasKey(store, key)))
+            .anyMatch(
+                setting -> !setting.isVerbatim() && parseDifferently(setting, written, number));
   }
 
   /**
@@ -73,7 +75,7 @@ record SharedNames(Map<String, String> values, List<String> elections) {
    * @param prefix the prefix of the keys within the section: empty, or {@link #MOVE_FROM}
    */
   static void checkTexts(Section election, String prefix, Optional<ElectionProvider> provider) {
-    GENERAL.forEach(name -> election.checkText(prefix + name, Setting.text(name, "a name")));
+    GENERAL_KEYS.forEach(name -> election.checkText(prefix + name, Setting.text(name, "a name")));
     for (ElectionProvider store : provider.stream().toList()) {
       for (Setting<?> setting : store.settings()) {
         election.checkText(prefix + store.name() + "." + setting.name(), setting);
@@ -81,7 +83,8 @@ record SharedNames(Map<String, String> values, List<String> elections) {
     }
   }
 
-  private static java.util.function.Predicate<Setting<?>> isAt(ElectionProvider store, String key) {
+  private static java.util.function.Predicate<Setting<?>> hasKey(
+      ElectionProvider store, String key) {
     return setting -> key.equals(store.name() + "." + setting.name());
   }
 
@@ -89,15 +92,15 @@ record SharedNames(Map<String, String> values, List<String> elections) {
    * Returns whether the text as written and HOCON's normalized number are different values for this
    * setting. 0100 and 100 are the same size, but not the same directory name.
    */
-  private static boolean differ(Setting<?> setting, String written, String number) {
-    Object read;
+  private static boolean parseDifferently(Setting<?> setting, String written, String number) {
+    Object parsedNumber;
     try {
-      read = setting.parse(number);
+      parsedNumber = setting.parse(number);
     } catch (IllegalArgumentException e) {
       return false; // Keep the original text, so that the error quotes it.
     }
     try {
-      return !read.equals(setting.parse(written));
+      return !parsedNumber.equals(setting.parse(written));
     } catch (IllegalArgumentException e) {
       return true;
     }
@@ -126,14 +129,14 @@ record SharedNames(Map<String, String> values, List<String> elections) {
                     .map(lost -> conflict("primacy.elections", lost, elections.toString(), file)));
   }
 
-  private static String conflict(String key, String before, String now, Path file) {
+  private static String conflict(String key, String before, String after, Path file) {
     String old = "'" + Excerpt.of(before) + "'";
     return "An included file changes "
         + key
         + " from "
         + old
         + " to '"
-        + Excerpt.of(now)
+        + Excerpt.of(after)
         + "'. The first release ignored included files if --config named no directory, so a node"
         + " that still runs with "
         + old

@@ -63,41 +63,42 @@ final class SourceFiles implements ConfigIncluder, ConfigIncluderFile {
    * The limit for all files together, which is far more than any hand-written file. It depends on
    * the heap, because the library needs up to 200 bytes of heap per character.
    */
-  private static final long LARGEST =
+  private static final long MAX_TOTAL_BYTES =
       Math.min(4 << 20, Math.max(64 << 10, Runtime.getRuntime().maxMemory() / 256));
 
   private static final int MAX_INCLUDE_DEPTH = 20;
   // Extracts the first file name and line from a ConfigOrigin's description, such as "a.conf: 3".
   private static final Pattern DESCRIPTION =
       Pattern.compile("(?:merge of )?(.*?)(?:: (\\d+)(?:-\\d+)?)?(?:,.*)?", Pattern.DOTALL);
-  private static final List<String> ENDINGS = List.of(".conf", ".json", ".properties");
+  private static final List<String> EXTENSIONS = List.of(".conf", ".json", ".properties");
 
   private final Path main;
-  private final boolean asReleased;
+  private final boolean emulatesFirstRelease;
   private final List<String> names = new ArrayList<>();
   private final Map<String, WrittenText> texts = new HashMap<>();
-  private final Deque<Source> open = new ArrayDeque<>(); // The files being read, innermost first.
+  private final Deque<Source> openFiles =
+      new ArrayDeque<>(); // The files being read, innermost first.
   private final List<Missing> missing = new ArrayList<>();
   private final ExpandedSize size = new ExpandedSize();
-  private @Nullable ConfigIncluder library;
-  private boolean ignored;
-  private long total;
+  private @Nullable ConfigIncluder defaultIncluder;
+  private boolean firstReleaseIgnoresInclude;
+  private long totalBytes;
 
   /** An included file that does not exist. HOCON allows that, but it may be a typo. */
-  private record Missing(Place place, String sentence) {}
+  private record Missing(Place place, String message) {}
 
   /** A file that is being read. */
   private static final class Source {
 
     final Path path;
     final String name;
-    private final String outer; // The key of the object that includes it.
+    private final String parentKey; // The key of the object that includes it.
     private final Iterator<Include> includes;
 
-    Source(Path path, String name, String outer, WrittenText written) {
+    Source(Path path, String name, String parentKey, WrittenText written) {
       this.path = path;
       this.name = name;
-      this.outer = outer;
+      this.parentKey = parentKey;
       this.includes = written.includes().iterator();
     }
 
@@ -107,14 +108,14 @@ final class SourceFiles implements ConfigIncluder, ConfigIncluderFile {
      */
     Include next() {
       Include next = includes.hasNext() ? includes.next() : new Include("", -1);
-      String dot = outer.isEmpty() || next.outer().isEmpty() ? "" : ".";
-      return new Include(outer + dot + next.outer(), next.line());
+      String dot = parentKey.isEmpty() || next.parentKey().isEmpty() ? "" : ".";
+      return new Include(parentKey + dot + next.parentKey(), next.line());
     }
   }
 
-  private SourceFiles(Path main, boolean asReleased) {
+  private SourceFiles(Path main, boolean emulatesFirstRelease) {
     this.main = main;
-    this.asReleased = asReleased;
+    this.emulatesFirstRelease = emulatesFirstRelease;
     names.add(String.valueOf(main.getFileName()));
   }
 
@@ -130,13 +131,13 @@ final class SourceFiles implements ConfigIncluder, ConfigIncluderFile {
    * Reads the files as the first release did, which ignored a file's includes if its path had no
    * directory.
    */
-  static SourceFiles asReleased(Path main) {
+  static SourceFiles asFirstRelease(Path main) {
     return new SourceFiles(main, true);
   }
 
   /** Returns whether the first release would have ignored one of the included files. */
-  boolean ignored() {
-    return ignored;
+  boolean firstReleaseIgnoresInclude() {
+    return firstReleaseIgnoresInclude;
   }
 
   /** Returns the name of the main file, for messages. */
@@ -167,12 +168,12 @@ final class SourceFiles implements ConfigIncluder, ConfigIncluderFile {
     if (origin == null || place.line() > 0) {
       return place;
     }
-    boolean isOfFile = names.contains(origin.description());
+    boolean comesFromFile = names.contains(origin.description());
     List<Place> found = new ArrayList<>();
-    for (String name : isOfFile ? List.of(place.name()) : names) {
+    for (String name : comesFromFile ? List.of(place.name()) : names) {
       for (WrittenText.Value value : texts.getOrDefault(name, WrittenText.NONE).values()) {
-        boolean isOfKey = key.equals(value.key()) || key.endsWith("." + value.key());
-        if (isOfKey && (isOfFile || value.text().contains("${"))) {
+        boolean matchesKey = key.equals(value.key()) || key.endsWith("." + value.key());
+        if (matchesKey && (comesFromFile || value.text().contains("${"))) {
           found.add(new Place(names.indexOf(name), name, value.line()));
         }
       }
@@ -192,22 +193,22 @@ final class SourceFiles implements ConfigIncluder, ConfigIncluderFile {
             syntaxError ->
                 new Place(place.file(), place.name(), syntaxError.line())
                     + ": is not HOCON: "
-                    + syntaxError.sentence());
+                    + syntaxError.message());
   }
 
   /**
    * Reports values that are probably mistakes, but only under the top-level keys that the predicate
    * accepts.
    */
-  void reportWarnings(ConfigProblems problems, Predicate<String> isOurs) {
-    missing.forEach(file -> problems.warnAt("", file.place(), file.sentence()));
+  void reportWarnings(ConfigProblems problems, Predicate<String> isPrimacyKey) {
+    missing.forEach(file -> problems.warnAt("", file.place(), file.message()));
     for (String name : names) {
       WrittenText written = texts.get(name);
       if (written != null) {
-        for (SuspiciousValues.Warning warning : SuspiciousValues.in(written, problems::quoting)) {
+        for (SuspiciousValues.Warning warning : SuspiciousValues.find(written, problems::quoting)) {
           Place place = new Place(names.indexOf(name), name, warning.line());
-          if (isOurs.test(warning.key().split("\\.", 2)[0])) {
-            problems.warnAt(warning.key(), place, warning.sentence());
+          if (isPrimacyKey.test(warning.key().split("\\.", 2)[0])) {
+            problems.warnAt(warning.key(), place, warning.message());
           }
         }
       }
@@ -224,21 +225,21 @@ final class SourceFiles implements ConfigIncluder, ConfigIncluderFile {
    * properties also allow.
    */
   String propertiesText() {
-    byte[] content = bytes(main, mainFile(), "");
+    byte[] content = readBytes(main, describeMainFile(), "");
     String text = new String(content, StandardCharsets.UTF_8);
     if (text.indexOf('\0') >= 0) {
-      throw refused(mainFile() + "is not text in UTF-8. Save it as UTF-8.");
+      throw refused(describeMainFile() + "is not text in UTF-8. Save it as UTF-8.");
     }
     return text.contains("\uFFFD") ? new String(content, StandardCharsets.ISO_8859_1) : text;
   }
 
-  private String mainFile() {
+  private String describeMainFile() {
     return "Configuration file '" + Excerpt.of(main.toString()) + "' ";
   }
 
   /** Parses the main file with everything that it includes. */
   ConfigObject parse() {
-    String file = mainFile();
+    String file = describeMainFile();
     if (!Files.exists(main)) {
       throw refused(file + "does not exist. Name an existing one with --config.");
     }
@@ -249,89 +250,93 @@ final class SourceFiles implements ConfigIncluder, ConfigIncluderFile {
   }
 
   private ConfigObject parse(
-      Path path, String name, String outer, String text, ConfigParseOptions options) {
+      Path path, String name, String parentKey, String text, ConfigParseOptions options) {
     boolean isHocon = options.getSyntax() != ConfigSyntax.PROPERTIES;
     texts.put(name, isHocon ? TextScanner.scan(text) : WrittenText.ofProperties(text));
     WrittenText written = texts.getOrDefault(name, WrittenText.NONE);
-    size.add(outer, written);
-    open.push(new Source(path, name, outer, written));
+    size.add(parentKey, written);
+    openFiles.push(new Source(path, name, parentKey, written));
     try {
       return ConfigFactory.parseString(text, options.setOriginDescription(name)).root();
     } finally {
-      open.pop();
+      openFiles.pop();
     }
   }
 
   @Override
-  public ConfigObject include(ConfigIncludeContext context, String what) {
-    Source from = open.getFirst();
+  public ConfigObject include(ConfigIncludeContext context, String target) {
+    Source from = openFiles.getFirst();
     Include include = from.next();
-    if (isAddress(what)) {
-      return byLibrary(context, what, include);
+    if (isUrl(target)) {
+      return includeWithLibrary(context, target, include);
     }
-    Path named = path(what, include);
+    Path named = path(target, include);
     if (from.path.getParent() == null && !named.isAbsolute()) {
-      if (asReleased) {
+      if (emulatesFirstRelease) {
         return ConfigFactory.empty().root();
       }
-      ignored = true;
+      firstReleaseIgnoresInclude = true;
     }
     List<Path> found = existing(from.path.toAbsolutePath().resolveSibling(named));
-    return found.isEmpty() ? byLibrary(context, what, include) : all(context, include, found);
+    return found.isEmpty()
+        ? includeWithLibrary(context, target, include)
+        : includeAll(context, include, found);
   }
 
   /** Handles {@code include file("...")}, whose path is relative to the working directory. */
   @Override
-  public ConfigObject includeFile(ConfigIncludeContext context, File what) {
-    Include include = open.getFirst().next();
-    List<Path> found = existing(path(what.getPath(), include));
+  public ConfigObject includeFile(ConfigIncludeContext context, File target) {
+    Include include = openFiles.getFirst().next();
+    List<Path> found = existing(path(target.getPath(), include));
     if (found.isEmpty()) {
-      reportMissing(context, what.getPath(), include);
+      reportMissing(context, target.getPath(), include);
     }
-    return all(context, include, found);
+    return includeAll(context, include, found);
   }
 
   @Override
   public ConfigIncluder withFallback(ConfigIncluder fallback) {
-    library = fallback;
+    defaultIncluder = fallback;
     return this;
   }
 
   /* Leaves classpath resources and URLs to the library. */
-  private ConfigObject byLibrary(ConfigIncludeContext context, String what, Include include) {
+  private ConfigObject includeWithLibrary(
+      ConfigIncludeContext context, String target, Include include) {
     ConfigObject found = ConfigFactory.empty().root();
     try {
-      found = library == null ? found : library.include(context, what);
+      found = defaultIncluder == null ? found : defaultIncluder.include(context, target);
     } catch (ConfigException.IO e) {
       // A required include is missing, which is reported below.
     }
     if (found.isEmpty()) {
-      reportMissing(context, what, include);
+      reportMissing(context, target, include);
     }
     return found;
   }
 
-  private void reportMissing(ConfigIncludeContext context, String what, Include include) {
-    String sentence = theFile(what) + "does not exist. Create it, or correct the line.";
+  private void reportMissing(ConfigIncludeContext context, String target, Include include) {
+    String message = describeInclude(target) + "does not exist. Create it, or correct the line.";
     if (!context.parseOptions().getAllowMissing()) {
-      throw refused(place(include) + ": " + sentence);
+      throw refused(place(include) + ": " + message);
     }
-    missing.add(new Missing(place(include), sentence));
+    missing.add(new Missing(place(include), message));
   }
 
-  private ConfigObject all(ConfigIncludeContext context, Include include, List<Path> files) {
-    ConfigObject all = ConfigFactory.empty().root();
+  private ConfigObject includeAll(ConfigIncludeContext context, Include include, List<Path> files) {
+    ConfigObject merged = ConfigFactory.empty().root();
     for (Path file : files) {
-      all = all.withFallback(included(context, include, file));
+      merged = merged.withFallback(parseIncluded(context, include, file));
     }
-    return all;
+    return merged;
   }
 
-  private ConfigObject included(ConfigIncludeContext context, Include include, Path file) {
+  private ConfigObject parseIncluded(ConfigIncludeContext context, Include include, Path file) {
     String name = nameOf(file);
-    String what = place(include) + ": " + theFile(name);
-    if (open.size() > MAX_INCLUDE_DEPTH) {
-      throw refused(what + "includes itself, or too many files include each other. Remove that.");
+    String subject = place(include) + ": " + describeInclude(name);
+    if (openFiles.size() > MAX_INCLUDE_DEPTH) {
+      throw refused(
+          subject + "includes itself, or too many files include each other. Remove that.");
     }
     if (!names.contains(name)) {
       names.add(name);
@@ -340,16 +345,16 @@ final class SourceFiles implements ConfigIncluder, ConfigIncluderFile {
         name.endsWith(".json")
             ? ConfigSyntax.JSON
             : name.endsWith(".properties") ? ConfigSyntax.PROPERTIES : ConfigSyntax.CONF;
-    String text = read(file, what, CAUTION);
-    return parse(file, name, include.outer(), text, context.parseOptions().setSyntax(syntax));
+    String text = read(file, subject, CAUTION);
+    return parse(file, name, include.parentKey(), text, context.parseOptions().setSyntax(syntax));
   }
 
-  private static String theFile(String name) {
+  private static String describeInclude(String name) {
     return "the included file '" + Excerpt.of(name) + "' ";
   }
 
   private Place place(Include include) {
-    String name = open.getFirst().name;
+    String name = openFiles.getFirst().name;
     return new Place(names.indexOf(name), name, include.line());
   }
 
@@ -367,9 +372,12 @@ final class SourceFiles implements ConfigIncluder, ConfigIncluderFile {
    */
   private static List<Path> existing(Path path) {
     String name = path.toString();
-    return ENDINGS.stream().anyMatch(name::endsWith)
+    return EXTENSIONS.stream().anyMatch(name::endsWith)
         ? Stream.of(path).filter(SourceFiles::mayExist).toList()
-        : ENDINGS.stream().map(end -> Path.of(name + end)).filter(SourceFiles::mayExist).toList();
+        : EXTENSIONS.stream()
+            .map(end -> Path.of(name + end))
+            .filter(SourceFiles::mayExist)
+            .toList();
   }
 
   /*
@@ -384,13 +392,14 @@ final class SourceFiles implements ConfigIncluder, ConfigIncluderFile {
     try {
       return Path.of(text);
     } catch (InvalidPathException e) {
-      throw refused(place(include) + ": " + theFile(text) + "has no valid name: " + e.getReason());
+      throw refused(
+          place(include) + ": " + describeInclude(text) + "has no valid name: " + e.getReason());
     }
   }
 
-  private static boolean isAddress(String what) {
+  private static boolean isUrl(String target) {
     try {
-      return URI.create(what).isAbsolute();
+      return URI.create(target).isAbsolute();
     } catch (IllegalArgumentException e) {
       return false;
     }
@@ -404,44 +413,45 @@ final class SourceFiles implements ConfigIncluder, ConfigIncluderFile {
       " If it contains the name of a node, namespace, election or store, stop all nodes first.";
 
   /* Reads a file. An error message consists of 'subject', the reason and 'caution'. */
-  private byte[] bytes(Path path, String what, String caution) {
+  private byte[] readBytes(Path path, String subject, String caution) {
     if (Files.isDirectory(path)) {
-      throw refused(what + "is a directory. Name the file in it." + caution);
+      throw refused(subject + "is a directory. Name the file in it." + caution);
     }
     byte[] content;
     try (InputStream in = Files.newInputStream(path)) {
-      content = in.readNBytes((int) (LARGEST + 1 - total));
+      content = in.readNBytes((int) (MAX_TOTAL_BYTES + 1 - totalBytes));
     } catch (AccessDeniedException e) {
-      throw refused(what + "cannot be read: permission denied. Let this user read it." + caution);
-    } catch (IOException e) {
-      throw refused(what + "cannot be read: " + e.getMessage() + ". Check the disk." + caution);
-    }
-    total += content.length;
-    if (total > LARGEST) {
       throw refused(
-          what
+          subject + "cannot be read: permission denied. Let this user read it." + caution);
+    } catch (IOException e) {
+      throw refused(subject + "cannot be read: " + e.getMessage() + ". Check the disk." + caution);
+    }
+    totalBytes += content.length;
+    if (totalBytes > MAX_TOTAL_BYTES) {
+      throw refused(
+          subject
               + "is too large: Primacy reads at most "
-              + (LARGEST >> 10)
+              + (MAX_TOTAL_BYTES >> 10)
               + " KB with this memory (-Xmx). Remove what is not configuration."
               + caution);
     }
     return content;
   }
 
-  private String read(Path path, String what, String caution) {
-    byte[] content = bytes(path, what, caution);
+  private String read(Path path, String subject, String caution) {
+    byte[] content = readBytes(path, subject, caution);
     ByteBuffer bytes = ByteBuffer.wrap(content);
     try {
       String text = StandardCharsets.UTF_8.newDecoder().decode(bytes).toString();
       // A NUL character suggests UTF-16 without a byte-order mark, which also decodes as UTF-8.
       if (text.indexOf('\0') >= 0) {
-        throw refused(what + "is not text in UTF-8. Save it as UTF-8." + caution);
+        throw refused(subject + "is not text in UTF-8. Save it as UTF-8." + caution);
       }
       return text.contains("\n") ? text : text.replace('\r', '\n');
     } catch (CharacterCodingException e) {
       long line = new String(content, 0, bytes.position(), StandardCharsets.UTF_8).lines().count();
       String where = line > 1 ? " (line " + line + ")" : "";
-      throw refused(what + "is not text in UTF-8" + where + ". Save it as UTF-8." + caution);
+      throw refused(subject + "is not text in UTF-8" + where + ". Save it as UTF-8." + caution);
     }
   }
 

@@ -24,9 +24,9 @@ final class SuspiciousValues {
    *
    * @param key the full key
    */
-  record Warning(String key, int line, String sentence) {}
+  record Warning(String key, int line, String message) {}
 
-  private static final String TYPOGRAPHIC = "“”„‟‘’‚‛«»‹›＂＇";
+  private static final String TYPOGRAPHIC_QUOTES = "“”„‟‘’‚‛«»‹›＂＇";
   private static final Pattern HEALTH_COMMAND =
       Pattern.compile("primacy\\.(health\\.checks\\..*|exec\\.alive)\\.command");
   /* Non-breaking spaces and zero-width characters, which come from copying a web page or a chat. */
@@ -39,15 +39,15 @@ final class SuspiciousValues {
   private static final Pattern ARGUMENTS = Pattern.compile("[^\"].*\\s.*|\"\\S+\\s+-.*");
   private static final Pattern SHELL_OPERATOR =
       Pattern.compile("\"?(?:[|<>;]|&&|\\|\\||>>|2>&1)\"?");
-  private static final String ONE_PROGRAM =
+  private static final String UNSPLIT_COMMAND_WARNING =
       "this is the name of one program with spaces in it. To give it arguments, write a list, for"
           + " example [df, /var].";
-  private static final String LISTED = "primacy.elections";
+  private static final String ELECTIONS_KEY = "primacy.elections";
 
   private SuspiciousValues() {}
 
-  static boolean isTypographic(char letter) {
-    return TYPOGRAPHIC.indexOf(letter) >= 0;
+  static boolean isTypographic(char character) {
+    return TYPOGRAPHIC_QUOTES.indexOf(character) >= 0;
   }
 
   /**
@@ -55,27 +55,30 @@ final class SuspiciousValues {
    *
    * @param quoting may replace advice about quotes, which is wrong for a file meant as properties
    */
-  static List<Warning> in(WrittenText written, UnaryOperator<String> quoting) {
+  static List<Warning> find(WrittenText written, UnaryOperator<String> quoting) {
     List<Warning> warnings = new ArrayList<>();
     Map<String, Integer> lists = new HashMap<>();
-    Map<String, Value> texts = new HashMap<>();
-    @Nullable Value before = null;
+    Map<String, Value> earlierValues = new HashMap<>();
+    @Nullable Value previous = null;
     for (int i = 0; i < written.values().size(); i++) {
       Value value = written.values().get(i);
       Value next = i + 1 < written.values().size() ? written.values().get(i + 1) : null;
       String name = value.key();
-      Optional<String> replaced = replaced(value, texts);
+      Optional<String> replaced = checkReassignment(value, earlierValues);
       Optional<String> oneProgram =
-          isOnlyWord(before, value, next) ? Optional.of(ONE_PROGRAM) : Optional.empty();
-      about(value, quoting)
+          isUnsplitCommand(previous, value, next)
+              ? Optional.of(UNSPLIT_COMMAND_WARNING)
+              : Optional.empty();
+      checkValue(value, quoting)
           .or(() -> replaced)
           .or(() -> oneProgram)
-          .ifPresent(why -> warnings.add(new Warning(name, value.line(), name + ": " + why)));
-      if (value.key().equals(LISTED)
+          .ifPresent(
+              problem -> warnings.add(new Warning(name, value.line(), name + ": " + problem)));
+      if (value.key().equals(ELECTIONS_KEY)
           && value.shape() == Shape.LIST
-          && !value.isAdded()
+          && !value.isAppended()
           && !value.isElement()) {
-        Integer other = lists.put(LISTED, value.line());
+        Integer other = lists.put(ELECTIONS_KEY, value.line());
         if (other != null) {
           warnings.add(
               new Warning(
@@ -88,8 +91,8 @@ final class SuspiciousValues {
                       + " Write one list."));
         }
       }
-      boolean isMerged = value.isElement() && value.isAdded() && value.shape() == Shape.OBJECT;
-      if (isMerged && before != null && !before.key().equals(value.key())) {
+      boolean isMerged = value.isElement() && value.isAppended() && value.shape() == Shape.OBJECT;
+      if (isMerged && previous != null && !previous.key().equals(value.key())) {
         warnings.add(
             new Warning(
                 name,
@@ -98,7 +101,7 @@ final class SuspiciousValues {
                     + ": two objects in a list are merged if there is no comma between them. Add"
                     + " the comma."));
       }
-      before = value;
+      previous = value;
     }
     return warnings;
   }
@@ -108,15 +111,15 @@ final class SuspiciousValues {
    * default. 'earlierValues' holds the values so far by key, without those of other objects in the
    * same list.
    */
-  private static Optional<String> replaced(Value value, Map<String, Value> texts) {
-    if (value.isElement() || value.isAdded()) {
-      texts.keySet().removeIf(key -> key.startsWith(value.key() + "."));
+  private static Optional<String> checkReassignment(Value value, Map<String, Value> earlierValues) {
+    if (value.isElement() || value.isAppended()) {
+      earlierValues.keySet().removeIf(key -> key.startsWith(value.key() + "."));
       return Optional.empty();
     }
     if (value.shape() != Shape.TEXT || value.text().contains("${")) {
       return Optional.empty();
     }
-    return Optional.ofNullable(texts.put(value.key(), value))
+    return Optional.ofNullable(earlierValues.put(value.key(), value))
         .map(
             other ->
                 "this value replaces the one in line " + other.line() + ". Remove one of them.");
@@ -126,8 +129,9 @@ final class SuspiciousValues {
    * Returns whether a command is a list with a single element that looks like a program with
    * arguments.
    */
-  private static boolean isOnlyWord(@Nullable Value before, Value value, @Nullable Value next) {
-    boolean isFirst = before != null && before.shape() == Shape.LIST;
+  private static boolean isUnsplitCommand(
+      @Nullable Value previous, Value value, @Nullable Value next) {
+    boolean isFirst = previous != null && previous.shape() == Shape.LIST;
     boolean isLast = next == null || !next.isElement() || !next.key().equals(value.key());
     return value.isElement()
         && isFirst
@@ -137,9 +141,9 @@ final class SuspiciousValues {
   }
 
   /** Returns the first warning that applies to a value on its own. */
-  private static Optional<String> about(Value value, UnaryOperator<String> quoting) {
+  private static Optional<String> checkValue(Value value, UnaryOperator<String> quoting) {
     String text = value.text();
-    if (value.isCut()) {
+    if (value.isCutByComment()) {
       return Optional.of(
           "a # or // begins a comment, so the value ends before it. "
               + quoting.apply(
@@ -190,7 +194,7 @@ final class SuspiciousValues {
     }
     boolean isOneWord = text.indexOf(' ') < 0 || text.indexOf(',') >= 0;
     if (HEALTH_COMMAND.matcher(value.key()).matches() && !value.isElement() && !isOneWord) {
-      return Optional.of(ONE_PROGRAM);
+      return Optional.of(UNSPLIT_COMMAND_WARNING);
     }
     String quoted = value.isElement() ? "" : betweenQuotes(text);
     if (quoted.indexOf('}', Math.max(0, quoted.indexOf("${"))) > 0 && quoted.contains("${")) {

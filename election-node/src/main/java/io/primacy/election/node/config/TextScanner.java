@@ -49,13 +49,13 @@ final class TextScanner {
   private static final int LOOK_AHEAD = 200;
 
   /** An object or list whose closing bracket has not been reached yet. */
-  private record Frame(String key, boolean isList, int line, int indentation) {}
+  private record Frame(String fullKey, boolean isList, int line, int indentation) {}
 
   private final String text;
   private final List<Value> values = new ArrayList<>();
   private final List<Include> includes = new ArrayList<>();
   private final Deque<Frame> frames = new ArrayDeque<>();
-  private int at;
+  private int position;
   private int line = 1;
   private int lineStart;
   private int nextIndentation; // Set by peekNextLine().
@@ -69,23 +69,23 @@ final class TextScanner {
 
   static WrittenText scan(String text) {
     TextScanner scanner = new TextScanner(text);
-    scanner.members();
+    scanner.scanMembers();
     return new WrittenText(
         scanner.values, scanner.includes, Optional.ofNullable(scanner.syntaxError));
   }
 
-  private void members() {
-    while (skip(true)) {
-      char next = text.charAt(at);
+  private void scanMembers() {
+    while (skipBlanks(true)) {
+      char next = text.charAt(position);
       Frame frame = frames.peek();
       if (next == '}' || next == ']') {
         close(next);
       } else if (frame != null && frame.isList()) {
-        value(frame.key(), true, false);
+        scanValue(frame.fullKey(), true, false);
       } else if (next == '{') {
-        open(key(""), false);
-      } else if (!include()) {
-        member();
+        open(fullKey(""), false);
+      } else if (!scanInclude()) {
+        scanMember();
       }
     }
     Frame open = unclosed != null ? unclosed : frames.peek();
@@ -95,37 +95,37 @@ final class TextScanner {
   }
 
   /** Consumes an include statement, or returns false if none begins here. */
-  private boolean include() {
-    Matcher include = INCLUDE.matcher(ahead());
-    if (!text.startsWith("include", at) || !include.matches()) {
+  private boolean scanInclude() {
+    Matcher include = INCLUDE.matcher(lookAhead());
+    if (!text.startsWith("include", position) || !include.matches()) {
       return false;
     }
     // Group 1 matches only for files, not for URLs and class path resources.
     if (include.group(1) != null) {
-      includes.add(new Include(key(""), line));
+      includes.add(new Include(fullKey(""), line));
     }
-    upTo("\n,}");
+    readUntil("\n,}");
     return true;
   }
 
   /* Consumes a key and its value. */
-  private void member() {
-    int start = at;
+  private void scanMember() {
+    int start = position;
     int startLine = line;
-    String name = upTo("=:{}[],#\n").strip();
-    boolean isAdded = name.endsWith("+");
-    String key = key(isAdded ? name.substring(0, name.length() - 1).strip() : name);
-    char next = at < text.length() ? text.charAt(at) : '\n';
+    String name = readUntil("=:{}[],#\n").strip();
+    boolean isAppended = name.endsWith("+");
+    String key = fullKey(isAppended ? name.substring(0, name.length() - 1).strip() : name);
+    char next = position < text.length() ? text.charAt(position) : '\n';
     if (next == '{') {
       open(key, false);
       values.add(new Value(key, startLine, Shape.OBJECT, "", false, false, false));
     } else if (next == '=' || next == ':') {
-      at++;
-      value(key, false, isAdded);
+      position++;
+      scanValue(key, false, isAppended);
     } else {
-      syntaxError(startLine, withoutValue(name, start, startLine));
-      if (at == start) {
-        at++;
+      syntaxError(startLine, missingValueMessage(name, start, startLine));
+      if (position == start) {
+        position++;
       }
     }
   }
@@ -134,7 +134,7 @@ final class TextScanner {
    * Returns the message for a key without a value. One cause is a comma in the previous value:
    * "10,5s" looks like the value 10 and the key 5s.
    */
-  private String withoutValue(String name, int start, int startLine) {
+  private String missingValueMessage(String name, int start, int startLine) {
     Value before = values.isEmpty() ? null : values.get(values.size() - 1);
     if (before != null && before.line() == startLine && isAfterComma(start)) {
       return DIGITS.matcher(before.text()).matches() && DIGITS_FIRST.matcher(name).matches()
@@ -159,30 +159,31 @@ final class TextScanner {
     return last >= 0 && text.charAt(last) == ',';
   }
 
-  private void value(String key, boolean isElement, boolean isAdded) {
+  private void scanValue(String key, boolean isElement, boolean isAppended) {
     int startLine = line;
-    boolean separated = skip(false);
-    if (!separated || text.charAt(at) == '\n') {
-      String next = nextLine();
+    boolean hasMoreText = skipBlanks(false);
+    if (!hasMoreText || text.charAt(position) == '\n') {
+      String next = peekNextLine();
       boolean isEmpty =
           next.isEmpty()
               || "}],".indexOf(next.charAt(0)) >= 0
               || ASSIGNMENT.matcher(next).matches();
       if (isEmpty) {
         if (syntaxError == null) {
-          boolean isYaml = text.charAt(at - 1) == ':' && nextIndentation > indentation();
-          String remedy = isYaml ? BLOCK : isComment() ? COMMENT : EMPTY;
+          boolean isYaml = text.charAt(position - 1) == ':' && nextIndentation > indentation();
+          String remedy =
+              isYaml ? YAML_ADVICE : isValueCommentedOut() ? COMMENT_ADVICE : EMPTY_VALUE_ADVICE;
           syntaxError(startLine, "this line has no value. " + remedy);
         }
         return;
       }
       if (next.startsWith("- ")) {
-        syntaxError(startLine, "this line has no value. " + BLOCK);
+        syntaxError(startLine, "this line has no value. " + YAML_ADVICE);
       }
-      skip(true);
+      skipBlanks(true);
     }
-    char next = text.charAt(at);
-    if (text.startsWith("{{", at)) {
+    char next = text.charAt(position);
+    if (text.startsWith("{{", position)) {
       syntaxError(
           startLine,
           "a placeholder {{...}} is left from a template. Write the value, or run the"
@@ -191,67 +192,81 @@ final class TextScanner {
     if (next == '{' || next == '[') {
       values.add(
           new Value(
-              key, line, next == '{' ? Shape.OBJECT : Shape.LIST, "", isElement, isAdded, false));
+              key,
+              line,
+              next == '{' ? Shape.OBJECT : Shape.LIST,
+              "",
+              isElement,
+              isAppended,
+              false));
       open(key, next == '[');
     } else if (next == ',' || next == '}' || next == ']') {
-      syntaxError(startLine, "a key in this line has no value. " + EMPTY);
+      syntaxError(startLine, "a key in this line has no value. " + EMPTY_VALUE_ADVICE);
     } else {
-      text(key, isElement, isAdded);
+      scanScalar(key, isElement, isAppended);
     }
   }
 
-  private static final String EMPTY = "Write one, \"\" for an empty text, or remove the key.";
-  private static final String BLOCK =
+  private static final String EMPTY_VALUE_ADVICE =
+      "Write one, \"\" for an empty text, or remove the key.";
+  private static final String YAML_ADVICE =
       "Indentation and - have no meaning in HOCON, unlike in YAML: write { ... } around the keys"
           + " that belong to this one, or [ ... ] around a list.";
-  private static final String COMMENT =
+  private static final String COMMENT_ADVICE =
       "A # or // begins a comment: if it belongs to the value, write the value in double quotes"
           + " (\"...\").";
 
-  private boolean isComment() {
-    return COMMENTED.matcher(text.substring(lineStart, at)).find();
+  private boolean isValueCommentedOut() {
+    return COMMENTED.matcher(text.substring(lineStart, position)).find();
   }
 
   /* Consumes a string, number or substitution, up to the end of the value. */
-  private void text(String key, boolean isElement, boolean isAdded) {
-    int start = at;
+  private void scanScalar(String key, boolean isElement, boolean isAppended) {
+    int start = position;
     int startLine = line;
-    boolean isCut = false;
-    while (at < text.length()) {
-      char next = text.charAt(at);
+    boolean isCutByComment = false;
+    while (position < text.length()) {
+      char next = text.charAt(position);
       if (next == '"') {
-        quoted();
-      } else if (text.startsWith("${", at)) {
-        if (upTo("}\n").indexOf(':') >= 0) {
+        skipQuoted();
+      } else if (text.startsWith("${", position)) {
+        if (readUntil("}\n").indexOf(':') >= 0) {
           syntaxError(
               startLine,
               "a substitution cannot contain a default. Write key = default, and in the next line"
                   + " key = ${?NAME}.");
         }
-        at = Math.min(at + 1, text.length());
+        position = Math.min(position + 1, text.length());
       } else if (next == '\n' || next == ',' || next == '}' || next == ']') {
         break;
-      } else if (next == '#' || text.startsWith("//", at)) {
-        isCut = at > start && !isSpace(text.charAt(at - 1)) && text.charAt(at - 1) != '"';
+      } else if (next == '#' || text.startsWith("//", position)) {
+        isCutByComment =
+            position > start
+                && !isSpace(text.charAt(position - 1))
+                && text.charAt(position - 1) != '"';
         break;
       } else if (next == '{' || next == '[') {
-        if (SUBSTITUTIONS.matcher(text.substring(start, at)).matches()) {
+        if (SUBSTITUTIONS.matcher(text.substring(start, position)).matches()) {
           break;
         }
-        syntaxError(startLine, special(next, text.substring(start, at)));
-        upTo("\n");
+        syntaxError(startLine, specialCharacterMessage(next, text.substring(start, position)));
+        readUntil("\n");
       } else if (SPECIAL.indexOf(next) >= 0) {
         boolean isKey = isElement && next == '=';
-        syntaxError(startLine, isKey ? KEY_IN_LIST : special(next, text.substring(start, at)));
-        upTo("\n");
+        syntaxError(
+            startLine,
+            isKey ? KEY_IN_LIST : specialCharacterMessage(next, text.substring(start, position)));
+        readUntil("\n");
       } else {
-        at++;
+        position++;
       }
     }
-    String written = text.substring(start, at).strip();
-    values.add(new Value(key, startLine, Shape.TEXT, written, isElement, isAdded, isCut));
-    if (at < text.length() && (text.charAt(at) == '{' || text.charAt(at) == '[')) {
-      boolean isList = text.charAt(at) == '[';
+    String written = text.substring(start, position).strip();
+    values.add(
+        new Value(key, startLine, Shape.TEXT, written, isElement, isAppended, isCutByComment));
+    if (position < text.length()
+        && (text.charAt(position) == '{' || text.charAt(position) == '[')) {
+      boolean isList = text.charAt(position) == '[';
       values.add(
           new Value(key, line, isList ? Shape.LIST : Shape.OBJECT, "", isElement, true, false));
       open(key, isList);
@@ -262,7 +277,7 @@ final class TextScanner {
       "a list contains values without keys. Write an object as { key = value }, and a value that"
           + " contains = in double quotes (\"...\").";
 
-  private static String special(char found, String before) {
+  private static String specialCharacterMessage(char found, String before) {
     String quotes = "Write the value in double quotes (\"...\").";
     if (!before.isEmpty() && SuspiciousValues.isTypographic(before.charAt(0))) {
       return "typographic quotes do not enclose a value. Write straight double quotes (\"...\").";
@@ -287,9 +302,9 @@ final class TextScanner {
         : "a value without quotes cannot contain " + found + ". " + quotes;
   }
 
-  private void quoted() {
-    if (text.startsWith("\"\"\"", at)) {
-      int end = text.indexOf("\"\"\"", at + 3);
+  private void skipQuoted() {
+    if (text.startsWith("\"\"\"", position)) {
+      int end = text.indexOf("\"\"\"", position + 3);
       while (end >= 0 && text.startsWith("\"", end + 3)) {
         end++;
       }
@@ -298,34 +313,34 @@ final class TextScanner {
         syntaxError(
             line, "three double quotes that open in this line are never closed. Close them.");
       }
-      for (; at < next; at++) {
-        if (text.charAt(at) == '\n') {
+      for (; position < next; position++) {
+        if (text.charAt(position) == '\n') {
           line++;
-          lineStart = at + 1;
+          lineStart = position + 1;
         }
       }
       return;
     }
-    at++;
-    while (at < text.length() && text.charAt(at) != '"') {
-      if (text.charAt(at) == '\n') {
+    position++;
+    while (position < text.length() && text.charAt(position) != '"') {
+      if (text.charAt(position) == '\n') {
         syntaxError(line, "the double quote in this line is never closed. Close it.");
         return;
       }
-      if (text.charAt(at) == '\\') {
-        if (at + 1 < text.length() && "\"\\/bfnrtu".indexOf(text.charAt(at + 1)) < 0) {
+      if (text.charAt(position) == '\\') {
+        if (position + 1 < text.length() && "\"\\/bfnrtu".indexOf(text.charAt(position + 1)) < 0) {
           syntaxError(line, "a backslash between double quotes must be written twice (\\\\).");
         }
-        at++;
+        position++;
       }
-      at++;
+      position++;
     }
-    at = Math.min(at + 1, text.length());
+    position = Math.min(position + 1, text.length());
   }
 
   private void open(String key, boolean isList) {
     frames.push(new Frame(key, isList, line, indentation()));
-    at++;
+    position++;
   }
 
   private void close(char bracket) {
@@ -336,17 +351,17 @@ final class TextScanner {
           line, "this " + bracket + " closes nothing." + inner + " Close or open the right one.");
     }
     if (frame != null) {
-      boolean isFirst = at == lineStart + indentation();
+      boolean isFirst = position == lineStart + indentation();
       if (unclosed == null && isFirst && indentation() < frame.indentation()) {
         unclosed = frame;
       }
       frames.pop();
     }
-    at++;
+    position++;
     // The value continues, as in [a] ${others}.
-    if (frame != null && skip(false) && "${[\"".indexOf(text.charAt(at)) >= 0) {
+    if (frame != null && skipBlanks(false) && "${[\"".indexOf(text.charAt(position)) >= 0) {
       Frame outer = frames.peek();
-      value(frame.key(), outer != null && outer.isList(), true);
+      scanValue(frame.fullKey(), outer != null && outer.isList(), true);
     }
   }
 
@@ -362,24 +377,24 @@ final class TextScanner {
    * Skips whitespace and comments, and if 'acrossLines' is set, also line breaks and commas.
    * Returns false at the end of the text.
    */
-  private boolean skip(boolean lines) {
+  private boolean skipBlanks(boolean acrossLines) {
     boolean hasComma = false;
-    while (at < text.length()) {
-      char next = text.charAt(at);
-      if (next == '#' || text.startsWith("//", at)) {
-        upTo("\n");
-      } else if (next == '\n' && lines) {
+    while (position < text.length()) {
+      char next = text.charAt(position);
+      if (next == '#' || text.startsWith("//", position)) {
+        readUntil("\n");
+      } else if (next == '\n' && acrossLines) {
         line++;
-        at++;
-        lineStart = at;
-      } else if (next == ',' && lines) {
+        position++;
+        lineStart = position;
+      } else if (next == ',' && acrossLines) {
         if (hasComma) {
           syntaxError(line, "there are two commas in a row. Remove one.");
         }
         hasComma = true;
-        at++;
+        position++;
       } else if (next != '\n' && isSpace(next)) {
-        at++;
+        position++;
       } else {
         return true;
       }
@@ -387,55 +402,57 @@ final class TextScanner {
     return false;
   }
 
-  private static boolean isSpace(char letter) {
-    return Character.isWhitespace(letter) || Character.isSpaceChar(letter) || letter == '\uFEFF';
+  private static boolean isSpace(char character) {
+    return Character.isWhitespace(character)
+        || Character.isSpaceChar(character)
+        || character == '\uFEFF';
   }
 
   /*
    * Returns the upcoming text from the next line that is neither empty nor a comment, without
    * consuming it.
    */
-  private String nextLine() {
-    int before = at;
+  private String peekNextLine() {
+    int before = position;
     int lineBefore = line;
     int startBefore = lineStart;
-    boolean found = skip(true);
-    String next = found ? ahead() : "";
+    boolean found = skipBlanks(true);
+    String next = found ? lookAhead() : "";
     nextIndentation = indentation();
-    at = before;
+    position = before;
     line = lineBefore;
     lineStart = startBefore;
     return next;
   }
 
-  private String ahead() {
-    return text.substring(at, Math.min(text.length(), at + LOOK_AHEAD));
+  private String lookAhead() {
+    return text.substring(position, Math.min(text.length(), position + LOOK_AHEAD));
   }
 
   /* Reads up to one of these characters outside of quotes. */
-  private String upTo(String ends) {
-    int start = at;
-    while (at < text.length() && ends.indexOf(text.charAt(at)) < 0) {
-      if (text.charAt(at) == '"' && !ends.equals("\n")) {
-        quoted();
+  private String readUntil(String ends) {
+    int start = position;
+    while (position < text.length() && ends.indexOf(text.charAt(position)) < 0) {
+      if (text.charAt(position) == '"' && !ends.equals("\n")) {
+        skipQuoted();
       } else {
-        at++;
+        position++;
       }
     }
-    return text.substring(start, at);
+    return text.substring(start, position);
   }
 
-  private String key(String name) {
+  private String fullKey(String name) {
     Frame frame = frames.peek();
-    String outer = frame == null ? "" : frame.key();
+    String outer = frame == null ? "" : frame.fullKey();
     String bare = name.replace("\"", "");
     return outer.isEmpty() || bare.isEmpty() ? outer + bare : outer + "." + bare;
   }
 
   /** Records a syntax error, unless an earlier one has been recorded. */
-  private void syntaxError(int where, String sentence) {
+  private void syntaxError(int errorLine, String message) {
     if (syntaxError == null) {
-      syntaxError = new SyntaxError(where, sentence);
+      syntaxError = new SyntaxError(errorLine, message);
     }
   }
 }

@@ -19,8 +19,8 @@ import java.util.Optional;
 public record WatchdogConfig(
     Duration stallLimit, Duration startLimit, Restarts restarts, Optional<Path> device) {
 
-  private static final Duration SHORTEST_LIMIT = Duration.ofMillis(100);
-  private static final Duration LONGEST_PAUSE = Duration.ofHours(1);
+  private static final Duration MIN_LIMIT = Duration.ofMillis(100);
+  private static final Duration MAX_PAUSE = Duration.ofHours(1);
   private static final int MAX_RESTARTS = 1_000;
 
   private static final Setting<Duration> STALL_LIMIT =
@@ -29,15 +29,15 @@ public record WatchdogConfig(
   private static final Setting<Duration> START_LIMIT =
       Setting.duration("start-limit", "how long the first heartbeat may take")
           .withDefault(Duration.ofMinutes(1));
-  private static final Setting<Duration> FIRST_PAUSE =
+  private static final Setting<Duration> RESTART_FIRST_PAUSE =
       Setting.duration("restart.first-pause", "before the first restart")
           .withDefault(Duration.ofMillis(500));
-  private static final Setting<Duration> LAST_PAUSE =
+  private static final Setting<Duration> RESTART_LONGEST_PAUSE =
       Setting.duration("restart.longest-pause", "the maximum delay, up to which it doubles")
           .withDefault(Duration.ofSeconds(30));
-  private static final Setting<Integer> MOST =
+  private static final Setting<Integer> RESTART_MOST =
       Setting.integer("restart.most", "the maximum number of restarts").withDefault(5);
-  private static final Setting<Duration> WITHIN =
+  private static final Setting<Duration> RESTART_WITHIN =
       Setting.duration("restart.within", "the window in which restarts are counted")
           .withDefault(Duration.ofMinutes(10));
   private static final Setting<Path> DEVICE =
@@ -53,27 +53,37 @@ public record WatchdogConfig(
     // Invalid values have already been reported. Check the others anyway.
     Settings settings =
         section.readAll(
-            List.of(STALL_LIMIT, START_LIMIT, FIRST_PAUSE, LAST_PAUSE, MOST, WITHIN, DEVICE));
+            List.of(
+                STALL_LIMIT,
+                START_LIMIT,
+                RESTART_FIRST_PAUSE,
+                RESTART_LONGEST_PAUSE,
+                RESTART_MOST,
+                RESTART_WITHIN,
+                DEVICE));
     Optional<Duration> stall = settings.find(STALL_LIMIT);
-    Duration first = settings.get(FIRST_PAUSE);
-    int most = settings.get(MOST);
+    Duration first = settings.get(RESTART_FIRST_PAUSE);
+    int maxRestarts = settings.get(RESTART_MOST);
     // The stall limit must be shorter than the lease, after which another node takes over anyway.
     stall.ifPresent(
-        limit -> section.requireWithin(STALL_LIMIT, limit, SHORTEST_LIMIT, lease.minusMillis(1)));
+        limit -> section.requireWithin(STALL_LIMIT, limit, MIN_LIMIT, lease.minusMillis(1)));
     Duration start = settings.get(START_LIMIT);
-    section.requireWithin(START_LIMIT, start, SHORTEST_LIMIT, Duration.ofMinutes(10));
-    section.requireWithin(FIRST_PAUSE, first, Duration.ofMillis(10), LONGEST_PAUSE);
-    section.requireWithin(LAST_PAUSE, settings.get(LAST_PAUSE), first, LONGEST_PAUSE);
-    section.requireWithin(WITHIN, settings.get(WITHIN), Duration.ofSeconds(1), Duration.ofDays(1));
-    if (most < 0 || most > MAX_RESTARTS) {
+    section.requireWithin(START_LIMIT, start, MIN_LIMIT, Duration.ofMinutes(10));
+    section.requireWithin(RESTART_FIRST_PAUSE, first, Duration.ofMillis(10), MAX_PAUSE);
+    section.requireWithin(
+        RESTART_LONGEST_PAUSE, settings.get(RESTART_LONGEST_PAUSE), first, MAX_PAUSE);
+    section.requireWithin(
+        RESTART_WITHIN, settings.get(RESTART_WITHIN), Duration.ofSeconds(1), Duration.ofDays(1));
+    if (maxRestarts < 0 || maxRestarts > MAX_RESTARTS) {
       section.problem(
-          MOST.name(),
-          section.key() + ".restart.most = " + most + ": write 0 to " + MAX_RESTARTS + ".");
+          RESTART_MOST.name(),
+          section.key() + ".restart.most = " + maxRestarts + ": write 0 to " + MAX_RESTARTS + ".");
     }
     return new WatchdogConfig(
         stall.orElse(lease.dividedBy(2)),
         start,
-        new Restarts(first, settings.get(LAST_PAUSE), most, settings.get(WITHIN)),
+        new Restarts(
+            first, settings.get(RESTART_LONGEST_PAUSE), maxRestarts, settings.get(RESTART_WITHIN)),
         settings.find(DEVICE));
   }
 
@@ -83,13 +93,14 @@ public record WatchdogConfig(
    * @param firstPause the pause before the first restart, and after the node has run for {@code
    *     within}
    * @param longestPause the limit of the pause
-   * @param most the supervisor gives up after this many restarts within the window
+   * @param maxRestarts the supervisor gives up after this many restarts within the window
    * @param within the length of that window
    */
-  public record Restarts(Duration firstPause, Duration longestPause, int most, Duration within) {}
+  public record Restarts(
+      Duration firstPause, Duration longestPause, int maxRestarts, Duration within) {}
 
   /** Returns the interval between heartbeats: a tenth of the stall limit, but at most a second. */
-  public Duration beatEvery() {
+  public Duration heartbeatInterval() {
     Duration tenth = stallLimit.dividedBy(10);
     Duration second = Duration.ofSeconds(1);
     return tenth.compareTo(second) > 0 ? second : tenth;

@@ -45,9 +45,9 @@ record WrittenText(List<Value> values, List<Include> includes, Optional<SyntaxEr
   /**
    * A line that includes a file.
    *
-   * @param outer the key of the object that contains the line; empty for the whole file
+   * @param parentKey the key of the object that contains the line; empty for the whole file
    */
-  record Include(String outer, int line) {}
+  record Include(String parentKey, int line) {}
 
   /** What follows a key. */
   enum Shape {
@@ -64,9 +64,9 @@ record WrittenText(List<Value> values, List<Include> includes, Optional<SyntaxEr
    * @param line where the value begins
    * @param text the text with its quotes; empty for an object or list
    * @param isElement whether it is a value in a list
-   * @param isAdded whether it extends an earlier value, as with {@code +=}
-   * @param isCut whether a comment follows without a space, and so may have been meant as part of
-   *     the value
+   * @param isAppended whether it extends an earlier value, as with {@code +=}
+   * @param isCutByComment whether a comment follows without a space, and so may have been meant as
+   *     part of the value
    */
   record Value(
       String key,
@@ -74,8 +74,8 @@ record WrittenText(List<Value> values, List<Include> includes, Optional<SyntaxEr
       Shape shape,
       String text,
       boolean isElement,
-      boolean isAdded,
-      boolean isCut) {
+      boolean isAppended,
+      boolean isCutByComment) {
 
     static Value keyOnly(String key, int line) {
       return new Value(key, line, Shape.TEXT, "", false, false, false);
@@ -85,7 +85,7 @@ record WrittenText(List<Value> values, List<Include> includes, Optional<SyntaxEr
   /**
    * A syntax error.
    *
-   * @param sentence what is wrong and what to write, without values, which may be secret
+   * @param message what is wrong and what to write, without values, which may be secret
    */
-  record SyntaxError(int line, String sentence) {}
+  record SyntaxError(int line, String message) {}
 }

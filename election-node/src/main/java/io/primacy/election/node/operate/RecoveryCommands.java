@@ -166,7 +166,7 @@ public final class RecoveryCommands {
           locks == null
               ? options.namespaces().openWithElectionsOrLocks()
               : options.openWithLocks()) {
-        if (lease == null && operator.commandConfig().guessesTimes()) {
+        if (lease == null && operator.commandConfig().assumesDefaultTiming()) {
           throw options.usage(
               "Without the configuration of a node, the lease is unknown, and a leader could outlast"
                   + " the wait. Write the longest lease of all nodes with --lease.");

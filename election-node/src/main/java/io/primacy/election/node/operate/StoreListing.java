@@ -142,7 +142,7 @@ final class StoreListing implements AutoCloseable {
         if (refused || System.nanoTime() - end >= 0) {
           Throwable cause = Objects.requireNonNullElse(e.getCause(), e);
           String why = Objects.requireNonNullElse(cause.getMessage(), "it does not answer");
-          throw new CommandException(ExitCode.UNAVAILABLE, config.unusable(why));
+          throw new CommandException(ExitCode.UNAVAILABLE, config.unusableStoreMessage(why));
         }
       }
       try {

@@ -48,7 +48,7 @@ public final class ConfigReload implements Runnable {
       ConfigChange change = ConfigChange.between(current, next);
       apply(change);
       current = next;
-      events.accept(NodeEvents.reloaded(change.phrases()));
+      events.accept(NodeEvents.reloaded(change.descriptions()));
     } catch (ConfigurationException e) {
       events.accept(NodeEvents.notReloaded(e.problems()));
     }

@@ -90,7 +90,7 @@ public final class NodeProcess {
       service = parts.build();
       supervisor =
           SupervisorConnection.begin(
-              elections, config.watchdog().beatEvery(), () -> orphaned(events));
+              elections, config.watchdog().heartbeatInterval(), () -> orphaned(events));
     } catch (RuntimeException e) {
       elections.close();
       throw e;

@@ -141,7 +141,7 @@ final class StartupMonitor {
         return why;
       }
     }
-    return StoreProbe.whyNoSession(config.asVisitor());
+    return StoreProbe.whyNoSession(config.clientConfig());
   }
 
   private static String withoutNumbers(String text) {

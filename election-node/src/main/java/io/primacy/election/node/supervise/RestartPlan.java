@@ -27,7 +27,7 @@ final class RestartPlan {
     while (!restarts.isEmpty() && died - restarts.peek() >= window) {
       restarts.remove();
     }
-    if (restarts.size() >= limits.most()) {
+    if (restarts.size() >= limits.maxRestarts()) {
       return Optional.empty();
     }
     restarts.add(died);

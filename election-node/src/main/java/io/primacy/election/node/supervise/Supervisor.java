@@ -72,7 +72,7 @@ public final class Supervisor {
     this.events = events;
     this.program = program;
     this.plan = new RestartPlan(config.restarts());
-    this.sessionCloser = new SessionCloser(node.asVisitor(), events, SessionCloser::connect);
+    this.sessionCloser = new SessionCloser(node.clientConfig(), events, SessionCloser::connect);
     this.guard = leaders.map(group -> ProgramGuard.start(node, group, events));
     // Arm the device last, because from then on the kernel resets the machine if this process
     // fails.
@@ -176,7 +176,8 @@ public final class Supervisor {
       Optional<Duration> pause = plan.next(started, System.nanoTime());
       if (pause.isEmpty()) {
         WatchdogConfig.Restarts limits = config.restarts();
-        events.accept(SupervisorEvents.notRestarted(limits.most(), limits.within().toMillis()));
+        events.accept(
+            SupervisorEvents.notRestarted(limits.maxRestarts(), limits.within().toMillis()));
         return ExitCode.GAVE_UP;
       }
       events.accept(SupervisorEvents.restarts(pause.get().toMillis()));
@@ -207,7 +208,7 @@ public final class Supervisor {
   }
 
   private void awaitEnd(ChildProcess child) throws InterruptedException {
-    Duration tick = config.beatEvery();
+    Duration tick = config.heartbeatInterval();
     while (!child.awaitEnd(tick)) {
       Duration silent = child.silentTooLong();
       if (!silent.isZero()) {
@@ -275,7 +276,8 @@ public final class Supervisor {
       if (left <= 0) {
         return false;
       }
-      if (stopping.await(Math.min(left, config.beatEvery().toNanos()), TimeUnit.NANOSECONDS)) {
+      if (stopping.await(
+          Math.min(left, config.heartbeatInterval().toNanos()), TimeUnit.NANOSECONDS)) {
         return true;
       }
     }

@@ -37,7 +37,7 @@ class ConfigChangeTest {
   @Test
   void theSameFileChangesNothing() throws IOException {
     ConfigChange change = change(FILE + "\n# A comment.");
-    assertEquals(List.of(), change.phrases());
+    assertEquals(List.of(), change.descriptions());
     assertEquals(List.of(), change.candidacies());
   }
 
@@ -58,7 +58,7 @@ class ConfigChangeTest {
             "reports.failback was never and is {hold-off=300000ms, moves-per-hour=2}",
             "lifecycle.stop-limit was 1000ms and is 2000ms",
             "lifecycle.when-stuck was report and is halt"),
-        change.phrases());
+        change.descriptions());
     assertEquals(
         List.of("ledger", "reports"),
         change.candidacies().stream().map(CandidacyConfig::election).toList());

@@ -261,7 +261,7 @@ class ConfigFormatTest {
     NodeConfig before = NodeConfig.read(properties("\uFEFF" + PROPERTIES));
     properties(PROPERTIES + "primacy.elections[0].priority = 7");
 
-    assertThat(ConfigChange.between(before, before.reload()).phrases())
+    assertThat(ConfigChange.between(before, before.reload()).descriptions())
         .containsExactly("ledger.priority was 0 and is 7");
   }
 

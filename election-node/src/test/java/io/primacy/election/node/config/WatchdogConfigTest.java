@@ -50,7 +50,7 @@ class WatchdogConfigTest {
             new Restarts(Duration.ofSeconds(1), Duration.ofSeconds(8), 3, Duration.ofMinutes(5)),
             Optional.of(Path.of("/dev/watchdog"))),
         config);
-    assertEquals(Duration.ofMillis(200), config.beatEvery());
+    assertEquals(Duration.ofMillis(200), config.heartbeatInterval());
   }
 
   @Test

@@ -318,7 +318,7 @@ class OperatorCommandsTest {
   void doctorWarnsBeforeARecordOrTheStoreIsFull() throws Exception {
     assertThat(run("doctor").out()).doesNotContain(" % ");
 
-    ElectionsConfig visitor = NodeConfig.read(config).asVisitor();
+    ElectionsConfig visitor = NodeConfig.read(config).clientConfig();
     try (ElectionBackend backend =
         visitor.provider().open(visitor.backendContext(Environment.system()))) {
       String large = "primacy/1\nelection epoch=1 reborn=0ms\n" + "remark a=b\n".repeat(5_000);
@@ -341,7 +341,7 @@ class OperatorCommandsTest {
 
   private void damage(String election) throws Exception {
     RecordKey key = new RecordKey("elections", election);
-    ElectionsConfig visitor = NodeConfig.read(config).asVisitor();
+    ElectionsConfig visitor = NodeConfig.read(config).clientConfig();
     try (ElectionBackend backend =
         visitor.provider().open(visitor.backendContext(Environment.system()))) {
       long version = get(backend.read(key)).map(StoredRecord::version).orElse(0L);

@@ -41,8 +41,8 @@ final class InProcess {
         UNWATCHED,
         Optional.empty(),
         Optional.empty(),
-        ExecConfig.ofLease(elections.config().timing().lease()),
-        ConfigSnapshot.nothing());
+        ExecConfig.defaultsFor(elections.config().timing().lease()),
+        ConfigSnapshot.empty());
   }
 
   /** The elections are closed by the test, in virtual time. */

@@ -105,7 +105,7 @@ class SupervisorTest {
           elections.close(); // It answers no question.
           return elections;
         };
-    try (SessionCloser closer = new SessionCloser(node("").asVisitor(), events::add, failing)) {
+    try (SessionCloser closer = new SessionCloser(node("").clientConfig(), events::add, failing)) {
       await()
           .pollInterval(Duration.ofMillis(10))
           .until(

@@ -80,7 +80,7 @@ class WipedStoreTest {
   private void writeOften() {
     Actor actor = new Actor("alice", "many changes");
     try (Elections desk =
-        Elections.open(NodeConfig.read(cluster.directory().resolve("n1.conf")).asVisitor())) {
+        Elections.open(NodeConfig.read(cluster.directory().resolve("n1.conf")).clientConfig())) {
       for (int priority = 0; priority < 500; priority++) {
         desk.operations()
             .set("ledger", Directive.priority("n1", priority, actor, System.currentTimeMillis()))

@@ -156,7 +156,7 @@ class RepairCommandTest {
 
   /* Writes what a program with a wrong namespace could write. */
   private void damage(RecordKey key) throws Exception {
-    ElectionsConfig visitor = NodeConfig.read(Path.of(config)).asVisitor();
+    ElectionsConfig visitor = NodeConfig.read(Path.of(config)).clientConfig();
     try (ElectionBackend backend =
         visitor.provider().open(visitor.backendContext(Environment.system()))) {
       await(key + " is written between two renewals")

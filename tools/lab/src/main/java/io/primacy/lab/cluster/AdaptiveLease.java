@@ -106,7 +106,7 @@ public final class AdaptiveLease {
     public Integer call() throws InterruptedException {
       NodeConfig node = NodeConfig.read(requireNonNull(config));
       // If the nodes are voters and all are stopped, this process must vote to form a majority.
-      ElectionsConfig storeConfig = all.isEmpty() ? node.asVisitor() : node.elections();
+      ElectionsConfig storeConfig = all.isEmpty() ? node.clientConfig() : node.elections();
       long end = System.nanoTime() + LIMIT.toNanos();
       try (ElectionBackend store =
           storeConfig.provider().open(storeConfig.backendContext(Environment.system()))) {
