@@ -15,8 +15,8 @@ public final class CommandException extends RuntimeException {
   }
 
   /** Returns an exception for a usage error, with the exit code {@link ExitCode#USAGE}. */
-  public static CommandException refused(String sentence) {
-    return new CommandException(ExitCode.USAGE, sentence);
+  public static CommandException refused(String message) {
+    return new CommandException(ExitCode.USAGE, message);
   }
 
   /**
@@ -25,9 +25,9 @@ public final class CommandException extends RuntimeException {
    *
    * @param kind what is being named, such as "election", for the message
    */
-  public static String requireValid(String what, String name) {
+  public static String requireValid(String kind, String name) {
     try {
-      return Names.requireValid(what, name);
+      return Names.requireValid(kind, name);
     } catch (IllegalArgumentException e) {
       throw refused(String.valueOf(e.getMessage()));
     }

@@ -18,7 +18,7 @@ import java.util.function.Supplier;
 public final class EventPrinter implements EventSink {
 
   private static final DateTimeFormatter TIME = DateTimeFormatter.ofPattern("HH:mm:ss.SSS");
-  private static final Duration FLUSH_LIMIT = Duration.ofSeconds(1);
+  private static final Duration FLUSH_TIMEOUT = Duration.ofSeconds(1);
 
   private volatile Supplier<String> node;
   private final boolean json;
@@ -37,22 +37,23 @@ public final class EventPrinter implements EventSink {
     this.json = json;
     this.out = out;
     this.clock = clock;
-    this.lines = new OutputQueue<>("events", this::print, count -> line(NodeEvents.dropped(count)));
+    this.lines =
+        new OutputQueue<>("events", this::print, count -> format(NodeEvents.dropped(count)));
   }
 
   @Override
   public synchronized void accept(NodeEvent event) {
-    lines.add(line(event));
+    lines.add(format(event));
   }
 
   @Override
-  public void namedBy(Supplier<String> name) {
+  public void setNodeName(Supplier<String> name) {
     node = name;
   }
 
   @Override
   public void flush() {
-    lines.flush(FLUSH_LIMIT);
+    lines.flush(FLUSH_TIMEOUT);
   }
 
   private void print(String line) {
@@ -60,12 +61,12 @@ public final class EventPrinter implements EventSink {
     out.flush();
   }
 
-  private String line(NodeEvent event) {
+  private String format(NodeEvent event) {
     Instant now = clock.instant().truncatedTo(ChronoUnit.MILLIS);
-    return json ? object(now, event) : advice.complete(text(now, event));
+    return json ? formatJson(now, event) : advice.complete(formatText(now, event));
   }
 
-  private String text(Instant now, NodeEvent event) {
+  private String formatText(Instant now, NodeEvent event) {
     return TIME.format(now.atZone(zone()))
         + "  "
         + node.get()
@@ -78,7 +79,7 @@ public final class EventPrinter implements EventSink {
     return clock.getZone();
   }
 
-  private String object(Instant now, NodeEvent event) {
+  private String formatJson(Instant now, NodeEvent event) {
     ObjectNode object = Json.object();
     object.put("at", now.toString()).put("node", node.get()).put("event", event.kind());
     object.setAll(Json.object(event.fields()));

@@ -13,7 +13,7 @@ public interface EventSink {
   void accept(NodeEvent event);
 
   /** Sets the source of the node's name, which changes if the node picks a free one. */
-  default void namedBy(Supplier<String> node) {}
+  default void setNodeName(Supplier<String> node) {}
 
   /** Waits for a short time until all events are reported. Call this before the process ends. */
   default void flush() {}

@@ -22,7 +22,7 @@ public final class JdkLogBridge {
   }
 
   /** Registers this class with java.util.logging, unless the user has configured that. */
-  static void select() {
+  static void register() {
     if (System.getProperty("java.util.logging.config.file") == null) {
       System.getProperties()
           .putIfAbsent("java.util.logging.config.class", JdkLogBridge.class.getName());

@@ -73,8 +73,8 @@ public final class Json {
   }
 
   /** Returns the result with which a command reports what it did to an election. */
-  public static ObjectNode done(String election, String what) {
-    return object().put("election", election).put("done", true).put("what", what);
+  public static ObjectNode done(String election, String description) {
+    return object().put("election", election).put("done", true).put("what", description);
   }
 
   /** Converts a record or a map to a JSON object. */

@@ -35,18 +35,18 @@ import org.slf4j.Logger;
  */
 public final class LogConfigurator extends ContextAwareBase implements Configurator {
 
-  private static final String OTHER_CONFIGURATION = "logback.configurationFile";
+  private static final String CONFIG_FILE_PROPERTY = "logback.configurationFile";
 
   /* Messages may quote untrusted input, so characters that control a terminal are replaced. */
   private static final String PATTERN =
       "%d{HH:mm:ss.SSS} %-5level %logger{24} "
           + "%replace(%msg%n%ex{short}){'[\\p{Cc}\\p{Cf}&&[^\\n\\t]]', '?'}%nopex";
 
-  private final List<String> unknown = new ArrayList<>();
+  private final List<String> invalidLevelWarnings = new ArrayList<>();
 
   @Override
   public ExecutionStatus configure(LoggerContext context) {
-    if (System.getProperty(OTHER_CONFIGURATION) != null) {
+    if (System.getProperty(CONFIG_FILE_PROPERTY) != null) {
       return ExecutionStatus.INVOKE_NEXT_IF_ANY;
     }
     setLevel(context, "io.primacy", "primacy.log", "WARN");
@@ -76,7 +76,7 @@ public final class LogConfigurator extends ContextAwareBase implements Configura
     stderr.start();
     stderr.setOutputStream(new LogStream(System.err));
     context.getLogger(Logger.ROOT_LOGGER_NAME).addAppender(stderr);
-    unknown.forEach(each -> context.getLogger("primacy.config").warn(each));
+    invalidLevelWarnings.forEach(each -> context.getLogger("primacy.config").warn(each));
     return ExecutionStatus.DO_NOT_INVOKE_NEXT_IF_ANY;
   }
 
@@ -89,15 +89,16 @@ public final class LogConfigurator extends ContextAwareBase implements Configura
     }
   }
 
-  private void setLevel(LoggerContext context, String logger, String property, String byDefault) {
-    String written = System.getProperty(property, byDefault);
-    Level level = Level.toLevel(written, null);
+  private void setLevel(
+      LoggerContext context, String logger, String property, String defaultLevel) {
+    String configured = System.getProperty(property, defaultLevel);
+    Level level = Level.toLevel(configured, null);
     if (level == null) {
-      unknown.add(
+      invalidLevelWarnings.add(
           "-D%s=%s: write ERROR, WARN, INFO, DEBUG, TRACE or OFF. Until then, it is %s."
-              .formatted(property, Excerpt.of(written), byDefault));
+              .formatted(property, Excerpt.of(configured), defaultLevel));
     }
-    context.getLogger(logger).setLevel(level == null ? Level.toLevel(byDefault) : level);
+    context.getLogger(logger).setLevel(level == null ? Level.toLevel(defaultLevel) : level);
   }
 
   /**
@@ -110,12 +111,12 @@ public final class LogConfigurator extends ContextAwareBase implements Configura
     public static void select() {
       System.setProperty("slf4j.provider", Provider.class.getName());
       System.setProperty("slf4j.internal.verbosity", "WARN"); // Otherwise, SLF4J prints the choice.
-      JdkLogBridge.select();
+      JdkLogBridge.register();
     }
 
     @Override
     public void initialize() {
-      if (System.getProperty(OTHER_CONFIGURATION) != null) {
+      if (System.getProperty(CONFIG_FILE_PROPERTY) != null) {
         super.initialize();
         return;
       }
@@ -133,7 +134,7 @@ public final class LogConfigurator extends ContextAwareBase implements Configura
    */
   static final class LogStream extends OutputStream {
 
-    private static final Duration LIMIT = Duration.ofMillis(100);
+    private static final Duration FLUSH_TIMEOUT = Duration.ofMillis(100);
 
     private final PrintStream target;
     private final OutputQueue<byte[]> messages;
@@ -142,18 +143,18 @@ public final class LogConfigurator extends ContextAwareBase implements Configura
       this.target = target;
       // The queue's thread starts eagerly, because a node's first message may come at a time when
       // the process cannot create threads.
-      this.messages = new OutputQueue<>("log", this::print, LogStream::report);
+      this.messages = new OutputQueue<>("log", this::print, LogStream::droppedNotice);
     }
 
     @Override
-    public void write(int letter) {
-      write(new byte[] {(byte) letter}, 0, 1);
+    public void write(int value) {
+      write(new byte[] {(byte) value}, 0, 1);
     }
 
     @Override
     public synchronized void write(byte[] text, int from, int length) {
       messages.add(Arrays.copyOfRange(text, from, from + length));
-      messages.flush(LIMIT);
+      messages.flush(FLUSH_TIMEOUT);
     }
 
     private void print(byte[] message) {
@@ -161,7 +162,7 @@ public final class LogConfigurator extends ContextAwareBase implements Configura
       target.flush();
     }
 
-    private static byte[] report(int count) {
+    private static byte[] droppedNotice(int count) {
       String line =
           Plural.of(count, "log message is", "log messages are")
               + " missing, because nobody read the output\n";
@@ -172,17 +173,17 @@ public final class LogConfigurator extends ContextAwareBase implements Configura
   /** Parses the pattern lazily, because most commands log nothing. */
   private static final class LineEncoder extends EncoderBase<ILoggingEvent> {
 
-    private @Nullable PatternLayoutEncoder lines; // Guarded by this.
+    private @Nullable PatternLayoutEncoder delegate; // Guarded by this.
 
     @Override
     public synchronized byte[] encode(ILoggingEvent event) {
-      if (lines == null) {
-        lines = new PatternLayoutEncoder();
-        lines.setContext(getContext());
-        lines.setPattern(PATTERN);
-        lines.start();
+      if (delegate == null) {
+        delegate = new PatternLayoutEncoder();
+        delegate.setContext(getContext());
+        delegate.setPattern(PATTERN);
+        delegate.start();
       }
-      return Secrets.redact(requireNonNull(lines).getLayout().doLayout(event))
+      return Secrets.redact(requireNonNull(delegate).getLayout().doLayout(event))
           .getBytes(Charset.defaultCharset());
     }
 

@@ -191,15 +191,15 @@ public final class NodeEvents {
   }
 
   /** {@code exec --once} has finished, but the process keeps running to close its session. */
-  public static NodeEvent staying(long limitMillis) {
+  public static NodeEvent waitingToCloseSession(long timeoutMillis) {
     return NodeEvent.of(
             "staying",
             "stays for up to "
-                + limitMillis / 1000
+                + timeoutMillis / 1000
                 + " s to close its session, because the store is unavailable or is being recovered."
                 + " After a database failover, an open session would keep all applications in this"
                 + " store from electing a leader. SIGTERM or Ctrl-C ends the wait")
-        .with("limitMillis", limitMillis);
+        .with("limitMillis", timeoutMillis);
   }
 
   /** {@code exec --once} has given up trying to close its session. */

@@ -41,11 +41,11 @@ public final class NodeThreads {
   private static Thread configure(Thread thread, String name, boolean daemon) {
     thread.setName(PREFIX + name);
     thread.setDaemon(daemon);
-    thread.setUncaughtExceptionHandler(NodeThreads::report);
+    thread.setUncaughtExceptionHandler(NodeThreads::logUncaught);
     return thread;
   }
 
-  private static void report(Thread thread, Throwable failure) {
+  private static void logUncaught(Thread thread, Throwable failure) {
     System.getLogger(NodeThreads.class.getName())
         .log(Level.ERROR, "Thread " + thread.getName() + " failed", failure);
   }

@@ -34,12 +34,12 @@ public final class Output {
    * Why a command failed.
    *
    * @param exitCode see {@link ExitCode}
-   * @param sentences one message for each problem
+   * @param messages one message for each problem
    */
-  public record Failure(int exitCode, List<String> sentences) {
+  public record Failure(int exitCode, List<String> messages) {
 
     public Failure {
-      sentences = sentences.stream().map(Secrets::redact).toList();
+      messages = messages.stream().map(Secrets::redact).toList();
     }
 
     /**
@@ -81,7 +81,7 @@ public final class Output {
 
     /** Returns the lines for standard error. */
     public String text() {
-      return sentences.stream()
+      return messages.stream()
           .map(Output::printable)
           .collect(Collectors.joining(System.lineSeparator()));
     }
@@ -90,7 +90,7 @@ public final class Output {
     public String json() {
       ObjectNode object = Json.object();
       object.put("event", "error").put("exit", exitCode);
-      sentences.forEach(object.putArray("problems")::add);
+      messages.forEach(object.putArray("problems")::add);
       return Json.line(object);
     }
   }

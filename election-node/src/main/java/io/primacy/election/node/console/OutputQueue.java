@@ -16,7 +16,7 @@ final class OutputQueue<T> {
   private static final int MAX_WAITING = 1_000;
 
   private final Consumer<T> output;
-  private final IntFunction<T> report;
+  private final IntFunction<T> droppedNotice;
 
   // All guarded by this.
   private final ArrayDeque<T> waiting = new ArrayDeque<>();
@@ -28,19 +28,19 @@ final class OutputQueue<T> {
    * Starts the thread.
    *
    * @param output writes one item, and may block
-   * @param report creates the item that reports how many items were dropped
+   * @param droppedNotice creates the item that reports how many items were dropped
    */
-  OutputQueue(String thread, Consumer<T> output, IntFunction<T> report) {
+  OutputQueue(String threadName, Consumer<T> output, IntFunction<T> droppedNotice) {
     this.output = output;
-    this.report = report;
-    NodeThreads.start(thread, this::write);
+    this.droppedNotice = droppedNotice;
+    NodeThreads.start(threadName, this::writeLoop);
   }
 
-  synchronized void add(T part) {
+  synchronized void add(T item) {
     if (dropped > 0 || waiting.size() == MAX_WAITING) {
       dropped++;
     } else {
-      waiting.add(part);
+      waiting.add(item);
       notifyAll();
     }
   }
@@ -49,14 +49,14 @@ final class OutputQueue<T> {
    * Waits until everything is written, or the timeout expires. After one timeout, later calls
    * return immediately until the reader resumes.
    */
-  synchronized void flush(Duration limit) {
-    long end = System.nanoTime() + limit.toNanos();
+  synchronized void flush(Duration timeout) {
+    long deadline = System.nanoTime() + timeout.toNanos();
     try {
       while (!stalled && (writing || !waiting.isEmpty())) {
-        long left = end - System.nanoTime();
-        stalled = left <= 0;
+        long remainingNanos = deadline - System.nanoTime();
+        stalled = remainingNanos <= 0;
         if (!stalled) {
-          TimeUnit.NANOSECONDS.timedWait(this, left);
+          TimeUnit.NANOSECONDS.timedWait(this, remainingNanos);
         }
       }
     } catch (InterruptedException e) {
@@ -64,7 +64,7 @@ final class OutputQueue<T> {
     }
   }
 
-  private void write() {
+  private void writeLoop() {
     try {
       while (true) {
         output.accept(next());
@@ -76,7 +76,7 @@ final class OutputQueue<T> {
 
   private synchronized T next() throws InterruptedException {
     if (waiting.isEmpty() && dropped > 0) {
-      waiting.add(report.apply(dropped));
+      waiting.add(droppedNotice.apply(dropped));
       dropped = 0;
     }
     writing = false;

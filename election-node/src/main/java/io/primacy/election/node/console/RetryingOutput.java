@@ -24,33 +24,33 @@ public final class RetryingOutput extends OutputStream {
   private static final byte[] LINE_BREAK = {'\n'};
 
   private final OutputStream target;
-  private final Consumer<IOException> failed;
+  private final Consumer<IOException> onFirstFailure;
 
   // All guarded by this.
   private final ArrayDeque<byte[]> waiting = new ArrayDeque<>();
   private int size; // The total size of the buffered output.
   private boolean isCutOff; // The first buffer may have been partly written.
-  private boolean isReported;
+  private boolean failureReported;
 
   /**
    * Wraps a stream.
    *
-   * @param failed called once, when output cannot be written for the first time
+   * @param onFirstFailure called once, when output cannot be written for the first time
    */
-  public RetryingOutput(OutputStream target, Consumer<IOException> failed) {
+  public RetryingOutput(OutputStream target, Consumer<IOException> onFirstFailure) {
     this.target = target;
-    this.failed = failed;
+    this.onFirstFailure = onFirstFailure;
   }
 
   /**
    * Replaces standard output and standard error of this process. Call this before they are used.
    */
   public static void install() {
-    System.setOut(standard("Standard output", FileDescriptor.out));
-    System.setErr(standard("Standard error", FileDescriptor.err));
+    System.setOut(wrapStandardStream("Standard output", FileDescriptor.out));
+    System.setErr(wrapStandardStream("Standard error", FileDescriptor.err));
   }
 
-  private static PrintStream standard(String name, FileDescriptor descriptor) {
+  private static PrintStream wrapStandardStream(String name, FileDescriptor descriptor) {
     Consumer<IOException> log =
         cause ->
             System.getLogger(RetryingOutput.class.getName())
@@ -65,15 +65,15 @@ public final class RetryingOutput extends OutputStream {
   }
 
   @Override
-  public void write(int letter) {
-    write(new byte[] {(byte) letter}, 0, 1);
+  public void write(int value) {
+    write(new byte[] {(byte) value}, 0, 1);
   }
 
   @Override
   public void write(byte[] text, int from, int length) {
     IOException cause = writeAll(Arrays.copyOfRange(text, from, from + length));
     if (cause != null) {
-      failed.accept(cause);
+      onFirstFailure.accept(cause);
     }
   }
 
@@ -99,8 +99,8 @@ public final class RetryingOutput extends OutputStream {
       return null;
     } catch (IOException e) {
       isCutOff = true;
-      boolean isFirst = !isReported;
-      isReported = true;
+      boolean isFirst = !failureReported;
+      failureReported = true;
       return isFirst ? e : null;
     }
   }

@@ -9,24 +9,24 @@ import org.jspecify.annotations.Nullable;
 public final class ShortLines {
 
   /** The maximum length of a line. The rest of a longer line is dropped. */
-  public static final int LONGEST = 128;
+  public static final int MAX_LENGTH = 128;
 
-  private final InputStream from;
+  private final InputStream input;
 
   /** Creates a buffered reader, which may read beyond the lines that it returns. */
-  public ShortLines(InputStream from) {
-    this.from = new BufferedInputStream(from);
+  public ShortLines(InputStream input) {
+    this.input = new BufferedInputStream(input);
   }
 
   /** Returns the next line without its line feed, or null at the end of the stream. */
   public @Nullable String next() throws IOException {
     StringBuilder line = new StringBuilder();
-    int next = from.read();
+    int next = input.read();
     if (next < 0) {
       return null;
     }
-    for (; next >= 0 && next != '\n'; next = from.read()) {
-      if (line.length() < LONGEST) {
+    for (; next >= 0 && next != '\n'; next = input.read()) {
+      if (line.length() < MAX_LENGTH) {
         line.append((char) next);
       }
     }

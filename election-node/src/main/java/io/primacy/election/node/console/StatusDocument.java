@@ -52,23 +52,23 @@ public final class StatusDocument {
    *
    * @param watched the sessions that this node watches, which need not cover all candidates
    */
-  public StatusDocument add(ElectionStatus known, Map<String, NodeView> watched) {
+  public StatusDocument add(ElectionStatus status, Map<String, NodeView> watched) {
     ObjectNode election =
-        known
+        status
             .view()
             .map(
                 view ->
                     Json.object(
                         StatusFields.fromMemory(
                             ElectionSnapshot.of(view, watched, clock.instant()))))
-            .orElseGet(() -> Json.object().put("election", known.election()));
+            .orElseGet(() -> Json.object().put("election", status.election()));
     election
         .putObject("this_node")
-        .put("state", known.state().phase().word())
-        .put("since", known.state().since().toString())
-        .put("detail", known.state().detail())
-        .put("leads", known.held().isPresent())
-        .put("active", known.isActive());
+        .put("state", status.state().phase().word())
+        .put("since", status.state().since().toString())
+        .put("detail", status.state().detail())
+        .put("leads", status.held().isPresent())
+        .put("active", status.isActive());
     document.withArray("elections").add(election);
     return this;
   }

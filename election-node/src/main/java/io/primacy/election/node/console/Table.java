@@ -20,7 +20,7 @@ public final class Table {
   public static final int WIDTH = 80;
 
   private static final int GAP = 2;
-  private static final int NARROWEST = 6;
+  private static final int MIN_COLUMN_WIDTH = 6;
 
   private final List<String[]> rows = new ArrayList<>();
   private final boolean[] numeric;
@@ -125,7 +125,7 @@ public final class Table {
     TextTable table = TextTable.forColumns(colours, columns);
     table.setAdjustLineBreaksForWideCJKCharacters(false);
     for (int r = 0; r < rows.size(); r++) {
-      for (String[] line : lines(rows.get(r), widths)) {
+      for (String[] line : wrapRow(rows.get(r), widths)) {
         Ansi.Text[] texts = new Ansi.Text[line.length];
         for (int i = 0; i < line.length; i++) {
           int padding = numeric[i] ? widths[i] - line[i].length() : 0;
@@ -139,7 +139,7 @@ public final class Table {
   }
 
   /* Wraps the cells of a row into lines, because picocli's table wraps only its last column. */
-  private static List<String[]> lines(String[] cells, int[] widths) {
+  private static List<String[]> wrapRow(String[] cells, int[] widths) {
     List<String[]> lines = new ArrayList<>();
     for (int i = 0; i < cells.length; i++) {
       String rest = cells[i];
@@ -149,7 +149,7 @@ public final class Table {
           Arrays.fill(empty, "");
           lines.add(empty);
         }
-        int end = end(rest, widths[i]);
+        int end = breakIndex(rest, widths[i]);
         lines.get(l)[i] = rest.substring(0, end);
         rest = rest.substring(end).stripLeading();
       }
@@ -158,7 +158,7 @@ public final class Table {
   }
 
   /** Returns where to break the text: at the last space that fits, or else at the width. */
-  private static int end(String text, int width) {
+  private static int breakIndex(String text, int width) {
     if (text.length() <= width) {
       return text.length();
     }
@@ -172,7 +172,7 @@ public final class Table {
     String rest = Output.printable(sentence);
     int width = WIDTH;
     while (rest.length() > width) {
-      int end = outsideCommand(rest, end(rest, width));
+      int end = moveBreakOutOfCommand(rest, breakIndex(rest, width));
       if (end == rest.length()) {
         break;
       }
@@ -184,7 +184,7 @@ public final class Table {
   }
 
   /** Moves a line break out of a suggested command, which could otherwise not be pasted. */
-  private static int outsideCommand(String text, int end) {
+  private static int moveBreakOutOfCommand(String text, int end) {
     int open = text.lastIndexOf("'primacy ", end);
     int close = open < 0 ? -1 : text.indexOf('\'', open + 1);
     if (close < 0 || (close < end && text.charAt(end) == ' ')) {
@@ -208,7 +208,7 @@ public final class Table {
       for (int i = 1; i < widths.length; i++) {
         widest = widths[i] > widths[widest] ? i : widest;
       }
-      if (widths[widest] <= NARROWEST) {
+      if (widths[widest] <= MIN_COLUMN_WIDTH) {
         break;
       }
       widths[widest]--;

@@ -45,8 +45,8 @@ public record QuietEvents(EventSink target, OnceOptions options) implements Even
   }
 
   @Override
-  public void namedBy(Supplier<String> node) {
-    target.namedBy(node);
+  public void setNodeName(Supplier<String> node) {
+    target.setNodeName(node);
   }
 
   @Override

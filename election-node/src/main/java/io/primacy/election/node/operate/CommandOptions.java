@@ -129,7 +129,7 @@ public final class CommandOptions {
       if (mixin instanceof CommandOptions options) {
         return new Output.Failure(
             failure.exitCode(),
-            failure.sentences().stream().map(text -> options.completeAdvice(text)).toList());
+            failure.messages().stream().map(text -> options.completeAdvice(text)).toList());
       }
     }
     return failure;

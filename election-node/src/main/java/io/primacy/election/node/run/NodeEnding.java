@@ -95,7 +95,9 @@ final class NodeEnding {
 
   private void stays() {
     events.accept(
-        mustStop ? NodeEvents.sessionLeftOpen() : NodeEvents.staying(LONGEST_STAY.toMillis()));
+        mustStop
+            ? NodeEvents.sessionLeftOpen()
+            : NodeEvents.waitingToCloseSession(LONGEST_STAY.toMillis()));
     mayExit.complete(true);
   }
 }

@@ -123,7 +123,7 @@ public final class NodeProcess {
   static ElectionService.Builder describe(
       NodeConfig config, Elections elections, EventSink events) {
     NodeMetrics metrics = new NodeMetrics();
-    events.namedBy(elections::node);
+    events.setNodeName(elections::node);
     ElectionService.Builder node = ElectionService.builder(elections);
     config.candidacies().forEach(each -> node.candidate(each.election(), each.candidacy()));
     node.lifecycle(config.lifecycle());

@@ -208,7 +208,7 @@ public final class SupervisorConnection {
         if (letter == '\n') {
           answers.offer(line.toString()); // If the queue is full, nobody is waiting for a reply.
           line.setLength(0);
-        } else if (line.length() < ShortLines.LONGEST) {
+        } else if (line.length() < ShortLines.MAX_LENGTH) {
           line.append(letter);
         }
       }

@@ -12,7 +12,7 @@ class ShortLinesTest {
 
   @Test
   void theRestOfALongLineIsDropped() throws IOException {
-    String longest = "x".repeat(ShortLines.LONGEST);
+    String longest = "x".repeat(ShortLines.MAX_LENGTH);
     String text = "beat\n\n" + longest + "yyy\nrun 1";
     ShortLines lines = new ShortLines(new ByteArrayInputStream(text.getBytes(US_ASCII)));
 
