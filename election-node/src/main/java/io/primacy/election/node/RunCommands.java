@@ -256,7 +256,8 @@ final class RunCommands {
               ? ProgramRunner.once(
                   election, node, group, events, once.get(), () -> finished.complete(null))
               : new ProgramRunner(election, node, group, events);
-      ElectionsConfig elections = node.elections().withDrainLimit(ProgramRunner.LONGEST_DRAIN);
+      ElectionsConfig elections =
+          node.elections().withDrainLimit(ProgramRunner.ELECTION_DRAIN_LIMIT);
       throw NodeProcess.run(node.with(elections, node.exec()), events, runner, finished);
     }
 

@@ -18,7 +18,7 @@ import java.util.Set;
  */
 final class AliveChecks {
 
-  private static final int MAX_BODY = 1 << 20;
+  private static final int MAX_BODY_BYTES = 1 << 20;
 
   /** Thrown if the check itself could not start, which says nothing about the program. */
   static final class NotRunException extends Exception {
@@ -50,9 +50,9 @@ final class AliveChecks {
   }
 
   private static HealthCheck script(HealthCheck script) {
-    return limit -> {
+    return timeout -> {
       try {
-        return script.check(limit);
+        return script.check(timeout);
       } catch (IOException e) {
         throw new NotRunException(e);
       }
@@ -60,12 +60,12 @@ final class AliveChecks {
   }
 
   private static HealthCheck http(URI url, Set<?> expected) {
-    return limit -> {
-      int status = get(url, limit);
-      String answer = url.getAuthority() + " answered " + status;
+    return timeout -> {
+      int status = get(url, timeout);
+      String detail = url.getAuthority() + " answered " + status;
       return expected.contains(status)
-          ? Result.healthy(answer)
-          : Result.unhealthy(answer + " to GET, expected " + expected);
+          ? Result.healthy(detail)
+          : Result.unhealthy(detail + " to GET, expected " + expected);
     };
   }
 
@@ -74,10 +74,10 @@ final class AliveChecks {
    * which cannot close its connection. An open connection would occupy a single-threaded server
    * forever, and keep other servers from shutting down.
    */
-  private static int get(URI url, Duration limit) throws IOException {
+  private static int get(URI url, Duration timeout) throws IOException {
     HttpURLConnection request = (HttpURLConnection) url.toURL().openConnection();
     try {
-      int millis = (int) Math.min(Integer.MAX_VALUE, Math.max(1, limit.toMillis()));
+      int millis = (int) Math.min(Integer.MAX_VALUE, Math.max(1, timeout.toMillis()));
       request.setConnectTimeout(millis);
       request.setReadTimeout(millis);
       request.setInstanceFollowRedirects(false);
@@ -91,7 +91,7 @@ final class AliveChecks {
               ? request.getInputStream()
               : request.getErrorStream();
       if (body != null) {
-        body.readNBytes(MAX_BODY);
+        body.readNBytes(MAX_BODY_BYTES);
       }
       return status;
     } finally {

@@ -47,9 +47,9 @@ final class MarkedProcesses {
   private static final Pattern PARENT = Pattern.compile("^PPid:\\s+([0-9]+)", Pattern.MULTILINE);
   private static final long KIBIBYTE = 1024; // The unit of ulimit.
   // The highest mark, in KiB. It still fits into a long when converted to bytes.
-  private static final long HIGHEST = 1L << 52;
-  private static final String ROOT = "0";
-  private static final String INIT = "1";
+  private static final long MAX_MARK = 1L << 52;
+  private static final String ROOT_UID = "0";
+  private static final String INIT_PID = "1";
   private static final int AT_SECURE = 23; // An entry type in Linux's auxiliary vector.
 
   /* Linux allows about 6 MiB for the environment and the arguments of a process. */
@@ -57,10 +57,10 @@ final class MarkedProcesses {
 
   private final Path proc;
   private final String mark;
-  private final String limit;
+  private final String markedLimitBytes;
   private final boolean isRoot;
   private final ProgramNamespaces namespaces;
-  private final Set<String> users = new HashSet<>();
+  private final Set<String> trustedUsers = new HashSet<>();
 
   /**
    * Creates a matcher for the processes with the given mark.
@@ -72,9 +72,9 @@ final class MarkedProcesses {
     this.proc = proc;
     this.mark = mark;
     // A supervisor of an earlier release passes a non-numeric mark, which cannot serve as a limit.
-    this.limit = mark.matches("[0-9]{1,16}") ? "" + Long.parseLong(mark) * KIBIBYTE : "";
-    user("self").ifPresent(users::add);
-    this.isRoot = users.contains(ROOT);
+    this.markedLimitBytes = mark.matches("[0-9]{1,16}") ? "" + Long.parseLong(mark) * KIBIBYTE : "";
+    user("self").ifPresent(trustedUsers::add);
+    this.isRoot = trustedUsers.contains(ROOT_UID);
     this.namespaces = new ProgramNamespaces(proc);
   }
 
@@ -82,8 +82,8 @@ final class MarkedProcesses {
   static String newMark(Path proc) {
     long highest =
         find(HARD_LIMIT, proc.resolve("self").resolve("limits"))
-            .map(bytes -> Math.min(HIGHEST, Long.parseLong(bytes) / KIBIBYTE))
-            .orElse(HIGHEST);
+            .map(bytes -> Math.min(MAX_MARK, Long.parseLong(bytes) / KIBIBYTE))
+            .orElse(MAX_MARK);
     return Long.toString(new SecureRandom().nextLong(highest / 2, Math.max(highest, 1)));
   }
 
@@ -94,7 +94,7 @@ final class MarkedProcesses {
 
   /** Returns the shell command that marks the shell, and so the program that it execs. */
   String shellCommand() {
-    return limit.isEmpty() ? "" : "ulimit -m " + mark + "; ";
+    return markedLimitBytes.isEmpty() ? "" : "ulimit -m " + mark + "; ";
   }
 
   /** Records the namespace of a process that the node started for the program. */
@@ -108,10 +108,10 @@ final class MarkedProcesses {
   }
 
   /** Records the user of a process that certainly belongs to the program. */
-  void add(long pid) {
+  void trustUserOf(long pid) {
     // Never trust root this way: anybody can start a root process, such as sudo waiting for a
     // password.
-    user(Long.toString(pid)).filter(user -> !user.equals(ROOT)).ifPresent(users::add);
+    user(Long.toString(pid)).filter(user -> !user.equals(ROOT_UID)).ifPresent(trustedUsers::add);
   }
 
   /**
@@ -122,21 +122,21 @@ final class MarkedProcesses {
     String process = Long.toString(pid);
     return namespaces.contains(process)
         || ((hasLimit(process) || hasVariable(process))
-            && user(process).filter(users::contains).isPresent()
+            && user(process).filter(trustedUsers::contains).isPresent()
             && (!isRoot
-                || (hasLostParent(process)
+                || (isOrphan(process)
                     && !isPrivilegedProgram(process)
                     && !namespaces.isOutside(process))));
   }
 
   /* Linux reparents an orphan to init, or to a subreaper among this node's ancestors. */
-  private boolean hasLostParent(String process) {
+  private boolean isOrphan(String process) {
     String parent = find(PARENT, proc.resolve(process).resolve("status")).orElse("");
-    Optional<String> adopts = Optional.of("self");
-    while (adopts.isPresent() && !adopts.get().equals(parent)) {
-      adopts = find(PARENT, proc.resolve(adopts.get()).resolve("status"));
+    Optional<String> ancestor = Optional.of("self");
+    while (ancestor.isPresent() && !ancestor.get().equals(parent)) {
+      ancestor = find(PARENT, proc.resolve(ancestor.get()).resolve("status"));
     }
-    return parent.equals(INIT) || adopts.isPresent();
+    return parent.equals(INIT_PID) || ancestor.isPresent();
   }
 
   /*
@@ -144,17 +144,17 @@ final class MarkedProcesses {
    * auxiliary vector, and may hide the vector of such a process.
    */
   private boolean isPrivilegedProgram(String process) {
-    if (!user(process).equals(Optional.of(ROOT))) {
+    if (!user(process).equals(Optional.of(ROOT_UID))) {
       return false;
     }
     byte[] vector = read(proc.resolve(process).resolve("auxv")).getBytes(ISO_8859_1);
     ByteBuffer pairs = ByteBuffer.wrap(vector).order(ByteOrder.nativeOrder());
     // The vector consists of pairs of type and value, which are shorter in a 32-bit program. Types
     // are small numbers, so the first eight bytes reveal the word size.
-    boolean isLong = vector.length >= Long.BYTES && pairs.getLong(0) < 1 << 16;
-    while (pairs.remaining() >= 2 * (isLong ? Long.BYTES : Integer.BYTES)) {
-      long type = isLong ? pairs.getLong() : pairs.getInt();
-      long value = isLong ? pairs.getLong() : pairs.getInt();
+    boolean is64Bit = vector.length >= Long.BYTES && pairs.getLong(0) < 1 << 16;
+    while (pairs.remaining() >= 2 * (is64Bit ? Long.BYTES : Integer.BYTES)) {
+      long type = is64Bit ? pairs.getLong() : pairs.getInt();
+      long value = is64Bit ? pairs.getLong() : pairs.getInt();
       if (type == AT_SECURE) {
         return value != 0;
       }
@@ -164,7 +164,7 @@ final class MarkedProcesses {
 
   private boolean hasLimit(String process) {
     return find(HARD_LIMIT, proc.resolve(process).resolve("limits"))
-        .filter(limit::equals)
+        .filter(markedLimitBytes::equals)
         .isPresent();
   }
 

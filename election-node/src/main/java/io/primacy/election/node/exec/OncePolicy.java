@@ -28,7 +28,7 @@ final class OncePolicy implements RunPolicy {
   private final Runnable closeNode;
 
   private volatile Optional<RunGate> gate = Optional.empty(); // Set once.
-  private volatile Runnable refresh = () -> {}; // Set once.
+  private volatile Runnable candidacyRefresher = () -> {}; // Set once.
   private volatile boolean hasRun;
   private volatile boolean succeeded; // Whether the program has exited by itself with 0.
   private volatile int exitCode;
@@ -78,8 +78,8 @@ final class OncePolicy implements RunPolicy {
   }
 
   @Override
-  public void adjustedBy(Runnable refreshCandidacy) {
-    refresh = refreshCandidacy;
+  public void setCandidacyRefresher(Runnable refreshCandidacy) {
+    candidacyRefresher = refreshCandidacy;
   }
 
   @Override
@@ -112,15 +112,16 @@ final class OncePolicy implements RunPolicy {
   public Optional<Duration> exited(ProgramExit exit) {
     if (!hasRun) {
       // The launching shell ended before it could exec the program, so the run is still due.
-      return backoff.after(exit);
+      return backoff.recordExit(exit);
     }
     if (exit.code() == 0) {
       succeeded = true;
-      refresh.run();
+      candidacyRefresher.run();
     }
     // The node keeps the leadership until --min-hold has passed.
-    long hold = options.minHold().minus(exit.uptime()).toNanos();
-    CompletableFuture.delayedExecutor(hold, TimeUnit.NANOSECONDS, Runnable::run).execute(closeNode);
+    long remainingHoldNanos = options.minHold().minus(exit.uptime()).toNanos();
+    CompletableFuture.delayedExecutor(remainingHoldNanos, TimeUnit.NANOSECONDS, Runnable::run)
+        .execute(closeNode);
     return Optional.empty();
   }
 

@@ -12,10 +12,10 @@ import java.util.Set;
  * claimed, renewed or released an election since this command started. A dead leader does none of
  * these. Mutual exclusion does not depend on the result.
  *
- * @param first the command's first reading of the election
+ * @param firstReading the command's first reading of the election
  * @param startedAt when the command started, on the wall clock in milliseconds
  */
-record OtherHolders(Reading first, long startedAt) {
+record OtherHolders(Reading firstReading, long startedAt) {
 
   /** The causes of transitions that no leader made, and that therefore do not indicate a run. */
   private static final Set<String> INTERVENTIONS = Set.of("recovery", "repair");
@@ -34,14 +34,15 @@ record OtherHolders(Reading first, long startedAt) {
    *
    * @param hasHeld whether this process has released an earlier leadership itself
    */
-  Optional<String> find(Reading now, Holder self, boolean hasHeld) {
-    return now.transitions().stream()
+  Optional<String> find(Reading current, Holder self, boolean hasHeld) {
+    return current.transitions().stream()
         .filter(change -> isSinceStart(change) && !INTERVENTIONS.contains(change.cause()))
         .flatMap(change -> otherParty(change, self.node(), hasHeld).stream())
         .findFirst()
         .or(
             () ->
-                now.leader()
+                current
+                    .leader()
                     .filter(leader -> !holder(leader).equals(self) && isRenewed(leader))
                     .map(NodeView::node));
   }
@@ -53,10 +54,10 @@ record OtherHolders(Reading first, long startedAt) {
    */
   private boolean isSinceStart(Transition change) {
     boolean isNew =
-        first.transitions().stream()
+        firstReading.transitions().stream()
             .noneMatch(
                 old -> old.token().equals(change.token()) && old.node().equals(change.node()));
-    return isNew || (change.wallMillis() >= startedAt && change.wallMillis() <= first.at());
+    return isNew || (change.wallMillis() >= startedAt && change.wallMillis() <= firstReading.at());
   }
 
   private static Optional<String> otherParty(Transition change, String self, boolean hasHeld) {
@@ -68,7 +69,7 @@ record OtherHolders(Reading first, long startedAt) {
   }
 
   private boolean isRenewed(NodeView leader) {
-    return first
+    return firstReading
         .leader()
         .filter(old -> holder(old).equals(holder(leader)) && old.version() == leader.version())
         .isEmpty();

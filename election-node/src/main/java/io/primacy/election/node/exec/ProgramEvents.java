@@ -40,17 +40,17 @@ public final class ProgramEvents {
   }
 
   /** The program was asked to stop. The node leads until the program has exited. */
-  public static NodeEvent stopping(String election, long token, long limitMillis) {
+  public static NodeEvent stopping(String election, long token, long drainLimitMillis) {
     return NodeEvent.of(
             "program-stopping",
             "is stopping the program of "
                 + election
                 + ", and leads until it has exited; it is killed after "
-                + limitMillis
+                + drainLimitMillis
                 + " ms")
         .with("election", election)
         .with("token", token)
-        .with("limitMillis", limitMillis);
+        .with("limitMillis", drainLimitMillis);
   }
 
   /** The stop mode {@code in-order} leaves the later stages of a pipeline running. */
@@ -81,17 +81,17 @@ public final class ProgramEvents {
   }
 
   /** The program has exited by itself, and is not meant to run only once. */
-  public static NodeEvent restarts(String election, long token, long inMillis) {
+  public static NodeEvent restarts(String election, long token, long delayMillis) {
     return NodeEvent.of(
             "program-restarts",
             "the program of "
                 + election
                 + " will be started again, on another node at once or here in "
-                + inMillis
+                + delayMillis
                 + " ms. To run it only once, use 'exec --once'")
         .with("election", election)
         .with("token", token)
-        .with("inMillis", inMillis);
+        .with("inMillis", delayMillis);
   }
 
   /** The run is skipped, because another process holds the election or has just held it. */

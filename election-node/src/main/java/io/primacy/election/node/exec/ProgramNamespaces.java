@@ -23,32 +23,32 @@ import java.util.stream.Stream;
 final class ProgramNamespaces {
 
   private static final List<String> UNSHARE = List.of("unshare", "-u"); // BusyBox has no --uts.
-  private static final Duration LONGEST_START = Duration.ofMinutes(1);
+  private static final Duration START_TIMEOUT = Duration.ofMinutes(1);
   private static final long POLL_MILLIS = 1;
 
   private final Path proc;
-  private final String own;
+  private final String nodeNamespace;
 
   /*
    * The namespaces are kept open, because Linux reuses a namespace's number as soon as nobody has
    * it open.
    */
-  private final Map<String, Closeable> open = new HashMap<>();
+  private final Map<String, Closeable> openNamespaces = new HashMap<>();
 
   ProgramNamespaces(Path proc) {
     this.proc = proc;
-    this.own = namespace("self");
+    this.nodeNamespace = namespace("self");
   }
 
   /**
    * Returns the command prefix that starts a program in a new namespace, or an empty list where
    * that is not permitted, as in most containers.
    */
-  static List<String> command() {
+  static List<String> commandPrefix() {
     List<String> attempt = Stream.concat(UNSHARE.stream(), Stream.of("true")).toList();
     try {
       Process process = new ProcessBuilder(attempt).redirectError(Redirect.DISCARD).start();
-      boolean ended = process.waitFor(LONGEST_START.toMillis(), TimeUnit.MILLISECONDS);
+      boolean ended = process.waitFor(START_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
       process.destroyForcibly();
       return ended && process.exitValue() == 0 ? UNSHARE : List.of();
     } catch (IOException e) {
@@ -60,19 +60,19 @@ final class ProgramNamespaces {
   }
 
   /**
-   * Waits until a process that was started with {@link #command} is in its namespace.
+   * Waits until a process that was started with {@link #commandPrefix} is in its namespace.
    *
    * @throws IOException if that takes too long
    */
   static void awaitEntry(ProcessHandle process) throws IOException {
     Path name = Path.of("/proc", Long.toString(process.pid()), "comm");
-    long begun = System.nanoTime();
+    long startNanos = System.nanoTime();
     boolean interrupted = false;
     try {
       // The process changes its name when unshare has created the namespace and called exec.
       while (read(name).equals(UNSHARE.get(0))) {
-        if (System.nanoTime() - begun > LONGEST_START.toNanos()) {
-          throw new IOException("'unshare' did not start the program within " + LONGEST_START);
+        if (System.nanoTime() - startNanos > START_TIMEOUT.toNanos()) {
+          throw new IOException("'unshare' did not start the program within " + START_TIMEOUT);
         }
         try {
           Thread.sleep(POLL_MILLIS);
@@ -90,9 +90,11 @@ final class ProgramNamespaces {
   /** Records the namespace of one of the program's processes, unless it is this node's own. */
   void add(String process) {
     String namespace = namespace(process);
-    if (!namespace.isEmpty() && !namespace.equals(own) && !open.containsKey(namespace)) {
+    if (!namespace.isEmpty()
+        && !namespace.equals(nodeNamespace)
+        && !openNamespaces.containsKey(namespace)) {
       try {
-        open.put(namespace, Files.newInputStream(link(process)));
+        openNamespaces.put(namespace, Files.newInputStream(link(process)));
       } catch (IOException e) {
         // The process has ended.
       }
@@ -101,26 +103,26 @@ final class ProgramNamespaces {
 
   /** Returns whether a process certainly belongs to the program. */
   boolean contains(String process) {
-    return !open.isEmpty() && open.containsKey(namespace(process));
+    return !openNamespaces.isEmpty() && openNamespaces.containsKey(namespace(process));
   }
 
   /**
    * Returns whether a process is in the namespace of this node, although the program has its own.
    */
   boolean isOutside(String process) {
-    return !open.isEmpty() && namespace(process).equals(own);
+    return !openNamespaces.isEmpty() && namespace(process).equals(nodeNamespace);
   }
 
   /** Forgets a program that has ended. */
   void clear() {
-    for (Closeable namespace : open.values()) {
+    for (Closeable namespace : openNamespaces.values()) {
       try {
         namespace.close();
       } catch (IOException e) {
         // Nothing was written, so nothing is lost.
       }
     }
-    open.clear();
+    openNamespaces.clear();
   }
 
   private Path link(String process) {

@@ -20,11 +20,11 @@ import java.util.function.Consumer;
  */
 final class ProgramOutput {
 
-  private static final int BUFFER = 8_192;
-  private static final Duration LAST_OUTPUT = Duration.ofSeconds(1);
+  private static final int BUFFER_SIZE = 8_192;
+  private static final Duration DRAIN_TIMEOUT = Duration.ofSeconds(1);
 
   private final byte[] text;
-  private final Consumer<IOException> lost;
+  private final Consumer<IOException> onWriteFailure;
   private final AtomicBoolean reported = new AtomicBoolean();
   private final List<Thread> readers = new ArrayList<>();
   private volatile boolean found;
@@ -33,15 +33,15 @@ final class ProgramOutput {
    * Creates the reader without starting it.
    *
    * @param text the text to look for; not empty
-   * @param lost called the first time that output cannot be written
+   * @param onWriteFailure called the first time that output cannot be written
    */
-  ProgramOutput(String text, Consumer<IOException> lost) {
+  ProgramOutput(String text, Consumer<IOException> onWriteFailure) {
     this.text = text.getBytes(StandardCharsets.UTF_8);
-    this.lost = lost;
+    this.onWriteFailure = onWriteFailure;
   }
 
   /** Starts a thread that forwards and searches a stream until the stream ends. */
-  void follow(InputStream from, OutputStream to) {
+  void startForwarding(InputStream from, OutputStream to) {
     RetryingOutput output = new RetryingOutput(to, this::report);
     readers.add(NodeThreads.start("program-output", () -> copy(from, output)));
   }
@@ -55,7 +55,7 @@ final class ProgramOutput {
   void close() {
     try {
       for (Thread reader : readers) {
-        reader.join(LAST_OUTPUT.toMillis());
+        reader.join(DRAIN_TIMEOUT.toMillis());
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
@@ -64,12 +64,12 @@ final class ProgramOutput {
 
   private void report(IOException cause) {
     if (reported.compareAndSet(false, true)) {
-      lost.accept(cause);
+      onWriteFailure.accept(cause);
     }
   }
 
   private void copy(InputStream from, RetryingOutput to) {
-    byte[] buffer = new byte[BUFFER];
+    byte[] buffer = new byte[BUFFER_SIZE];
     Line line = new Line();
     try (from) {
       // The JDK would close the pipe when the main process exits, although its children may still
@@ -87,29 +87,29 @@ final class ProgramOutput {
 
   private void search(byte[] buffer, int length, Line line) {
     for (int i = 0; i < length && !found; i++) {
-      found = line.endsWithText(buffer[i]);
+      found = line.appendAndMatch(buffer[i]);
     }
   }
 
   /** Keeps the last bytes of the current line, as many as the search text has. */
   private final class Line {
 
-    private final byte[] end = new byte[text.length]; // A ring buffer.
+    private final byte[] tail = new byte[text.length]; // A ring buffer.
     private long length;
 
     /** Appends a byte, and returns whether the line then ends with the search text. */
-    boolean endsWithText(byte next) {
+    boolean appendAndMatch(byte next) {
       if (next == '\n') {
         length = 0;
         return false;
       }
-      end[(int) (length++ % end.length)] = next;
-      return next == text[text.length - 1] && length >= text.length && isText();
+      tail[(int) (length++ % tail.length)] = next;
+      return next == text[text.length - 1] && length >= text.length && tailEqualsText();
     }
 
-    private boolean isText() {
+    private boolean tailEqualsText() {
       for (int i = text.length - 1; i >= 0; i--) {
-        if (end[(int) ((length + i) % end.length)] != text[i]) {
+        if (tail[(int) ((length + i) % tail.length)] != text[i]) {
           return false;
         }
       }

@@ -19,7 +19,7 @@ import java.util.function.Consumer;
 final class ReadyCheck {
 
   private static final int TIMEOUT_MILLIS = 1_000;
-  private static final int FIRST_ERROR = 400;
+  private static final int FIRST_ERROR_STATUS = 400;
 
   private final Optional<ReadyConfig> config;
   private final Optional<ProgramOutput> output;
@@ -40,16 +40,18 @@ final class ReadyCheck {
     return output.isPresent();
   }
 
-  Duration limit() {
+  Duration timeout() {
     return config.map(ReadyConfig::within).orElse(Duration.ZERO);
   }
 
   /** Starts forwarding and searching the program's output, if readiness depends on it. */
-  void follow(Process program) {
+  void watchOutput(Process program) {
     output.ifPresent(
         reader -> {
-          reader.follow(program.getInputStream(), new FileOutputStream(FileDescriptor.out));
-          reader.follow(program.getErrorStream(), new FileOutputStream(FileDescriptor.err));
+          reader.startForwarding(
+              program.getInputStream(), new FileOutputStream(FileDescriptor.out));
+          reader.startForwarding(
+              program.getErrorStream(), new FileOutputStream(FileDescriptor.err));
         });
   }
 
@@ -59,8 +61,8 @@ final class ReadyCheck {
   boolean isReady() {
     return config.isEmpty()
         || output.filter(ProgramOutput::hasText).isPresent()
-        || config.get().port().filter(ReadyCheck::accepts).isPresent()
-        || config.get().http().filter(ReadyCheck::answers).isPresent();
+        || config.get().port().filter(ReadyCheck::acceptsConnections).isPresent()
+        || config.get().http().filter(ReadyCheck::respondsWithoutError).isPresent();
   }
 
   /** Waits briefly for the remaining output, after the program has exited. */
@@ -68,7 +70,7 @@ final class ReadyCheck {
     output.ifPresent(ProgramOutput::close);
   }
 
-  private static boolean accepts(int port) {
+  private static boolean acceptsConnections(int port) {
     try (Socket socket = new Socket()) {
       socket.connect(new InetSocketAddress(InetAddress.getLoopbackAddress(), port), TIMEOUT_MILLIS);
       return true;
@@ -77,13 +79,13 @@ final class ReadyCheck {
     }
   }
 
-  private static boolean answers(URI address) {
+  private static boolean respondsWithoutError(URI address) {
     try {
       HttpURLConnection connection = (HttpURLConnection) address.toURL().openConnection();
       connection.setConnectTimeout(TIMEOUT_MILLIS);
       connection.setReadTimeout(TIMEOUT_MILLIS);
       try {
-        return connection.getResponseCode() < FIRST_ERROR;
+        return connection.getResponseCode() < FIRST_ERROR_STATUS;
       } finally {
         connection.disconnect();
       }

@@ -30,29 +30,33 @@ final class RunGate {
   private final String election;
   private final OnceOptions options;
   private final EventSink events;
-  private final Runnable exit;
+  private final Runnable closeNode;
 
   // All guarded by this.
-  private @Nullable OtherHolders others;
-  private @Nullable ElectionView latest;
+  private @Nullable OtherHolders otherHolders;
+  private @Nullable ElectionView latestView;
   private Duration longestLease;
   private WaitRules.Progress progress = WaitRules.Progress.startingAt(System.nanoTime());
   private boolean isAdmitted;
-  private boolean hasHeld;
+  private boolean hasLedBefore;
   private Optional<Integer> exitCode = Optional.empty();
 
   /**
    * Creates a gate that is idle until {@link #start} is called.
    *
-   * @param exit must begin to close the node, without waiting
+   * @param closeNode must begin to close the node, without waiting
    */
   RunGate(
-      Elections elections, String election, OnceOptions options, EventSink events, Runnable exit) {
+      Elections elections,
+      String election,
+      OnceOptions options,
+      EventSink events,
+      Runnable closeNode) {
     this.elections = elections;
     this.election = election;
     this.options = options;
     this.events = events;
-    this.exit = exit;
+    this.closeNode = closeNode;
     this.longestLease = elections.config().timing().lease();
   }
 
@@ -82,7 +86,7 @@ final class RunGate {
   /** Continues the wait, because a leadership ended before the program could start. */
   synchronized void resume() {
     isAdmitted = false;
-    hasHeld = true;
+    hasLedBefore = true;
   }
 
   private synchronized boolean isWaiting() {
@@ -97,7 +101,7 @@ final class RunGate {
         Thread.sleep(POLL_MILLIS);
         if (isWaiting()) {
           reading = reading.isDone() ? read() : reading;
-          checkLimits(elections.session());
+          giveUpIfTimedOut(elections.session());
         }
       }
     } catch (InterruptedException e) {
@@ -129,7 +133,7 @@ final class RunGate {
   }
 
   private synchronized void observe(ElectionView view, Optional<NodeView> leader) {
-    latest = view;
+    latestView = view;
     if (!options.noWait()) {
       return;
     }
@@ -139,11 +143,11 @@ final class RunGate {
             .filter(lease -> lease.compareTo(longestLease) > 0)
             .orElse(longestLease);
     Reading now = new Reading(view.transitions(), leader, elections.wallMillis());
-    if (others == null) {
-      others = new OtherHolders(now, options.startedAt());
+    if (otherHolders == null) {
+      otherHolders = new OtherHolders(now, options.startedAt());
     }
-    others
-        .find(now, new Holder(elections.node(), elections.session().incarnation()), hasHeld)
+    otherHolders
+        .find(now, new Holder(elections.node(), elections.session().incarnation()), hasLedBefore)
         .ifPresent(
             node ->
                 giveUp(
@@ -151,18 +155,20 @@ final class RunGate {
                     ProgramEvents.skipped(election, node)));
   }
 
-  private synchronized void checkLimits(SessionView session) {
+  private synchronized void giveUpIfTimedOut(SessionView session) {
     progress = progress.after(session, System.nanoTime());
     new WaitRules(election, options)
-        .check(progress, elections.node(), session, Optional.ofNullable(latest), longestLease)
-        .ifPresent(why -> giveUp(why.exitCode(), ProgramEvents.notRun(election, why.reason())));
+        .check(progress, elections.node(), session, Optional.ofNullable(latestView), longestLease)
+        .ifPresent(
+            verdict ->
+                giveUp(verdict.exitCode(), ProgramEvents.notRun(election, verdict.reason())));
   }
 
   private synchronized void giveUp(int code, NodeEvent event) {
     if (isWaiting()) {
       exitCode = Optional.of(code);
       events.accept(event.with("exitCode", code));
-      exit.run();
+      closeNode.run();
     }
   }
 }

@@ -32,7 +32,7 @@ interface RunPolicy {
   Candidacy adjust(Candidacy candidacy);
 
   /** Sets what to call when the result of {@link #adjust} changes. */
-  void adjustedBy(Runnable refreshCandidacy);
+  void setCandidacyRefresher(Runnable refreshCandidacy);
 
   /** Returns whether the program may start, now that this node leads. */
   boolean admit() throws InterruptedException, ExecutionException;

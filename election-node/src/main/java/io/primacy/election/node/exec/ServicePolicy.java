@@ -14,7 +14,7 @@ import java.util.concurrent.TimeUnit;
 final class ServicePolicy implements RunPolicy {
 
   private final RestartBackoff backoff;
-  private volatile Runnable refresh = () -> {}; // Set once.
+  private volatile Runnable candidacyRefresher = () -> {}; // Set once.
   private volatile int exitCode;
 
   /*
@@ -48,8 +48,8 @@ final class ServicePolicy implements RunPolicy {
   }
 
   @Override
-  public void adjustedBy(Runnable refreshCandidacy) {
-    refresh = refreshCandidacy;
+  public void setCandidacyRefresher(Runnable refreshCandidacy) {
+    candidacyRefresher = refreshCandidacy;
   }
 
   @Override
@@ -69,7 +69,7 @@ final class ServicePolicy implements RunPolicy {
 
   @Override
   public Optional<Duration> exited(ProgramExit exit) {
-    Optional<Duration> delay = backoff.after(exit);
+    Optional<Duration> delay = backoff.recordExit(exit);
     if (exit.isSuccess()) {
       setEligible(false);
     }
@@ -90,9 +90,9 @@ final class ServicePolicy implements RunPolicy {
     }
   }
 
-  private void setEligible(boolean now) {
-    eligible = now;
-    refresh.run();
+  private void setEligible(boolean value) {
+    eligible = value;
+    candidacyRefresher.run();
   }
 
   /**

@@ -28,9 +28,9 @@ final class SignalOrder {
    */
   static List<Long> of(List<ProcessFacts> processes) {
     SignalOrder order = new SignalOrder(processes);
-    order.require((reader, writer) -> reader.readsOneOf(writer.written()));
-    order.require(ProcessFacts::readsFrom);
-    order.require((parent, child) -> parent.pid() == child.parent());
+    order.addRule((reader, writer) -> reader.hasInputIn(writer.written()));
+    order.addRule(ProcessFacts::readsFrom);
+    order.addRule((parent, child) -> parent.pid() == child.parent());
     Set<Long> sorted = new LinkedHashSet<>();
     // Higher ids come first by default. A shell starts a pipeline's last stage last, so this puts
     // readers first even where /proc shows no pipes.
@@ -45,7 +45,7 @@ final class SignalOrder {
    * Adds an ordering rule, except for pairs that would form a cycle. So earlier rules win a
    * conflict, as in "export > >(upload)", where the reader is the writer's child.
    */
-  private void require(BiPredicate<ProcessFacts, ProcessFacts> precedes) {
+  private void addRule(BiPredicate<ProcessFacts, ProcessFacts> precedes) {
     for (ProcessFacts first : processes) {
       Set<Long> upToFirst = new HashSet<>();
       addAfterPredecessors(first.pid(), upToFirst);

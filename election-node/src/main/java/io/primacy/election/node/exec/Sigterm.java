@@ -12,7 +12,7 @@ final class Sigterm {
    * How long to wait before warning. A signal also fails if the process has just exited, which Java
    * notices a little later.
    */
-  private static final Duration EXIT = Duration.ofMillis(200);
+  private static final Duration EXIT_GRACE_PERIOD = Duration.ofMillis(200);
 
   private final Consumer<String> warnings;
   private final AtomicBoolean hasWarned = new AtomicBoolean();
@@ -27,7 +27,8 @@ final class Sigterm {
    */
   void sendToMain(Process main) {
     try {
-      if (!main.toHandle().destroy() && !main.waitFor(EXIT.toNanos(), TimeUnit.NANOSECONDS)) {
+      if (!main.toHandle().destroy()
+          && !main.waitFor(EXIT_GRACE_PERIOD.toNanos(), TimeUnit.NANOSECONDS)) {
         warn(main.pid());
       }
     } catch (InterruptedException e) {

@@ -12,21 +12,21 @@ import java.util.Optional;
 record WaitRules(String election, OnceOptions options) {
 
   /** The part of the default timeout that allows for connecting to the store. */
-  private static final Duration CONNECTING = Duration.ofSeconds(10);
+  private static final Duration CONNECT_ALLOWANCE = Duration.ofSeconds(10);
 
   /**
    * How long the store must refuse calls before the wait ends, because a database also refuses them
    * for a moment during a switchover.
    */
-  private static final Duration LASTING_REFUSAL = Duration.ofSeconds(3);
+  private static final Duration REFUSAL_TIMEOUT = Duration.ofSeconds(3);
 
   /**
    * What the wait has shown so far. All times are on the monotonic clock.
    *
-   * @param unrefusedAt the last time at which the store was not refusing this node. A refusal
+   * @param lastAcceptedAt the last time at which the store was not refusing this node. A refusal
    *     because of a recovery does not count
    */
-  record Progress(long begun, long now, long unrefusedAt, boolean sawRecovery) {
+  record Progress(long startedAt, long now, long lastAcceptedAt, boolean sawRecovery) {
 
     static Progress startingAt(long now) {
       return new Progress(now, now, now, false);
@@ -35,7 +35,7 @@ record WaitRules(String election, OnceOptions options) {
     Progress after(SessionView session, long at) {
       boolean isRefused = session.refusal().isPresent() && !session.awaitsRecovery();
       return new Progress(
-          begun, at, isRefused ? unrefusedAt : at, sawRecovery || session.awaitsRecovery());
+          startedAt, at, isRefused ? lastAcceptedAt : at, sawRecovery || session.awaitsRecovery());
     }
   }
 
@@ -47,44 +47,48 @@ record WaitRules(String election, OnceOptions options) {
    * @param lease the longest lease among this node and the leaders that it has seen
    */
   Optional<GiveUp> check(
-      Progress wait,
+      Progress progress,
       String node,
       SessionView session,
       Optional<ElectionView> latest,
       Duration lease) {
-    if (wait.now() - wait.unrefusedAt() >= LASTING_REFUSAL.toNanos()) {
-      return session.refusal().map(why -> new GiveUp(ExitCode.UNAVAILABLE, why));
+    if (progress.now() - progress.lastAcceptedAt() >= REFUSAL_TIMEOUT.toNanos()) {
+      return session.refusal().map(cause -> new GiveUp(ExitCode.UNAVAILABLE, cause));
     }
     // Without --timeout, the wait allows one lease, and two more once the store has responded: a
     // dead leader can block this node's name for a lease, and the election for another. A recovery
     // takes up to two more leases.
-    int leases = wait.sawRecovery() ? 5 : latest.isPresent() ? 3 : 1;
-    Duration limit = options.timeout().orElse(CONNECTING.plus(lease.multipliedBy(leases)));
-    if (wait.now() - wait.begun() < limit.toNanos()) {
+    int leases = progress.sawRecovery() ? 5 : latest.isPresent() ? 3 : 1;
+    Duration timeout = options.timeout().orElse(CONNECT_ALLOWANCE.plus(lease.multipliedBy(leases)));
+    if (progress.now() - progress.startedAt() < timeout.toNanos()) {
       return Optional.empty();
     }
-    GiveUp why =
+    GiveUp cause =
         latest
             .filter(
                 view ->
-                    session.refusal().isEmpty() && wait.now() - view.seenAt() <= lease.toNanos())
+                    session.refusal().isEmpty()
+                        && progress.now() - view.seenAt() <= lease.toNanos())
             .map(view -> notElected(view, node))
             .orElseGet(() -> unavailable(session));
     return Optional.of(
-        new GiveUp(why.exitCode(), "Gave up after " + limit.toSeconds() + " s. " + why.reason()));
+        new GiveUp(
+            cause.exitCode(), "Gave up after " + timeout.toSeconds() + " s. " + cause.reason()));
   }
 
   private static GiveUp unavailable(SessionView session) {
-    String why = session.refusal().orElse(session.detail());
+    String cause = session.refusal().orElse(session.detail());
     if (!session.awaitsRecovery()) {
-      return new GiveUp(ExitCode.UNAVAILABLE, "The store cannot be used: " + why);
+      return new GiveUp(ExitCode.UNAVAILABLE, "The store cannot be used: " + cause);
     }
     // The recovery's instructions are cut off, because cron mails this message for every run, and
     // they may be outdated when it is read.
-    int steps = why.indexOf(RecoveryTexts.NO_LEADER);
+    int instructionsStart = cause.indexOf(RecoveryTexts.NO_LEADER);
     return new GiveUp(
         ExitCode.UNAVAILABLE,
-        (steps < 0 ? why : why.substring(0, steps) + "See 'primacy status' for what to do.")
+        (instructionsStart < 0
+                ? cause
+                : cause.substring(0, instructionsStart) + "See 'primacy status' for what to do.")
             + " If no other node runs, --timeout must cover the whole recovery.");
   }
 

@@ -88,7 +88,7 @@ final class ProgramGuard implements AutoCloseable {
       return Optional.empty();
     }
     long pid = Long.parseLong(program.group(1));
-    if (!group.wasAdded(pid)) {
+    if (!group.trackAddedProcess(pid)) {
       return Optional.empty();
     }
     guards = true;
@@ -159,7 +159,7 @@ final class ProgramGuard implements AutoCloseable {
     synchronized (this) {
       guards = false;
     }
-    group.end(() -> events.accept(ProgramEvents.stillExists(node)));
+    group.killAndAwait(() -> events.accept(ProgramEvents.stillExists(node)));
   }
 
   @Override

@@ -33,20 +33,20 @@ class AliveProbeTest {
     repeat(5, FAILS);
     repeat(1, PASSES);
     repeat(5, FAILS);
-    assertThat(probe.hang()).isEmpty();
+    assertThat(probe.hangReason()).isEmpty();
 
     repeat(1, FAILS);
-    assertThat(probe.hang()).contains("primacy.exec.alive failed 6 times: 503");
+    assertThat(probe.hangReason()).contains("primacy.exec.alive failed 6 times: 503");
   }
 
   @Test
   void aCheckThatNeverAnswersCountsInEachInterval() {
     AliveProbe probe = start(PASSES);
     repeat(6, answersAfter(Duration.ofHours(1)));
-    assertThat(probe.hang()).isEmpty();
+    assertThat(probe.hangReason()).isEmpty();
 
     time.advance(SCHEDULE.timeout());
-    assertThat(probe.hang().orElseThrow()).contains("failed 6 times: no answer within");
+    assertThat(probe.hangReason().orElseThrow()).contains("failed 6 times: no answer within");
   }
 
   @Test
@@ -54,7 +54,7 @@ class AliveProbeTest {
     AliveProbe probe = start(PASSES);
     repeat(20, answersAfter(Duration.ofSeconds(8)));
 
-    assertThat(probe.hang()).isEmpty();
+    assertThat(probe.hangReason()).isEmpty();
     assertThat(warnings).isEmpty();
   }
 
@@ -62,14 +62,14 @@ class AliveProbeTest {
   void aCheckOnlyWarnsUntilItHasPassedOnce() {
     AliveProbe probe = start(FAILS);
     repeat(100, FAILS);
-    assertThat(probe.hang()).isEmpty();
+    assertThat(probe.hangReason()).isEmpty();
     assertThat(warnings)
         .hasSize(2)
         .containsOnly("primacy.exec.alive is ignored until it has passed once: 503");
 
     repeat(1, PASSES);
     repeat(6, FAILS);
-    assertThat(probe.hang()).isPresent();
+    assertThat(probe.hangReason()).isPresent();
   }
 
   @Test
@@ -81,7 +81,7 @@ class AliveProbeTest {
           throw new AliveChecks.NotRunException(new IOException("no such file"));
         });
 
-    assertThat(probe.hang()).isEmpty();
+    assertThat(probe.hangReason()).isEmpty();
     assertThat(warnings).singleElement().asString().contains("cannot run", "no such file");
   }
 
@@ -91,11 +91,11 @@ class AliveProbeTest {
     paused = true;
     repeat(20, FAILS);
     paused = false;
-    assertThat(probe.hang()).isEmpty();
+    assertThat(probe.hangReason()).isEmpty();
     assertThat(warnings).last().asString().contains("not killed during a pause");
 
     repeat(1, FAILS);
-    assertThat(probe.hang()).isPresent();
+    assertThat(probe.hangReason()).isPresent();
   }
 
   @Test
@@ -106,7 +106,7 @@ class AliveProbeTest {
     probe.close();
     repeat(6, FAILS);
 
-    assertThat(probe.hang()).isEmpty();
+    assertThat(probe.hangReason()).isEmpty();
     assertThat(checks).isEqualTo(7);
   }
 
@@ -119,7 +119,7 @@ class AliveProbeTest {
           throw new IOException("503 from https://ledger/alive?key=hunter2");
         });
 
-    assertThat(probe.hang().orElseThrow()).endsWith("503 from https://ledger");
+    assertThat(probe.hangReason().orElseThrow()).endsWith("503 from https://ledger");
   }
 
   private HealthCheck answersAfter(Duration delay) {

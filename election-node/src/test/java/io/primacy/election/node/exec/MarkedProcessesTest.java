@@ -66,7 +66,7 @@ class MarkedProcessesTest {
     process("12", DATABASE, bytes(mark), "");
     assertFalse(marked.contains(12));
 
-    marked.add(11); // For example, it was started with setpriv.
+    marked.trustUserOf(11); // For example, it was started with setpriv.
 
     assertTrue(marked.contains(12));
   }
@@ -79,7 +79,7 @@ class MarkedProcessesTest {
     process("11", 0, bytes(mark), "");
     process("12", 0, bytes(mark), "");
 
-    marked.add(11);
+    marked.trustUserOf(11);
 
     assertFalse(marked.contains(12));
   }
@@ -91,7 +91,7 @@ class MarkedProcessesTest {
     String mark = MarkedProcesses.newMark(proc);
     MarkedProcesses marked = new MarkedProcesses(proc, mark);
     process("11", DATABASE, bytes(mark), "");
-    marked.add(11);
+    marked.trustUserOf(11);
     String variable = "PRIMACY_GROUP=" + mark + "\0";
 
     process("12", 0, bytes(mark), variable);

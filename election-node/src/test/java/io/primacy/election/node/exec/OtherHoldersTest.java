@@ -25,7 +25,7 @@ class OtherHoldersTest {
 
   @Test
   void aSilentHolderIsWaitedOut() {
-    assertThat(others.find(others.first(), SELF, false)).isEmpty();
+    assertThat(others.find(others.firstReading(), SELF, false)).isEmpty();
     assertThat(others.find(reading(Optional.empty(), OLD_CLAIM), SELF, false)).isEmpty();
     assertThat(
             others.find(

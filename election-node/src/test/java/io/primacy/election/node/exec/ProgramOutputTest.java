@@ -32,7 +32,7 @@ class ProgramOutputTest {
   void aFullDiskDelaysOutputButDoesNotStopTheProgram() throws Exception {
     Disk disk = new Disk();
     try (PipedOutputStream program = new PipedOutputStream()) {
-      output.follow(new PipedInputStream(program), disk);
+      output.startForwarding(new PipedInputStream(program), disk);
       print(program, "one\n");
       disk.awaitWrites(1);
       disk.full = true;
@@ -64,11 +64,11 @@ class ProgramOutputTest {
           }
         };
 
-    output.follow(measured, OutputStream.nullOutputStream());
-    output.follow(new ByteArrayInputStream("y, rea\ndy\n".getBytes(UTF_8)), new Disk());
+    output.startForwarding(measured, OutputStream.nullOutputStream());
+    output.startForwarding(new ByteArrayInputStream("y, rea\ndy\n".getBytes(UTF_8)), new Disk());
     awaitReaders();
     assertFalse(output.hasText());
-    output.follow(new ByteArrayInputStream("rereadyy".getBytes(UTF_8)), new Disk());
+    output.startForwarding(new ByteArrayInputStream("rereadyy".getBytes(UTF_8)), new Disk());
     awaitReaders();
     assertTrue(output.hasText());
     // A copy of the line for each letter would take minutes of processor time.

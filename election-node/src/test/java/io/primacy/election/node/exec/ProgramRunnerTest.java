@@ -83,7 +83,7 @@ class ProgramRunnerTest {
 
   @AfterEach
   void stop() throws IOException {
-    group.end(() -> {});
+    group.killAndAwait(() -> {});
     supervisor.close();
   }
 
