@@ -37,7 +37,7 @@ final class ConnectionLimits implements SelectorManager.AcceptListener, Connecti
    * The time for the request, the response and the client's close together. It equals Prometheus's
    * default scrape timeout.
    */
-  static final Duration LONGEST = Duration.ofSeconds(10);
+  static final Duration MAX_LIFETIME = Duration.ofSeconds(10);
 
   /**
    * The limit for connections that wait for a thread. Here the newest is rejected, because closing
@@ -56,7 +56,7 @@ final class ConnectionLimits implements SelectorManager.AcceptListener, Connecti
   // All guarded by this.
   private final Map<SelectableChannel, InetAddress> waiting = new HashMap<>();
   private final Map<Connection, Client> open = new LinkedHashMap<>(); // The oldest first.
-  private final Map<InetAddress, Long> logged = new HashMap<>();
+  private final Map<InetAddress, Long> lastLoggedAt = new HashMap<>();
 
   private record Client(InetAddress address, EndPoint endPoint, Scheduler.Task deadline) {}
 
@@ -67,13 +67,13 @@ final class ConnectionLimits implements SelectorManager.AcceptListener, Connecti
   @Override
   public void onAccepting(SelectableChannel channel) {
     InetAddress address = ((SocketChannel) channel).socket().getInetAddress();
-    if (!mayWait(channel, address)) {
+    if (!tryAddWaiting(channel, address)) {
       IO.close(channel);
       log(address, "too many connections arrive at once");
     }
   }
 
-  private synchronized boolean mayWait(SelectableChannel channel, InetAddress address) {
+  private synchronized boolean tryAddWaiting(SelectableChannel channel, InetAddress address) {
     if (waiting.size() >= MAX_WAITING
         || Collections.frequency(waiting.values(), address) >= MAX_WAITING_PER_ADDRESS) {
       return false;
@@ -98,9 +98,10 @@ final class ConnectionLimits implements SelectorManager.AcceptListener, Connecti
     // A connection without a remote address is already closed.
     if (endPoint.getRemoteSocketAddress() instanceof InetSocketAddress from) {
       Scheduler.Task deadline =
-          scheduler.schedule(() -> expire(connection), LONGEST.toMillis(), TimeUnit.MILLISECONDS);
+          scheduler.schedule(
+              () -> expire(connection), MAX_LIFETIME.toMillis(), TimeUnit.MILLISECONDS);
       add(connection, new Client(from.getAddress(), endPoint, deadline))
-          .ifPresent(oldest -> refuse(oldest, "too many connections are open"));
+          .ifPresent(oldest -> closeAndLog(oldest, "too many connections are open"));
     }
   }
 
@@ -112,12 +113,12 @@ final class ConnectionLimits implements SelectorManager.AcceptListener, Connecti
     open.put(connection, client);
     Map<InetAddress, Long> counts =
         open.values().stream().collect(groupingBy(Client::address, LinkedHashMap::new, counting()));
-    var most = Collections.max(counts.entrySet(), Map.Entry.comparingByValue());
-    if (open.size() <= MAX_OPEN && most.getValue() <= MAX_OPEN_PER_ADDRESS) {
+    var busiest = Collections.max(counts.entrySet(), Map.Entry.comparingByValue());
+    if (open.size() <= MAX_OPEN && busiest.getValue() <= MAX_OPEN_PER_ADDRESS) {
       return Optional.empty();
     }
     return open.entrySet().stream()
-        .filter(entry -> entry.getValue().address().equals(most.getKey()))
+        .filter(entry -> entry.getValue().address().equals(busiest.getKey()))
         .findFirst()
         .flatMap(oldest -> remove(oldest.getKey()));
   }
@@ -136,11 +137,12 @@ final class ConnectionLimits implements SelectorManager.AcceptListener, Connecti
     if (client.isPresent() && client.get().endPoint().isOutputShutdown()) {
       close(client.get()); // The client got its response, but did not close the connection.
     } else {
-      client.ifPresent(slow -> refuse(slow, "it took longer than " + LONGEST.toSeconds() + " s"));
+      client.ifPresent(
+          slow -> closeAndLog(slow, "it took longer than " + MAX_LIFETIME.toSeconds() + " s"));
     }
   }
 
-  private void refuse(Client client, String reason) {
+  private void closeAndLog(Client client, String reason) {
     client.deadline().cancel();
     close(client);
     log(client.address(), reason);
@@ -162,7 +164,7 @@ final class ConnectionLimits implements SelectorManager.AcceptListener, Connecti
   }
 
   private void log(InetAddress address, String reason) {
-    if (mayLog(address)) {
+    if (tryAcquireLogPermit(address)) {
       LOG.log(
           Level.WARNING,
           "Closed an HTTP connection from "
@@ -173,9 +175,10 @@ final class ConnectionLimits implements SelectorManager.AcceptListener, Connecti
     }
   }
 
-  private synchronized boolean mayLog(InetAddress address) {
+  private synchronized boolean tryAcquireLogPermit(InetAddress address) {
     long now = System.nanoTime();
-    logged.values().removeIf(at -> now - at >= LOG_INTERVAL_NANOS);
-    return logged.size() < MAX_ADDRESSES_LOGGED && logged.putIfAbsent(address, now) == null;
+    lastLoggedAt.values().removeIf(at -> now - at >= LOG_INTERVAL_NANOS);
+    return lastLoggedAt.size() < MAX_ADDRESSES_LOGGED
+        && lastLoggedAt.putIfAbsent(address, now) == null;
   }
 }

@@ -12,7 +12,7 @@ import java.util.Optional;
 @FunctionalInterface
 interface Endpoint {
 
-  Response answer(Request request);
+  Response respond(Request request);
 
   /**
    * A request to an endpoint.
@@ -48,8 +48,8 @@ interface Endpoint {
       return json(yes ? OK : UNAVAILABLE, object);
     }
 
-    static Response problem(int status, String sentence) {
-      return json(status, Json.object().put("problem", sentence));
+    static Response problem(int status, String message) {
+      return json(status, Json.object().put("problem", message));
     }
   }
 }

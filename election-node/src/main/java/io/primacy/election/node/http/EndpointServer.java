@@ -43,8 +43,8 @@ final class EndpointServer implements AutoCloseable {
   private static final int MAX_THREADS = 8;
   private static final int THREAD_IDLE_MILLIS = 10_000;
   private static final int MAX_TASKS = 1024; // More than the connections that the limits allow.
-  private static final int MAX_NOT_ACCEPTED = 1024;
-  private static final int LARGEST_HEADER = 4096;
+  private static final int ACCEPT_BACKLOG = 1024;
+  private static final int MAX_HEADER_BYTES = 4096;
   private static final Logger LOG = System.getLogger(EndpointServer.class.getName());
 
   private final Server server;
@@ -70,8 +70,8 @@ final class EndpointServer implements AutoCloseable {
     server.setErrorHandler(
         (request, response, callback) -> {
           String problem = "Not understood: HTTP status " + response.getStatus() + ".";
-          Endpoint.Response answer = Endpoint.Response.problem(response.getStatus(), problem);
-          EndpointHandler.write(answer, request.getMethod(), response, callback);
+          Endpoint.Response result = Endpoint.Response.problem(response.getStatus(), problem);
+          EndpointHandler.write(result, request.getMethod(), response, callback);
           return true;
         });
     EndpointServer opened = new EndpointServer(server);
@@ -79,7 +79,7 @@ final class EndpointServer implements AutoCloseable {
       server.start();
     } catch (Exception e) {
       opened.close();
-      throw new ConfigurationException(List.of(why(config, e)));
+      throw new ConfigurationException(List.of(startFailureMessage(config, e)));
     }
     return opened;
   }
@@ -87,12 +87,12 @@ final class EndpointServer implements AutoCloseable {
   private static ServerConnector connector(Server server, HttpConfig config) {
     HttpConfiguration http = new HttpConfiguration();
     http.setSendServerVersion(false);
-    http.setRequestHeaderSize(LARGEST_HEADER);
+    http.setRequestHeaderSize(MAX_HEADER_BYTES);
     http.setPersistentConnectionsEnabled(false);
     ServerConnector connector = new ServerConnector(server, 1, 1, new HttpConnectionFactory(http));
     connector.setHost(config.bind());
     connector.setPort(config.port());
-    connector.setAcceptQueueSize(MAX_NOT_ACCEPTED);
+    connector.setAcceptQueueSize(ACCEPT_BACKLOG);
     connector.addBean(new ConnectionLimits(connector.getScheduler()));
     return connector;
   }
@@ -106,7 +106,7 @@ final class EndpointServer implements AutoCloseable {
     }
   }
 
-  private static String why(HttpConfig config, Exception failure) {
+  private static String startFailureMessage(HttpConfig config, Exception failure) {
     Throwable cause = failure;
     if (failure instanceof IOException && failure.getCause() != null) {
       cause = failure.getCause();
@@ -166,7 +166,7 @@ final class EndpointServer implements AutoCloseable {
      * The status page and its data, for which the Host header is checked. Load balancers, probes
      * and Prometheus may use any host name.
      */
-    private static final Set<String> FOR_PEOPLE = Set.of("", "cluster", "status");
+    private static final Set<String> BROWSER_PATHS = Set.of("", "cluster", "status");
 
     private final Map<String, Endpoint> endpoints;
     private final HostNames names;
@@ -183,7 +183,7 @@ final class EndpointServer implements AutoCloseable {
       boolean allowed = withoutBody || WITH_BODY.contains(method);
       write(
           allowed
-              ? answer(request)
+              ? route(request)
               : Endpoint.Response.problem(
                   Endpoint.Response.METHOD_NOT_ALLOWED, "Use one of " + ALLOWED + "."),
           method,
@@ -194,25 +194,25 @@ final class EndpointServer implements AutoCloseable {
 
     /** Writes a response. HEAD and OPTIONS get the status without a body. */
     static void write(
-        Endpoint.Response answer, String method, Response response, Callback callback) {
-      response.setStatus(answer.status());
+        Endpoint.Response result, String method, Response response, Callback callback) {
+      response.setStatus(result.status());
       var headers = response.getHeaders();
       headers.put(HttpHeader.CACHE_CONTROL, "no-store");
       headers.put("X-Content-Type-Options", "nosniff");
-      answer.headers().forEach(headers::put);
-      if (answer.status() == Endpoint.Response.METHOD_NOT_ALLOWED || method.equals("OPTIONS")) {
+      result.headers().forEach(headers::put);
+      if (result.status() == Endpoint.Response.METHOD_NOT_ALLOWED || method.equals("OPTIONS")) {
         headers.put(HttpHeader.ALLOW, ALLOWED);
       }
-      byte[] body = answer.body().getBytes(StandardCharsets.UTF_8);
+      byte[] body = result.body().getBytes(StandardCharsets.UTF_8);
       if (!method.equals("OPTIONS")) {
-        headers.put(HttpHeader.CONTENT_TYPE, answer.contentType());
+        headers.put(HttpHeader.CONTENT_TYPE, result.contentType());
         headers.put(HttpHeader.CONTENT_LENGTH, body.length);
       }
       boolean empty = WITHOUT_BODY.contains(method);
       response.write(true, empty ? BufferUtil.EMPTY_BUFFER : ByteBuffer.wrap(body), callback);
     }
 
-    private Endpoint.Response answer(Request request) {
+    private Endpoint.Response route(Request request) {
       // "/leader/ledger" splits into "", the endpoint and the optional election.
       List<String> path = Arrays.asList(Request.getPathInContext(request).split("/", -1));
       Endpoint endpoint = path.size() < 2 ? null : endpoints.get(path.get(1));
@@ -222,7 +222,7 @@ final class EndpointServer implements AutoCloseable {
             "There are: /" + String.join(", /", new TreeSet<>(endpoints.keySet())) + ".");
       }
       String host = String.valueOf(Request.getServerName(request));
-      if (FOR_PEOPLE.contains(path.get(1)) && !names.contains(host)) {
+      if (BROWSER_PATHS.contains(path.get(1)) && !names.contains(host)) {
         return Endpoint.Response.problem(
             Endpoint.Response.MISDIRECTED,
             "'"
@@ -235,14 +235,14 @@ final class EndpointServer implements AutoCloseable {
         return Endpoint.Response.problem(
             Endpoint.Response.BAD_REQUEST, "The only parameter is ?" + ELECTION + "=NAME.");
       }
-      List<String> named = query.getValuesOrEmpty(ELECTION);
-      if (named.size() + path.size() > 3) {
+      List<String> queryElections = query.getValuesOrEmpty(ELECTION);
+      if (queryElections.size() + path.size() > 3) {
         return Endpoint.Response.problem(Endpoint.Response.BAD_REQUEST, "Specify one election.");
       }
       Optional<String> election =
-          path.size() == 3 ? Optional.of(path.get(2)) : named.stream().findFirst();
+          path.size() == 3 ? Optional.of(path.get(2)) : queryElections.stream().findFirst();
       String accept = request.getHeaders().get(HttpHeader.ACCEPT);
-      return endpoint.answer(new Endpoint.Request(election, accept == null ? "" : accept));
+      return endpoint.respond(new Endpoint.Request(election, accept == null ? "" : accept));
     }
   }
 }

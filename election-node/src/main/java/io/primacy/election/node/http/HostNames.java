@@ -16,7 +16,7 @@ import java.util.regex.Pattern;
  */
 final class HostNames {
 
-  private static final Pattern ADDRESS = Pattern.compile("[0-9.]+|\\[.*]|.*:.*");
+  private static final Pattern IP_ADDRESS = Pattern.compile("[0-9.]+|\\[.*]|.*:.*");
 
   private volatile Set<String> names;
 
@@ -28,16 +28,16 @@ final class HostNames {
    */
   HostNames(Collection<String> configured) {
     Set<String> known = new HashSet<>(Set.of("localhost"));
-    configured.forEach(name -> known.add(plain(name)));
+    configured.forEach(name -> known.add(normalize(name)));
     names = Set.copyOf(known);
-    NodeThreads.start("host-names", () -> addOwn(known));
+    NodeThreads.start("host-names", () -> addMachineNames(known));
   }
 
-  private void addOwn(Set<String> known) {
+  private void addMachineNames(Set<String> known) {
     try {
       InetAddress machine = InetAddress.getLocalHost();
-      known.add(plain(machine.getHostName()));
-      known.add(plain(machine.getCanonicalHostName()));
+      known.add(normalize(machine.getHostName()));
+      known.add(normalize(machine.getCanonicalHostName()));
       names = Set.copyOf(known);
     } catch (UnknownHostException e) {
       // The machine's name does not resolve, so no browser can use it.
@@ -46,10 +46,10 @@ final class HostNames {
 
   /** Returns whether a request with this host, without the port, is for this machine. */
   boolean contains(String host) {
-    return ADDRESS.matcher(host).matches() || names.contains(plain(host));
+    return IP_ADDRESS.matcher(host).matches() || names.contains(normalize(host));
   }
 
-  private static String plain(String name) {
+  private static String normalize(String name) {
     return name.toLowerCase(Locale.ROOT).replaceFirst("\\.$", "");
   }
 }

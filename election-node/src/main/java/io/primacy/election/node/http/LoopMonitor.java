@@ -11,30 +11,30 @@ import java.util.function.LongSupplier;
  */
 final class LoopMonitor {
 
-  private final LongSupplier nanos;
+  private final LongSupplier nanoClock;
   private final long lease;
 
   // All guarded by this.
   private boolean suspected;
   private long incarnation;
-  private long since;
+  private long suspectedSince;
 
-  LoopMonitor(LongSupplier nanos, Duration lease) {
-    this.nanos = nanos;
+  LoopMonitor(LongSupplier nanoClock, Duration lease) {
+    this.nanoClock = nanoClock;
     this.lease = lease.toNanos();
   }
 
   /** Observes the session once more. Returns false if the event loop hangs. */
-  synchronized boolean beats(SessionView session) {
+  synchronized boolean checkLoopIsRunning(SessionView session) {
     boolean overdue = session.state() == SessionView.State.OPEN && session.remaining().isZero();
-    long now = nanos.getAsLong();
+    long now = nanoClock.getAsLong();
     if (!overdue) {
       suspected = false;
     } else if (!suspected || session.incarnation() != incarnation) {
       suspected = true;
       incarnation = session.incarnation();
-      since = now;
+      suspectedSince = now;
     }
-    return !suspected || now - since < lease;
+    return !suspected || now - suspectedSince < lease;
   }
 }

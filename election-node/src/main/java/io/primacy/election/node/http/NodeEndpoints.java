@@ -62,9 +62,11 @@ public final class NodeEndpoints implements NodeExtension {
 
     Map<String, Endpoint> all() {
       Map<String, Endpoint> all = new TreeMap<>();
-      all.put("leader", ofOne(Probe::active));
-      all.put("active", ofOne(Probe::active));
-      all.put("standby", ofOne(electionStatus -> Probe.standby(electionStatus, node.session())));
+      all.put("leader", singleElectionEndpoint(Probe::active));
+      all.put("active", singleElectionEndpoint(Probe::active));
+      all.put(
+          "standby",
+          singleElectionEndpoint(electionStatus -> Probe.standby(electionStatus, node.session())));
       all.put("ready", this::ready);
       all.put("healthy", this::healthy);
       all.put("live", this::live);
@@ -81,8 +83,8 @@ public final class NodeEndpoints implements NodeExtension {
         return Endpoint.Response.problem(
             Endpoint.Response.BAD_REQUEST, "/live checks the process. Omit the election.");
       }
-      Probe verdict = Probe.live(node.failure(), loopMonitor.beats(node.session()));
-      return Endpoint.Response.yesOrNo(verdict.yes(), about(verdict));
+      Probe verdict = Probe.live(node.failure(), loopMonitor.checkLoopIsRunning(node.session()));
+      return Endpoint.Response.yesOrNo(verdict.passes(), toJson(verdict));
     }
 
     private Endpoint.Response healthy(Endpoint.Request request) {
@@ -91,25 +93,25 @@ public final class NodeEndpoints implements NodeExtension {
             Endpoint.Response.BAD_REQUEST, "/healthy checks the process. Omit the election.");
       }
       Probe verdict = Probe.healthy(node.problem(), node.checks());
-      return Endpoint.Response.yesOrNo(verdict.yes(), about(verdict));
+      return Endpoint.Response.yesOrNo(verdict.passes(), toJson(verdict));
     }
 
     private Endpoint.Response ready(Endpoint.Request request) {
-      return ofMany(
+      return respondForElections(
           request,
           statuses -> {
             Probe verdict = Probe.ready(statuses, node.session());
-            ObjectNode object = about(verdict);
+            ObjectNode object = toJson(verdict);
             ObjectNode states = object.putObject("elections");
             statuses.forEach(
                 electionStatus ->
                     states.put(electionStatus.election(), electionStatus.state().phase().word()));
-            return Endpoint.Response.yesOrNo(verdict.yes(), object);
+            return Endpoint.Response.yesOrNo(verdict.passes(), object);
           });
     }
 
     private Endpoint.Response status(Endpoint.Request request) {
-      return ofMany(
+      return respondForElections(
           request,
           elections -> {
             // The sessions are read first, because the document fixes its time when it is created.
@@ -147,7 +149,7 @@ public final class NodeEndpoints implements NodeExtension {
      * Returns an endpoint that probes one election, which the request must name if there are
      * several.
      */
-    private Endpoint ofOne(Function<ElectionStatus, Probe> probe) {
+    private Endpoint singleElectionEndpoint(Function<ElectionStatus, Probe> probe) {
       return request -> {
         List<String> names = node.names();
         if (request.election().isEmpty() && names.size() > 1) {
@@ -161,44 +163,44 @@ public final class NodeEndpoints implements NodeExtension {
                   + names.get(0)
                   + ".");
         }
-        return ofMany(request, statuses -> answer(probe, statuses.get(0)));
+        return respondForElections(request, statuses -> probeResponse(probe, statuses.get(0)));
       };
     }
 
-    private Endpoint.Response answer(
+    private Endpoint.Response probeResponse(
         Function<ElectionStatus, Probe> probe, ElectionStatus electionStatus) {
       Probe verdict = probe.apply(electionStatus);
-      ObjectNode object = about(verdict).put("election", electionStatus.election());
+      ObjectNode object = toJson(verdict).put("election", electionStatus.election());
       object.put("state", electionStatus.state().phase().word());
       electionStatus
           .held()
           .ifPresentOrElse(token -> object.put("token", token), () -> object.putNull("token"));
-      return Endpoint.Response.yesOrNo(verdict.yes(), object);
+      return Endpoint.Response.yesOrNo(verdict.passes(), object);
     }
 
     /* Responds for the requested election, or for all elections if the request names none. */
-    private Endpoint.Response ofMany(
-        Endpoint.Request request, Function<List<ElectionStatus>, Endpoint.Response> answer) {
-      Optional<String> named = request.election();
-      if (named.isEmpty()) {
-        return answer.apply(node.all());
+    private Endpoint.Response respondForElections(
+        Endpoint.Request request, Function<List<ElectionStatus>, Endpoint.Response> responder) {
+      Optional<String> requested = request.election();
+      if (requested.isEmpty()) {
+        return responder.apply(node.all());
       }
-      if (!node.names().contains(named.get())) {
+      if (!node.names().contains(requested.get())) {
         String hint =
-            Nearest.to(named.get(), node.names())
+            Nearest.to(requested.get(), node.names())
                 .map(name -> " Closest: " + name + ".")
                 .orElse(" There are: " + String.join(", ", node.names()) + ".");
         return Endpoint.Response.problem(
             Endpoint.Response.NOT_FOUND,
             "This node is not a candidate in the requested election." + hint);
       }
-      return answer.apply(List.of(node.election(named.get())));
+      return responder.apply(List.of(node.election(requested.get())));
     }
 
-    private ObjectNode about(Probe verdict) {
+    private ObjectNode toJson(Probe verdict) {
       ObjectNode object = Json.object();
-      object.put("node", node.elections().node()).put("yes", verdict.yes());
-      verdict.no().ifPresent(why -> object.put("reason", why));
+      object.put("node", node.elections().node()).put("yes", verdict.passes());
+      verdict.failureReason().ifPresent(reason -> object.put("reason", reason));
       return object;
     }
   }

@@ -16,26 +16,26 @@ import java.util.stream.Stream;
  *
  * @param failureReason why the probe fails; empty if it passes
  */
-record Probe(Optional<String> no) {
+record Probe(Optional<String> failureReason) {
 
-  private static final Probe YES = new Probe(Optional.empty());
+  private static final Probe PASSING = new Probe(Optional.empty());
 
-  private static Probe no(String why) {
-    return new Probe(Optional.of(why));
+  private static Probe failing(String reason) {
+    return new Probe(Optional.of(reason));
   }
 
-  boolean yes() {
-    return no.isEmpty();
+  boolean passes() {
+    return failureReason.isEmpty();
   }
 
   /** Checks whether this node accepts work: it leads, and its components have started. */
   static Probe active(ElectionStatus status) {
     if (status.isActive()) {
-      return YES;
+      return PASSING;
     }
     return status.state().phase() == LifecycleState.Phase.ACTIVE
-        ? no("its leadership of " + status.election() + " is over")
-        : no(why(status));
+        ? failing("its leadership of " + status.election() + " is over")
+        : failing(describe(status));
   }
 
   /**
@@ -44,29 +44,29 @@ record Probe(Optional<String> no) {
    */
   static Probe standby(ElectionStatus status, SessionView session) {
     if (status.state().phase() != LifecycleState.Phase.STANDBY) {
-      return no(why(status));
+      return failing(describe(status));
     }
-    return isValid(session) ? YES : no(why(session));
+    return isValid(session) ? PASSING : failing(describe(session));
   }
 
   /** Checks whether this node leads, starts to lead, or could take over, in all given elections. */
   static Probe ready(List<ElectionStatus> statuses, SessionView session) {
     if (!isValid(session)) {
-      return no(why(session));
+      return failing(describe(session));
     }
     return statuses.stream()
         .filter(status -> !takesPart(status.state().phase()))
         .findFirst()
-        .map(status -> no(why(status)))
-        .orElse(YES);
+        .map(status -> failing(describe(status)))
+        .orElse(PASSING);
   }
 
   /** Checks whether the process works: its elections have not failed, and their event loop runs. */
-  static Probe live(Optional<String> refusal, boolean beats) {
-    if (refusal.isPresent()) {
-      return no(refusal.get());
+  static Probe live(Optional<String> nodeFailure, boolean isLoopRunning) {
+    if (nodeFailure.isPresent()) {
+      return failing(nodeFailure.get());
     }
-    return beats ? YES : no("its event loop has not run for at least one lease");
+    return isLoopRunning ? PASSING : failing("its event loop has not run for at least one lease");
   }
 
   /**
@@ -74,9 +74,9 @@ record Probe(Optional<String> no) {
    * drain and an unreachable store do not count, because they say nothing about this process.
    */
   static Probe healthy(Optional<String> problem, List<HealthCheck.Status> checks) {
-    Stream<String> failed = checks.stream().filter(check -> !check.healthy()).map(Probe::why);
+    Stream<String> failed = checks.stream().filter(check -> !check.healthy()).map(Probe::describe);
     List<String> reasons = Stream.concat(problem.stream(), failed).toList();
-    return reasons.isEmpty() ? YES : no(String.join("; ", reasons));
+    return reasons.isEmpty() ? PASSING : failing(String.join("; ", reasons));
   }
 
   private static boolean takesPart(LifecycleState.Phase state) {
@@ -90,27 +90,31 @@ record Probe(Optional<String> no) {
     return session.state() == SessionView.State.OPEN && !session.remaining().isZero();
   }
 
-  private static String why(SessionView session) {
+  private static String describe(SessionView session) {
     String state =
         session.state() == SessionView.State.OPEN
             ? "over"
             : session.state().name().toLowerCase(Locale.ROOT);
-    return "its session is " + state + with(session.detail());
+    return "its session is " + state + detailSuffix(session.detail());
   }
 
-  private static String why(ElectionStatus status) {
+  private static String describe(ElectionStatus status) {
     LifecycleState state = status.state();
-    return "it is " + state.phase().word() + " in " + status.election() + with(state.detail());
+    return "it is "
+        + state.phase().word()
+        + " in "
+        + status.election()
+        + detailSuffix(state.detail());
   }
 
-  private static String why(HealthCheck.Status check) {
+  private static String describe(HealthCheck.Status check) {
     return "its health check '"
         + check.name()
         + "' does not pass"
-        + with(FailureText.redact(check.detail()));
+        + detailSuffix(FailureText.redact(check.detail()));
   }
 
-  private static String with(String detail) {
+  private static String detailSuffix(String detail) {
     return detail.isEmpty() ? "" : ": " + detail;
   }
 }

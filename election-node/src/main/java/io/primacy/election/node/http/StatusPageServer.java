@@ -20,17 +20,18 @@ public final class StatusPageServer {
   /**
    * Opens the port.
    *
-   * @param named the elections that the configuration lists
-   * @param names lists the elections in the store
+   * @param configuredElections the elections that the configuration lists
+   * @param electionLister lists the elections in the store
    * @throws ConfigurationException if this machine has no such address, or the port is taken
    */
   public static Registration open(
       HttpConfig http,
       Elections elections,
-      List<String> named,
-      Supplier<CompletionStage<List<String>>> names) {
+      List<String> configuredElections,
+      Supplier<CompletionStage<List<String>>> electionLister) {
     SnapshotCache snapshot =
-        new SnapshotCache(elections, named, names, Clock.systemUTC(), System::nanoTime);
+        new SnapshotCache(
+            elections, configuredElections, electionLister, Clock.systemUTC(), System::nanoTime);
     snapshot.refresh(); // Begins to read, so that the first visitor need not wait.
     Endpoint.Response page = StatusPage.load();
     Endpoint cluster =

@@ -23,32 +23,35 @@ public final class WitnessEndpoints {
   /**
    * Opens the port, if the configuration has one.
    *
-   * @param whyUnavailable why the witness cannot vote now; empty if it can
+   * @param unavailableReason why the witness cannot vote now; empty if it can
    */
-  public Registration open(Supplier<Optional<String>> whyUnavailable) {
+  public Registration open(Supplier<Optional<String>> unavailableReason) {
     String name = config.elections().node();
     return config
         .http()
         .<Registration>map(
-            http -> EndpointServer.open(http, name, all(name, whyUnavailable))::close)
+            http -> EndpointServer.open(http, name, all(name, unavailableReason))::close)
         .orElse(() -> {});
   }
 
-  static Map<String, Endpoint> all(String name, Supplier<Optional<String>> whyUnavailable) {
+  static Map<String, Endpoint> all(String name, Supplier<Optional<String>> unavailableReason) {
     return Map.of(
-        "live", ofTheProcess(name, Optional::empty), "ready", ofTheProcess(name, whyUnavailable));
+        "live",
+        processProbe(name, Optional::empty),
+        "ready",
+        processProbe(name, unavailableReason));
   }
 
-  private static Endpoint ofTheProcess(String name, Supplier<Optional<String>> whyNot) {
+  private static Endpoint processProbe(String name, Supplier<Optional<String>> failureReason) {
     return request -> {
       if (request.election().isPresent()) {
         return Endpoint.Response.problem(
             Endpoint.Response.BAD_REQUEST, "A witness is never a candidate. Omit the election.");
       }
-      Optional<String> no = whyNot.get();
-      ObjectNode object = Json.object().put("node", name).put("yes", no.isEmpty());
-      no.ifPresent(why -> object.put("reason", why));
-      return Endpoint.Response.yesOrNo(no.isEmpty(), object);
+      Optional<String> failure = failureReason.get();
+      ObjectNode object = Json.object().put("node", name).put("yes", failure.isEmpty());
+      failure.ifPresent(reason -> object.put("reason", reason));
+      return Endpoint.Response.yesOrNo(failure.isEmpty(), object);
     };
   }
 }

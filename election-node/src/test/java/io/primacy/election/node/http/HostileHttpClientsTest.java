@@ -81,11 +81,11 @@ class HostileHttpClientsTest {
     assertEquals(200, web.ask("GET", "/live").status());
     Duration took = Duration.ofNanos(System.nanoTime() - before);
     // Slow clients are disconnected then in any case.
-    assertThat(took).isLessThan(ConnectionLimits.LONGEST);
+    assertThat(took).isLessThan(ConnectionLimits.MAX_LIFETIME);
 
     // On a busy machine, the server answers before it has accepted all slow clients.
     await("a warning")
-        .atMost(ConnectionLimits.LONGEST.minusNanos(System.nanoTime() - before))
+        .atMost(ConnectionLimits.MAX_LIFETIME.minusNanos(System.nanoTime() - before))
         .until(() -> !log.list.isEmpty());
     List<String> lines = log.list.stream().map(ILoggingEvent::getFormattedMessage).toList();
     assertEquals(1, lines.size(), lines.toString());
@@ -105,7 +105,7 @@ class HostileHttpClientsTest {
       connected.put(start, connect("127.0.0.2", start));
     }
     await()
-        .atMost(ConnectionLimits.LONGEST.multipliedBy(2))
+        .atMost(ConnectionLimits.MAX_LIFETIME.multipliedBy(2))
         .pollInterval(Duration.ofMillis(100))
         .untilAsserted(
             () -> {

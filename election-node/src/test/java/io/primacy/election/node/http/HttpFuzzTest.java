@@ -80,7 +80,7 @@ class HttpFuzzTest {
 
   private static String reply(int port, byte[] bytes) throws IOException {
     try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
-      socket.setSoTimeout(2 * (int) ConnectionLimits.LONGEST.toMillis());
+      socket.setSoTimeout(2 * (int) ConnectionLimits.MAX_LIFETIME.toMillis());
       socket.getOutputStream().write(bytes);
       socket.shutdownOutput();
       return new String(socket.getInputStream().readAllBytes(), StandardCharsets.ISO_8859_1);

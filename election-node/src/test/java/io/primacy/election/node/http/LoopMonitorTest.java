@@ -19,37 +19,37 @@ class LoopMonitorTest {
 
   @Test
   void aLoopThatSaysNothingForALeaseAfterItsLeaseHasStopped() {
-    assertTrue(pulse.beats(RENEWED));
-    assertTrue(pulse.beats(OVERDUE));
+    assertTrue(pulse.checkLoopIsRunning(RENEWED));
+    assertTrue(pulse.checkLoopIsRunning(OVERDUE));
     now += LEASE.toNanos() - 1;
-    assertTrue(pulse.beats(OVERDUE));
+    assertTrue(pulse.checkLoopIsRunning(OVERDUE));
     now += 1;
-    assertFalse(pulse.beats(OVERDUE));
+    assertFalse(pulse.checkLoopIsRunning(OVERDUE));
   }
 
   @Test
   void aLoopThatWakesUpBeatsAgain() {
-    pulse.beats(OVERDUE);
+    pulse.checkLoopIsRunning(OVERDUE);
     now += LEASE.toNanos();
-    assertFalse(pulse.beats(OVERDUE));
-    assertTrue(pulse.beats(RENEWED));
-    assertTrue(pulse.beats(OVERDUE), "a second time: counted from here");
+    assertFalse(pulse.checkLoopIsRunning(OVERDUE));
+    assertTrue(pulse.checkLoopIsRunning(RENEWED));
+    assertTrue(pulse.checkLoopIsRunning(OVERDUE), "a second time: counted from here");
   }
 
   @Test
   void aLaterSessionCountsSeparately() {
-    pulse.beats(OVERDUE);
+    pulse.checkLoopIsRunning(OVERDUE);
     now += LEASE.toNanos();
-    assertTrue(pulse.beats(open(2, Duration.ZERO)));
+    assertTrue(pulse.checkLoopIsRunning(open(2, Duration.ZERO)));
   }
 
   @Test
   void aSessionThatWaitsIsNoLoopThatStopped() {
     SessionView waits =
         new SessionView(SessionView.State.OPENING, 1, Duration.ZERO, Renewals.NONE, "");
-    pulse.beats(waits);
+    pulse.checkLoopIsRunning(waits);
     now += 10 * LEASE.toNanos();
-    assertTrue(pulse.beats(waits));
+    assertTrue(pulse.checkLoopIsRunning(waits));
   }
 
   private static SessionView open(long incarnation, Duration remaining) {

@@ -148,14 +148,14 @@ class NodeEndpointsTest {
     Map<String, Endpoint> endpoints = endpoints(sight);
     assertEquals(
         200,
-        endpoints.get("live").answer(new Endpoint.Request(Optional.empty(), "")).status(),
+        endpoints.get("live").respond(new Endpoint.Request(Optional.empty(), "")).status(),
         "to start it anew would change nothing");
     Endpoint.Response ready =
-        endpoints.get("ready").answer(new Endpoint.Request(Optional.empty(), ""));
+        endpoints.get("ready").respond(new Endpoint.Request(Optional.empty(), ""));
     assertEquals(503, ready.status(), ready.body());
     assertThat(ready.body()).contains("another process runs as this node");
     Endpoint.Response healthy =
-        endpoints.get("healthy").answer(new Endpoint.Request(Optional.empty(), ""));
+        endpoints.get("healthy").respond(new Endpoint.Request(Optional.empty(), ""));
     assertEquals(503, healthy.status());
     assertThat(healthy.body()).contains("another process runs as this node");
   }
@@ -186,7 +186,7 @@ class NodeEndpointsTest {
     turn("ledger", LifecycleState.Phase.STANDBY, 0);
     turn("reports", LifecycleState.Phase.PASSIVE, 0);
     for (String name : OF_ONE) {
-      Endpoint.Response answer = two.get(name).answer(new Endpoint.Request(Optional.empty(), ""));
+      Endpoint.Response answer = two.get(name).respond(new Endpoint.Request(Optional.empty(), ""));
       assertEquals(400, answer.status(), name);
       assertEquals(
           "{\"problem\":\"This node is a candidate in several elections: ledger, reports. Name one: append"
@@ -194,7 +194,7 @@ class NodeEndpointsTest {
           answer.body());
       assertEquals(
           503,
-          two.get(name).answer(new Endpoint.Request(Optional.of("reports"), "")).status(),
+          two.get(name).respond(new Endpoint.Request(Optional.of("reports"), "")).status(),
           name);
     }
   }
@@ -206,13 +206,13 @@ class NodeEndpointsTest {
     turn("ledger", LifecycleState.Phase.STANDBY, 0);
     turn("reports", LifecycleState.Phase.FAILED, 0);
 
-    Endpoint.Response all = two.get("ready").answer(new Endpoint.Request(Optional.empty(), ""));
+    Endpoint.Response all = two.get("ready").respond(new Endpoint.Request(Optional.empty(), ""));
     assertEquals(503, all.status());
     assertThat(all.body()).contains("\"reason\":\"it is failed in reports: why\"");
     assertEquals(
-        200, two.get("ready").answer(new Endpoint.Request(Optional.of("ledger"), "")).status());
+        200, two.get("ready").respond(new Endpoint.Request(Optional.of("ledger"), "")).status());
     assertEquals(
-        503, two.get("ready").answer(new Endpoint.Request(Optional.of("reports"), "")).status());
+        503, two.get("ready").respond(new Endpoint.Request(Optional.of("reports"), "")).status());
   }
 
   @Test
@@ -220,7 +220,7 @@ class NodeEndpointsTest {
     turn("ledger", LifecycleState.Phase.STANDBY, 0);
     for (String name : List.of("leader", "active", "standby", "ready", "status")) {
       Endpoint.Response answer =
-          endpoints.get(name).answer(new Endpoint.Request(Optional.of("ledgr"), ""));
+          endpoints.get(name).respond(new Endpoint.Request(Optional.of("ledgr"), ""));
       assertEquals(404, answer.status(), name);
       assertEquals(
           "{\"problem\":\"This node is not a candidate in the requested election. Closest:"
@@ -230,7 +230,7 @@ class NodeEndpointsTest {
     for (String name : List.of("healthy", "live", "metrics")) {
       assertEquals(
           400,
-          endpoints.get(name).answer(new Endpoint.Request(Optional.of("ledger"), "")).status(),
+          endpoints.get(name).respond(new Endpoint.Request(Optional.of("ledger"), "")).status(),
           name);
     }
   }
@@ -326,7 +326,7 @@ class NodeEndpointsTest {
   }
 
   private Endpoint.Response ask(String name) {
-    return endpoints.get(name).answer(new Endpoint.Request(Optional.empty(), ""));
+    return endpoints.get(name).respond(new Endpoint.Request(Optional.empty(), ""));
   }
 
   private Map<String, Endpoint> endpoints(String... names) {
