@@ -60,7 +60,7 @@ public final class ManagedBeans implements NodeExtension {
    * Registers an MBean. Valid names contain no character that JMX requires to be quoted. A failure
    * is only logged, so a second node with the same name in this JVM runs without MBeans.
    */
-  private void register(NodeStatus node, String type, String more, Object bean) {
+  private void register(NodeStatus node, String type, String extraProperties, Object bean) {
     var config = node.elections().config();
     try {
       ObjectName name =
@@ -71,11 +71,14 @@ public final class ManagedBeans implements NodeExtension {
                   + config.namespace()
                   + ",node="
                   + config.node()
-                  + more);
+                  + extraProperties);
       server.registerMBean(bean, name);
       registered.add(name);
     } catch (JMException e) {
-      LOG.log(Level.WARNING, "Cannot register the MBean " + type + " " + config.node() + more, e);
+      LOG.log(
+          Level.WARNING,
+          "Cannot register the MBean " + type + " " + config.node() + extraProperties,
+          e);
     }
   }
 

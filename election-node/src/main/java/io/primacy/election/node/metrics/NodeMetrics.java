@@ -25,8 +25,8 @@ public final class NodeMetrics implements NodeExtension {
 
   private final PrometheusMeterRegistry registry =
       new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
-  private final ElectionMetrics elections = new ElectionMetrics(registry);
-  private final JvmGcMetrics collections = new JvmGcMetrics();
+  private final ElectionMetrics electionMetrics = new ElectionMetrics(registry);
+  private final JvmGcMetrics gcMetrics = new JvmGcMetrics();
 
   /** All metrics as text. */
   public record Scrape(String contentType, String text) {}
@@ -46,28 +46,28 @@ public final class NodeMetrics implements NodeExtension {
   public void open(NodeStatus node) {
     var config = node.elections().config();
     registry.config().commonTags("namespace", config.namespace(), "node", config.node());
-    elections.open(node);
+    electionMetrics.open(node);
     new JvmMemoryMetrics().bindTo(registry);
     new JvmThreadMetrics().bindTo(registry);
     new ProcessorMetrics().bindTo(registry);
     new UptimeMetrics().bindTo(registry);
-    collections.bindTo(registry);
+    gcMetrics.bindTo(registry);
   }
 
   @Override
   public Contender wrap(String election, Contender contender) {
-    return elections.wrap(election, contender);
+    return electionMetrics.wrap(election, contender);
   }
 
   @Override
   public void phaseChanged(String election, LifecycleState before, LifecycleState now) {
-    elections.phaseChanged(election, before, now);
+    electionMetrics.phaseChanged(election, before, now);
   }
 
   @Override
   public void close() {
-    elections.close();
-    collections.close();
+    electionMetrics.close();
+    gcMetrics.close();
     registry.close();
   }
 }
