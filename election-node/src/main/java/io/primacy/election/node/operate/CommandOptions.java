@@ -39,13 +39,13 @@ import picocli.CommandLine.Spec;
  */
 public final class CommandOptions {
 
-  private static final String LOG = "primacy.log";
+  private static final String LOG_LEVEL_PROPERTY = "primacy.log";
 
   /** The commands for which {@link CronNamespace} does not choose a namespace. */
-  private static final Set<String> SEE_ALL_NAMESPACES = Set.of("status", "locks", "move");
+  private static final Set<String> ALL_NAMESPACE_COMMANDS = Set.of("status", "locks", "move");
 
-  private static final int DEFAULT_WAIT = 10;
-  private static final int LONGEST_WAIT = 3600;
+  private static final int DEFAULT_WAIT_SECONDS = 10;
+  private static final int MAX_WAIT_SECONDS = 3600;
 
   @Mixin private final StoreOptions store;
 
@@ -53,9 +53,9 @@ public final class CommandOptions {
       names = "--wait",
       paramLabel = "SECONDS",
       converter = Seconds.class,
-      defaultValue = "" + DEFAULT_WAIT,
+      defaultValue = "" + DEFAULT_WAIT_SECONDS,
       description = "How long to wait for the store. Default: ${DEFAULT-VALUE}.")
-  private int wait = DEFAULT_WAIT;
+  private int wait = DEFAULT_WAIT_SECONDS;
 
   @Mixin private final Output output = new Output();
 
@@ -80,8 +80,8 @@ public final class CommandOptions {
    * none of its records.
    */
   CommandConfig store() {
-    if (wait < 1 || wait > LONGEST_WAIT) {
-      throw usage("--wait " + wait + ": write 1 to " + LONGEST_WAIT + " seconds.");
+    if (wait < 1 || wait > MAX_WAIT_SECONDS) {
+      throw usageError("--wait " + wait + ": write 1 to " + MAX_WAIT_SECONDS + " seconds.");
     }
     logErrorsOnly();
     return store.read(System.getenv());
@@ -94,15 +94,15 @@ public final class CommandOptions {
 
   Namespaces namespaces(CommandConfig config) {
     Namespaces all = Namespaces.find(config, Duration.ofSeconds(wait));
-    if (config.hasNamespace() || spec == null || SEE_ALL_NAMESPACES.contains(spec.name())) {
+    if (config.hasNamespace() || spec == null || ALL_NAMESPACE_COMMANDS.contains(spec.name())) {
       return all;
     }
     List<String> names =
         spec.positionalParameters().stream().flatMap(each -> each.stringValues().stream()).toList();
     Optional<String> chosen = all.contents().flatMap(found -> CronNamespace.choose(found, names));
-    chosen.ifPresent(name -> adviseIn(name, all));
+    chosen.ifPresent(name -> setAdviceNamespace(name, all));
     return chosen
-        .map(name -> new Namespaces(config.inNamespace(name), all.limit(), all.contents()))
+        .map(name -> new Namespaces(config.inNamespace(name), all.timeout(), all.contents()))
         .orElse(all);
   }
 
@@ -110,7 +110,7 @@ public final class CommandOptions {
    * Adds this namespace to the commands that later output suggests, if the store has several
    * namespaces. Without it, a suggested command might choose another one.
    */
-  void adviseIn(String namespace, Namespaces all) {
+  void setAdviceNamespace(String namespace, Namespaces all) {
     if (all.contents().filter(StoreContents::isShared).isPresent()) {
       advice = Advice.forNamespace(namespace);
     }
@@ -139,7 +139,7 @@ public final class CommandOptions {
   OperatorSession openWithLocks() {
     Namespaces all = namespaces();
     OperatorSession operator = all.openWithLocks();
-    adviseIn(operator.config().namespace(), all);
+    setAdviceNamespace(operator.config().namespace(), all);
     return operator;
   }
 
@@ -154,7 +154,7 @@ public final class CommandOptions {
     try {
       return namespaces(config);
     } catch (CommandException e) {
-      throw VoterReport.explain(e, () -> VoterReport.probe(config.store()));
+      throw VoterReport.withLostVoters(e, () -> VoterReport.probe(config.store()));
     }
   }
 
@@ -168,8 +168,8 @@ public final class CommandOptions {
    * after the first log message.
    */
   public static void logErrorsOnly() {
-    if (System.getProperty(LOG) == null) {
-      System.setProperty(LOG, "ERROR");
+    if (System.getProperty(LOG_LEVEL_PROPERTY) == null) {
+      System.setProperty(LOG_LEVEL_PROPERTY, "ERROR");
     }
   }
 
@@ -182,8 +182,8 @@ public final class CommandOptions {
   }
 
   /** Returns an exception for an invalid command line. */
-  ParameterException usage(String sentence) {
-    return new ParameterException(requireNonNull(spec).commandLine(), sentence);
+  ParameterException usageError(String message) {
+    return new ParameterException(requireNonNull(spec).commandLine(), message);
   }
 
   PrintWriter out() {
@@ -219,12 +219,12 @@ public final class CommandOptions {
   /**
    * Prints a warning to standard error, so that it is visible even if a script reads the output.
    */
-  void warn(String sentence) {
+  void warn(String message) {
     PrintWriter err =
         spec == null
             ? new PrintWriter(System.err, false, Charset.defaultCharset())
             : spec.commandLine().getErr();
-    err.println(Table.wrapped("Warning: " + completeAdvice(sentence), 2));
+    err.println(Table.wrapped("Warning: " + completeAdvice(message), 2));
     err.flush();
   }
 
@@ -264,7 +264,7 @@ public final class CommandOptions {
       try {
         return new Actor(by == null ? userAndMachine() : by, reason);
       } catch (IllegalArgumentException e) {
-        throw options.usage(String.valueOf(e.getMessage()));
+        throw options.usageError(String.valueOf(e.getMessage()));
       }
     }
 

@@ -25,20 +25,22 @@ final class CronNamespace {
    * @param names the elections and nodes on the command line
    */
   static Optional<String> choose(StoreContents store, List<String> names) {
-    List<String> others = new ArrayList<>(store.namespacesWithNodes());
-    if (!others.remove(DEFAULT)
-        || others.size() != 1
+    List<String> otherNamespaces = new ArrayList<>(store.namespacesWithNodes());
+    if (!otherNamespaces.remove(DEFAULT)
+        || otherNamespaces.size() != 1
         || !store.nodes(DEFAULT).stream()
             .allMatch(node -> node.startsWith(CommandConfig.EXEC_PREFIX))) {
       return Optional.empty();
     }
-    if (!contains(store, DEFAULT, names)) {
-      return Optional.of(others.get(0));
+    if (!containsAny(store, DEFAULT, names)) {
+      return Optional.of(otherNamespaces.get(0));
     }
-    return contains(store, others.get(0), names) ? Optional.empty() : Optional.of(DEFAULT);
+    return containsAny(store, otherNamespaces.get(0), names)
+        ? Optional.empty()
+        : Optional.of(DEFAULT);
   }
 
-  private static boolean contains(StoreContents store, String namespace, List<String> names) {
+  private static boolean containsAny(StoreContents store, String namespace, List<String> names) {
     return Stream.concat(store.elections(namespace).stream(), store.nodes(namespace).stream())
         .anyMatch(names::contains);
   }

@@ -44,7 +44,7 @@ abstract class DirectiveCommand implements Callable<Integer> {
    * Reads elections, skipping unreadable records. The command still changes the readable elections,
    * and reports the unreadable ones at the end.
    */
-  final List<ElectionView> readable(OperatorSession operator, List<String> elections) {
+  final List<ElectionView> readElections(OperatorSession operator, List<String> elections) {
     return operator.views(elections, this::reportLater);
   }
 
@@ -64,14 +64,15 @@ abstract class DirectiveCommand implements Callable<Integer> {
    */
   final boolean warnIfNeverSeen(
       OperatorSession operator, Optional<String> node, List<ElectionView> views) {
-    warning = operator.neverSeen(node, views);
+    warning = operator.neverSeenMessage(node, views);
     warning.ifPresent(
-        why -> options.warn(why + " Check the name, unless it has simply not been started yet."));
+        message ->
+            options.warn(message + " Check the name, unless it has simply not been started yet."));
     return warning.isEmpty();
   }
 
   private void print(String text, ObjectNode object) {
-    warning.ifPresent(why -> object.put("warning", why));
+    warning.ifPresent(message -> object.put("warning", message));
     options.print(text, object);
   }
 
@@ -79,7 +80,7 @@ abstract class DirectiveCommand implements Callable<Integer> {
    * Lets a subclass clear further state along with a directive, such as a cool-down. Returns a
    * phrase for each change, and also adds the changes to {@code json}.
    */
-  List<String> alsoEnd(OperatorSession operator, String election, ObjectNode json) {
+  List<String> clearRelatedState(OperatorSession operator, String election, ObjectNode json) {
     return List.of();
   }
 
@@ -114,7 +115,7 @@ abstract class DirectiveCommand implements Callable<Integer> {
       Directive.Kind kind,
       Optional<String> node) {
     Actor by = actor();
-    for (ElectionView view : readable(operator, elections)) {
+    for (ElectionView view : readElections(operator, elections)) {
       String election = view.election();
       boolean wasSet =
           view.directives().all().stream()
@@ -123,9 +124,9 @@ abstract class DirectiveCommand implements Callable<Integer> {
           "change " + election, operator.operations().clear(election, kind, node, by));
       String text = Texts.cleared(kind, node, wasSet);
       ObjectNode json = Json.done(election, "lift " + Json.word(kind)).put("was_there", wasSet);
-      List<String> also = alsoEnd(operator, election, json);
-      if (!also.isEmpty()) {
-        text = (wasSet ? text + ", and " : "") + String.join(", and ", also);
+      List<String> relatedChanges = clearRelatedState(operator, election, json);
+      if (!relatedChanges.isEmpty()) {
+        text = (wasSet ? text + ", and " : "") + String.join(", and ", relatedChanges);
       }
       print(election + ": " + text + ".", json);
     }

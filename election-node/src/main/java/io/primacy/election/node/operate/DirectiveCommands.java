@@ -41,12 +41,14 @@ public final class DirectiveCommands {
 
     private void check(CommandOptions options) {
       if (all == (election != null)) {
-        throw options.usage("Write either one ELECTION or --all.");
+        throw options.usageError("Write either one ELECTION or --all.");
       }
     }
 
     private List<String> names(OperatorSession operator) {
-      return election == null ? operator.names() : List.of(operator.requireElectionOrNew(election));
+      return election == null
+          ? operator.electionNames()
+          : List.of(operator.requireElectionOrNew(election));
     }
 
     private OperatorSession open(CommandOptions options) {
@@ -102,10 +104,10 @@ public final class DirectiveCommands {
     @Override
     void execute(OperatorSession operator) {
       List<String> elections = selection.names(operator);
-      List<ElectionView> views = readable(operator, elections);
-      Optional<String> named =
+      List<ElectionView> views = readElections(operator, elections);
+      Optional<String> targetNode =
           Optional.ofNullable(node).map(name -> operator.requireNodeOrNew(name, views));
-      if (warnIfNeverSeen(operator, named, views) && named.isPresent()) {
+      if (warnIfNeverSeen(operator, targetNode, views) && targetNode.isPresent()) {
         warnIfNeverSeen(operator, Optional.empty(), views);
       }
       Actor actor = actor();
@@ -113,23 +115,23 @@ public final class DirectiveCommands {
           options,
           "Until the pause ends, no node takes over "
               + String.join(", ", elections)
-              + named
+              + targetNode
                   .map(name -> " from " + name + ", and " + name + " does not take over")
                   .orElse("")
               + ", even if the leader is lost.");
       // Read the time after the confirmation, which can take minutes.
       long now = System.currentTimeMillis();
-      set(operator, elections, Directive.pause(named, requireLength(now), actor, now));
+      set(operator, elections, Directive.pause(targetNode, requireLength(now), actor, now));
     }
 
     private Duration requireLength(long now) {
       if ((length == null) == (until == null)) {
-        throw options.usage("A pause needs an end: write --for LENGTH or --until TIME.");
+        throw options.usageError("A pause needs an end: write --for LENGTH or --until TIME.");
       }
-      Duration given = length == null ? untilEnd(now) : ofLength(length);
+      Duration given = length == null ? timeUntilEnd(now) : parseLength(length);
       if (given.compareTo(Duration.ofMillis(1)) < 0
           || given.compareTo(Directive.LONGEST_PAUSE) > 0) {
-        throw options.usage(
+        throw options.usageError(
             "A pause until "
                 + Instant.ofEpochMilli(now).plus(given)
                 + ": write an end in the future, at most "
@@ -139,20 +141,20 @@ public final class DirectiveCommands {
       return given;
     }
 
-    private Duration untilEnd(long now) {
+    private Duration timeUntilEnd(long now) {
       return TimeArgument.parse(String.valueOf(until), ZoneId.systemDefault())
           .map(end -> Duration.between(Instant.ofEpochMilli(now), end))
           .orElseThrow(
               () ->
-                  options.usage(
+                  options.usageError(
                       "--until " + until + ": write a time such as 2026-01-31T18:00:00Z."));
     }
 
-    private Duration ofLength(String text) {
+    private Duration parseLength(String text) {
       return Seconds.parse(text)
           .orElseThrow(
               () ->
-                  options.usage(
+                  options.usageError(
                       "--for " + text + ": write " + Seconds.FORM + ", for example 30m."));
     }
   }
@@ -187,22 +189,22 @@ public final class DirectiveCommands {
     @Override
     void execute(OperatorSession operator) {
       List<String> elections = selection.names(operator);
-      List<ElectionView> views = readable(operator, elections);
-      Optional<String> named =
+      List<ElectionView> views = readElections(operator, elections);
+      Optional<String> targetNode =
           Optional.ofNullable(node).map(name -> operator.requireNodeOrNew(name, views));
-      if (warnIfNeverSeen(operator, named, views) && named.isPresent()) {
+      if (warnIfNeverSeen(operator, targetNode, views) && targetNode.isPresent()) {
         warnIfNeverSeen(operator, Optional.empty(), views);
       }
-      clear(operator, elections, Directive.Kind.PAUSE, named);
+      clear(operator, elections, Directive.Kind.PAUSE, targetNode);
     }
 
     @Override
-    List<String> alsoEnd(OperatorSession operator, String election, ObjectNode json) {
+    List<String> clearRelatedState(OperatorSession operator, String election, ObjectNode json) {
       Administration store = operator.administration();
       ElectionDetails details = operator.await("read " + election, store.details(election));
-      Set<String> cooling = details.coolDowns().keySet();
+      Set<String> coolingNodes = details.coolDowns().keySet();
       if (node == null) {
-        cooling.forEach(
+        coolingNodes.forEach(
             name ->
                 options.warn(
                     name
@@ -214,7 +216,7 @@ public final class DirectiveCommands {
         return List.of();
       }
       List<String> ended = new ArrayList<>();
-      if (cooling.contains(node)) {
+      if (coolingNodes.contains(node)) {
         ended.add("the cool-down of " + node + " is over");
         json.put("cool_down_ended", true);
       }
@@ -252,7 +254,7 @@ public final class DirectiveCommands {
     @Override
     void checkArguments() {
       if (none == (node != null)) {
-        throw options.usage("Write either a NODE or --none.");
+        throw options.usageError("Write either a NODE or --none.");
       }
     }
 
@@ -268,12 +270,12 @@ public final class DirectiveCommands {
                 .flatMap(Directive::node);
         clear(operator, List.of(election), Directive.Kind.PREFER, preferred);
       } else {
-        String known = operator.requireNode(node, List.of(view));
-        warnIfNeverSeen(operator, Optional.of(known), List.of(view));
+        String nodeName = operator.requireNode(node, List.of(view));
+        warnIfNeverSeen(operator, Optional.of(nodeName), List.of(view));
         set(
             operator,
             List.of(election),
-            Directive.prefer(known, actor(), System.currentTimeMillis()));
+            Directive.prefer(nodeName, actor(), System.currentTimeMillis()));
       }
     }
   }
@@ -304,12 +306,12 @@ public final class DirectiveCommands {
     @Override
     void checkArguments() {
       if (reset == (priority != null)) {
-        throw options.usage("Write either a NUMBER or --reset.");
+        throw options.usageError("Write either a NUMBER or --reset.");
       }
       try {
         Candidacy.requirePriority(priority == null ? 0 : priority);
       } catch (IllegalArgumentException e) {
-        throw options.usage(String.valueOf(e.getMessage()));
+        throw options.usageError(String.valueOf(e.getMessage()));
       }
     }
 
@@ -317,15 +319,15 @@ public final class DirectiveCommands {
     void execute(OperatorSession operator) {
       List<String> elections = List.of(operator.requireElection(election));
       List<ElectionView> views = operator.views(elections);
-      String known = operator.requireNode(node, views);
-      warnIfNeverSeen(operator, Optional.of(known), views);
+      String nodeName = operator.requireNode(node, views);
+      warnIfNeverSeen(operator, Optional.of(nodeName), views);
       if (priority == null) {
-        clear(operator, elections, Directive.Kind.PRIORITY, Optional.of(known));
+        clear(operator, elections, Directive.Kind.PRIORITY, Optional.of(nodeName));
       } else {
         set(
             operator,
             elections,
-            Directive.priority(known, priority, actor(), System.currentTimeMillis()));
+            Directive.priority(nodeName, priority, actor(), System.currentTimeMillis()));
       }
     }
   }
@@ -345,11 +347,11 @@ public final class DirectiveCommands {
 
     @Override
     void execute(OperatorSession operator) {
-      List<ElectionView> views = readable(operator, operator.names());
-      String known = operator.requireNodeOrNew(operator.nodeOrOwn(node), views);
-      warnIfNeverSeen(operator, Optional.of(known), views);
-      clear(operator, operator.names(), Directive.Kind.DRAIN, Optional.of(known));
-      new UnlistedGroups(operator).stillDrained(known).ifPresent(options::warn);
+      List<ElectionView> views = readElections(operator, operator.electionNames());
+      String nodeName = operator.requireNodeOrNew(operator.nodeOrConfigured(node), views);
+      warnIfNeverSeen(operator, Optional.of(nodeName), views);
+      clear(operator, operator.electionNames(), Directive.Kind.DRAIN, Optional.of(nodeName));
+      new UnlistedGroups(operator).stillDrainedWarning(nodeName).ifPresent(options::warn);
     }
   }
 }

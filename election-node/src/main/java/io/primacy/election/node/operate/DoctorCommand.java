@@ -36,8 +36,8 @@ public final class DoctorCommand implements Callable<Integer> {
               array
                   .addObject()
                   .put("verdict", finding.verdict().name())
-                  .put("what", finding.what())
-                  .put("found", finding.found()));
+                  .put("what", finding.subject())
+                  .put("found", finding.message()));
       options.print(text.toString(), object);
       return healthy ? ExitCode.OK : ExitCode.NO;
     }

@@ -29,7 +29,7 @@ import picocli.CommandLine.Parameters;
 public final class DrainCommand extends DirectiveCommand {
 
   /** The interval is long, because each poll reads the records of all shards. */
-  private static final Duration SHARD_POLLING = Duration.ofSeconds(1);
+  private static final Duration SHARD_POLL_INTERVAL = Duration.ofSeconds(1);
 
   @Parameters(
       arity = "0..1",
@@ -54,17 +54,17 @@ public final class DrainCommand extends DirectiveCommand {
 
   @Override
   void execute(OperatorSession operator) {
-    List<ElectionView> views = readable(operator, operator.names());
+    List<ElectionView> views = readElections(operator, operator.electionNames());
     List<String> elections = views.stream().map(ElectionView::election).toList();
-    String name = operator.requireNodeOrNew(operator.nodeOrOwn(node), views);
+    String name = operator.requireNodeOrNew(operator.nodeOrConfigured(node), views);
     boolean seen = warnIfNeverSeen(operator, Optional.of(name), views);
-    new UnlistedGroups(operator).notDrained(name).ifPresent(options::warn);
+    new UnlistedGroups(operator).notDrainedWarning(name).ifPresent(options::warn);
     Actor actor = actor();
     List<SuccessionPreview> previews = operator.previews(elections);
-    previews.forEach(preview -> IdleLeader.after(preview, name).ifPresent(options::warn));
+    previews.forEach(preview -> IdleLeader.takeoverWarning(preview, name).ifPresent(options::warn));
     previews.stream()
         .filter(preview -> preview.isLedBy(name))
-        .forEach(preview -> preview.failedWork().ofSuccessors(name).forEach(options::warn));
+        .forEach(preview -> preview.failedWork().describeSuccessors(name).forEach(options::warn));
     List<String> withoutSuccessor = withoutSuccessor(previews, name);
     confirmation.confirm(
         options,
@@ -121,7 +121,7 @@ public final class DrainCommand extends DirectiveCommand {
               + " is drained, and no node leads "
               + String.join(", ", withoutLeader)
               + ". "
-              + whyNot(operator, withoutLeader, name)
+              + explainMissingSuccessors(operator, withoutLeader, name)
               + "Start another node, or let it lead again with 'primacy undrain "
               + name
               + " --reason no-successor'.");
@@ -138,27 +138,28 @@ public final class DrainCommand extends DirectiveCommand {
       return;
     }
     options.printProgress("Checking the shards of " + String.join(", ", drain.groups()) + " ...");
-    long end = System.nanoTime() + Duration.ofSeconds(startTimeout).toNanos();
+    long deadline = System.nanoTime() + Duration.ofSeconds(startTimeout).toNanos();
     // Success must be seen in two polls in a row, because a shard has its new owner a moment before
     // its start can fail.
     boolean wasDone = false;
     while (true) {
       ClusterSnapshot snapshot = operator.snapshots().everything(drain.groups(), List.of());
-      boolean isLate = System.nanoTime() - end >= 0;
+      boolean hasTimedOut = System.nanoTime() - deadline >= 0;
       Optional<String> pending = drain.pending(snapshot);
-      Optional<String> problem = drain.failure(snapshot).or(() -> pending.filter(any -> isLate));
+      Optional<String> problem =
+          drain.failure(snapshot).or(() -> pending.filter(any -> hasTimedOut));
       if (problem.isPresent()) {
         // Keep the first sentence as it is: the runbook's prepare_stop script matches it.
         throw new CommandException(
             ExitCode.NO, "Not all shards work. " + problem.get() + remedy(drain.node()));
       }
-      if (pending.isEmpty() && (wasDone || isLate)) {
+      if (pending.isEmpty() && (wasDone || hasTimedOut)) {
         drain.warnings(snapshot).forEach(options::warn);
         return;
       }
       wasDone = pending.isEmpty();
       try {
-        Thread.sleep(SHARD_POLLING.toMillis());
+        Thread.sleep(SHARD_POLL_INTERVAL.toMillis());
       } catch (InterruptedException e) {
         Thread.currentThread().interrupt();
         throw new CommandException(ExitCode.NO, "The wait was interrupted." + remedy(drain.node()));
@@ -168,12 +169,12 @@ public final class DrainCommand extends DirectiveCommand {
 
   private void awaitWork(OperatorSession operator, SuccessionPreview preview, String name) {
     ElectionView before = preview.view();
-    boolean isRepeated = isRepeated(preview, name);
+    boolean isRepeated = isRepeatedDrain(preview, name);
     if (!preview.isLedBy(name) && !isRepeated) {
       return;
     }
     String remedy = remedy(name);
-    Optional<String> trouble = isRepeated ? troubleOfLeader(preview) : Optional.empty();
+    Optional<String> trouble = isRepeated ? leaderProblem(preview) : Optional.empty();
     if (trouble.isPresent()) {
       throw new CommandException(ExitCode.NO, before.election() + ": " + trouble.get() + remedy);
     }
@@ -189,7 +190,7 @@ public final class DrainCommand extends DirectiveCommand {
       throw new CommandException(ExitCode.NO, "The wait was interrupted." + remedy);
     }
     if (start.isPresent()) {
-      String result = before.election() + ": " + start.get().sentence();
+      String result = before.election() + ": " + start.get().describe();
       if (start.get().isBad()) {
         throw new CommandException(ExitCode.NO, result + remedy);
       }
@@ -201,18 +202,18 @@ public final class DrainCommand extends DirectiveCommand {
    * Returns whether the command repeats an earlier drain, which keeps this node from work that it
    * could do.
    */
-  private static boolean isRepeated(SuccessionPreview preview, String name) {
+  private static boolean isRepeatedDrain(SuccessionPreview preview, String name) {
     return !preview.isLedBy(name)
         && preview.view().directives().isDrained(name)
         && preview.election().idle().isEmpty()
         && preview
             .view()
             .candidate(name)
-            .filter(own -> !preview.election().failedToStart(own))
+            .filter(drainedCandidate -> !preview.election().failedToStart(drainedCandidate))
             .isPresent();
   }
 
-  private static Optional<String> troubleOfLeader(SuccessionPreview preview) {
+  private static Optional<String> leaderProblem(SuccessionPreview preview) {
     if (!preview.hasLivingLeader()) {
       return Optional.of("No live node leads.");
     }
@@ -223,7 +224,7 @@ public final class DrainCommand extends DirectiveCommand {
         .filter(
             leader ->
                 preview.election().failure(leader).filter(WorkFailure::delaysFailback).isPresent())
-        .flatMap(preview.failedWork()::of);
+        .flatMap(preview.failedWork()::describe);
   }
 
   /** Returns the elections that this node leads and that no other node could take over. */
@@ -239,13 +240,14 @@ public final class DrainCommand extends DirectiveCommand {
    * Explains why the other candidates do not lead, since that may change without the operator's
    * help.
    */
-  private static String whyNot(OperatorSession operator, List<String> elections, String drained) {
+  private static String explainMissingSuccessors(
+      OperatorSession operator, List<String> elections, String drained) {
     return operator.previews(elections).stream()
         .flatMap(
             preview ->
                 preview.view().candidates().stream()
                     .filter(candidate -> !candidate.node().equals(drained))
-                    .flatMap(candidate -> preview.whyNot(candidate).stream()))
+                    .flatMap(candidate -> preview.whyNotLeading(candidate).stream()))
         .distinct()
         .map(sentence -> sentence + " ")
         .collect(Collectors.joining());

@@ -56,17 +56,17 @@ public final class ExplainCommand implements Callable<Integer> {
       LeaderState state = preview.succession().leader();
       sentences.add(
           state.leads()
-              ? whyItLeads(view.leader().orElseThrow())
-              : whyNoLeader() + whatHappened(state));
+              ? explainLeader(view.leader().orElseThrow())
+              : explainNoLeader() + describeLostLeader(state));
       preview
           .election()
           .work()
           .filter(work -> work != WorkState.ACTIVE)
           .ifPresent(work -> sentences.add("Its work is still " + Json.word(work) + "."));
-      sentences.addAll(preview.failedWork().all());
-      sentences.addAll(new LostLeaders(preview.election()).all());
-      preview.silence().ifPresent(sentences::add);
-      preview.idle().ifPresent(idle -> sentences.add("It is " + idle + "."));
+      sentences.addAll(preview.failedWork().describeAll());
+      sentences.addAll(new LostLeaders(preview.election()).describeAll());
+      preview.restartWarning().ifPresent(sentences::add);
+      preview.idleReason().ifPresent(idle -> sentences.add("It is " + idle + "."));
       for (Directive directive : view.directives().all()) {
         sentences.add(
             Texts.directive(directive, preview.clock())
@@ -97,13 +97,13 @@ public final class ExplainCommand implements Callable<Integer> {
                           + request.target().map(target -> " to " + target).orElse("")
                           + ". The leader has not answered yet."));
       for (Candidate candidate : view.candidates()) {
-        preview.whyNot(candidate).ifPresent(sentences::add);
+        preview.whyNotLeading(candidate).ifPresent(sentences::add);
       }
-      PendingFailback.in(preview.election()).ifPresent(why -> sentences.add(why + "."));
+      PendingFailback.explain(preview.election()).ifPresent(reason -> sentences.add(reason + "."));
       return sentences;
     }
 
-    private String whyItLeads(Holder leader) {
+    private String explainLeader(Holder leader) {
       ElectionView view = preview.view();
       Optional<Transition> elected =
           view.transitions().stream()
@@ -115,14 +115,14 @@ public final class ExplainCommand implements Callable<Integer> {
           + view.election()
           + elected.map(this::cause).orElse("")
           + ". Its session is "
-          + preview.session(leader.node())
+          + preview.describeSession(leader.node())
           + (view.candidate(leader.node()).flatMap(preview.election()::failure).isPresent()
               ? "."
               : ". While it renews the session, only a handover or failback changes the leader.");
     }
 
     private String cause(Transition elected) {
-      String before = elected.from().orElse("the previous leader");
+      String previousLeader = elected.from().orElse("the previous leader");
       String cause =
           switch (elected.cause()) {
             case "claim" ->
@@ -131,17 +131,17 @@ public final class ExplainCommand implements Callable<Integer> {
                     : elected.from().equals(elected.node())
                         ? " again because no other node had taken over after it lost its session"
                         : " because "
-                            + before
+                            + previousLeader
                             + " was lost or stopped, and it was the next candidate";
-            case "handover" -> " because " + before + " handed over";
-            case "failback" -> " because it has priority over " + before;
-            case "drain" -> " because " + before + " was drained";
-            case "step-down" -> " because " + before + " stepped down";
-            case "withdraw" -> " because " + before + " withdrew";
+            case "handover" -> " because " + previousLeader + " handed over";
+            case "failback" -> " because it has priority over " + previousLeader;
+            case "drain" -> " because " + previousLeader + " was drained";
+            case "step-down" -> " because " + previousLeader + " stepped down";
+            case "withdraw" -> " because " + previousLeader + " withdrew";
             default ->
                 preview.election().details().followsFailure(elected)
-                    ? " because the work of " + before + " failed"
-                    : " because " + before + " left";
+                    ? " because the work of " + previousLeader + " failed"
+                    : " because " + previousLeader + " left";
           };
       return cause
           + elected.by().map(by -> " (" + by.name() + ": " + by.reason() + ")").orElse("")
@@ -150,40 +150,40 @@ public final class ExplainCommand implements Callable<Integer> {
     }
 
     /** Describes what happened to the recorded leader, if there is one. */
-    private String whatHappened(LeaderState state) {
+    private String describeLostLeader(LeaderState state) {
       String leader = preview.view().leader().map(Holder::node).orElse("");
       return switch (state) {
         case SILENT ->
             " "
                 + preview.withProcess(leader)
                 + " led it, and does not renew its session any more ("
-                + preview.session(leader)
+                + preview.describeSession(leader)
                 + "): it is dead, suspended or has no connection to the store.";
         case ENDED -> " " + leader + " led it, and its session is over.";
         case NONE, LEADS, TAKES_OVER -> "";
       };
     }
 
-    private String whyNoLeader() {
+    private String explainNoLeader() {
       ElectionView view = preview.view();
       String noLeader = view.election() + " has no leader";
       if (view.candidates().isEmpty()) {
         return noLeader + ": there is no candidate.";
       }
-      List<Candidate> able =
+      List<Candidate> ableToLead =
           view.candidates().stream().filter(view::mayLead).filter(preview::isAlive).toList();
-      if (able.isEmpty()) {
+      if (ableToLead.isEmpty()) {
         return noLeader
-            + (view.candidates().stream().anyMatch(preview.failedWork()::backsOff)
+            + (view.candidates().stream().anyMatch(preview.failedWork()::isBackingOff)
                 ? ": the work has failed, and is tried again after a cool-down."
                 : ": " + preview.whyNobodyMayLead() + ".");
       }
       String next =
-          able.stream()
+          ableToLead.stream()
               .map(Candidate::node)
               .filter(node -> preview.pause(node).isEmpty())
               .findFirst()
-              .orElse(able.get(0).node());
+              .orElse(ableToLead.get(0).node());
       return noLeader
           + preview
               .succession()
@@ -211,7 +211,7 @@ public final class ExplainCommand implements Callable<Integer> {
 
     private String ago(long wallMillis) {
       Clock clock = preview.clock();
-      return Texts.length(Duration.ofMillis(clock.millis() - StoredTime.millis(wallMillis)))
+      return Texts.duration(Duration.ofMillis(clock.millis() - StoredTime.millis(wallMillis)))
           + " ago";
     }
   }

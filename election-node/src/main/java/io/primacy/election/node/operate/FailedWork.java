@@ -18,7 +18,7 @@ record FailedWork(ElectionSnapshot election) {
    * The number of recent failures that make a crash loop. One failure, or one on each of two nodes,
    * can be just an outage of a shared dependency.
    */
-  private static final int CRASH_LOOP = 3;
+  private static final int CRASH_LOOP_FAILURES = 3;
 
   /**
    * How long a failure counts as recent: the longest backoff, plus the minute of work that clears a
@@ -27,15 +27,15 @@ record FailedWork(ElectionSnapshot election) {
   private static final Duration RECENT = Duration.ofMinutes(2);
 
   /** Returns a message for each failure, followed by the remedy. */
-  List<String> all() {
+  List<String> describeAll() {
     return withRemedy(election.view().candidates());
   }
 
   /**
-   * Like {@link #all}, but only for the other nodes that must be expected to fail if they take
-   * over.
+   * Like {@link #describeAll}, but only for the other nodes that must be expected to fail if they
+   * take over.
    */
-  List<String> ofSuccessors(String node) {
+  List<String> describeSuccessors(String node) {
     return withRemedy(
         election.view().candidates().stream()
             .filter(each -> !each.node().equals(node) && election.failedToStart(each))
@@ -43,19 +43,22 @@ record FailedWork(ElectionSnapshot election) {
   }
 
   private List<String> withRemedy(List<Candidate> nodes) {
-    return Stream.concat(nodes.stream().flatMap(each -> of(each).stream()), remedy(nodes).stream())
+    return Stream.concat(
+            nodes.stream().flatMap(each -> describe(each).stream()), remedy(nodes).stream())
         .toList();
   }
 
-  Optional<String> of(Candidate candidate) {
+  Optional<String> describe(Candidate candidate) {
     return election
         .failure(candidate)
-        .map(failure -> what(candidate.node(), failure) + effect(candidate, failure));
+        .map(
+            failure ->
+                formatFailure(candidate.node(), failure) + describeEffect(candidate, failure));
   }
 
   /** Describes a failure without its effect on failback, which shards do not have. */
-  Optional<String> cause(Candidate candidate) {
-    return election.failure(candidate).map(failure -> what(candidate.node(), failure));
+  Optional<String> describeCause(Candidate candidate) {
+    return election.failure(candidate).map(failure -> formatFailure(candidate.node(), failure));
   }
 
   /**
@@ -67,17 +70,17 @@ record FailedWork(ElectionSnapshot election) {
             each ->
                 election.isLed()
                     ? leads(each) && election.failedToStart(each)
-                    : election.failedToStart(each) || backsOff(each));
+                    : election.failedToStart(each) || isBackingOff(each));
   }
 
   /**
    * Returns whether a candidate becomes eligible again when the cool-down after its failure ends.
    */
-  boolean backsOff(Candidate candidate) {
+  boolean isBackingOff(Candidate candidate) {
     return election.failure(candidate).isPresent()
         && election.coolDown(candidate).filter(CoolDown::afterFailure).isPresent()
         && !election.view().directives().isDrained(candidate.node())
-        && SuccessionPreview.health(candidate).isEmpty();
+        && SuccessionPreview.failedHealthChecks(candidate).isEmpty();
   }
 
   Optional<String> remedy() {
@@ -109,16 +112,16 @@ record FailedWork(ElectionSnapshot election) {
         .isPresent();
   }
 
-  private String what(String node, WorkFailure failure) {
+  private String formatFailure(String node, WorkFailure failure) {
     return "The work of %s failed %s%s ago: %s."
         .formatted(
             node,
             failure.count() == 1 ? "" : failure.count() + " times in a row, most recently ",
-            Texts.length(age(failure)),
+            Texts.duration(age(failure)),
             failure.error().replaceFirst("(?<!\\.)\\.$", ""));
   }
 
-  private String effect(Candidate candidate, WorkFailure failure) {
+  private String describeEffect(Candidate candidate, WorkFailure failure) {
     if (isOutage()) {
       return ""; // Name no end of the wait, because each retry moves it.
     }
@@ -130,7 +133,7 @@ record FailedWork(ElectionSnapshot election) {
     }
     return " Until %s, %sany failback to it waits."
         .formatted(
-            Texts.moment(failure.waitsUntil().getAsLong()),
+            Texts.timestamp(failure.waitsUntil().getAsLong()),
             failure.lastStartFailed() ? "stop-check does not rely on it, and " : "");
   }
 
@@ -139,13 +142,13 @@ record FailedWork(ElectionSnapshot election) {
    * one node or on several in turn.
    */
   Optional<String> crashLoop() {
-    long recent =
+    long recentFailures =
         election.view().candidates().stream()
             .flatMap(each -> election.failure(each).stream())
             .filter(failure -> failure.delaysFailback() && age(failure).compareTo(RECENT) < 0)
             .mapToLong(WorkFailure::count)
             .sum();
-    if (recent < CRASH_LOOP) {
+    if (recentFailures < CRASH_LOOP_FAILURES) {
       return Optional.empty();
     }
     boolean isActive = election.work().equals(Optional.of(WorkState.ACTIVE));
@@ -156,10 +159,10 @@ record FailedWork(ElectionSnapshot election) {
     return Optional.of(
         hasRecovered
             ? "its work is active again, but has failed "
-                + recent
+                + recentFailures
                 + " times, the last less than two minutes ago"
             : "its work keeps failing, "
-                + recent
+                + recentFailures
                 + " times so far. "
                 + (isActive
                     ? "It is active at the moment, but for less than a minute"

@@ -24,11 +24,11 @@ public final class HandoverCommands {
    * Reads the election's sessions, but only if a node that does no work could take over; see {@link
    * IdleLeader}.
    */
-  private static Optional<SuccessionPreview> withIdleNode(
+  private static Optional<SuccessionPreview> previewIfIdleNodeCompetes(
       OperatorSession operator, ElectionView view) {
     // Avoid operator.preview, which fails on an unreadable session. That must not prevent a
     // handover.
-    return IdleLeader.mayFollowIn(view)
+    return IdleLeader.hasIdleCompetitor(view)
         ? Optional.of(new SuccessionPreview(operator.snapshots().election(view.election())))
         : Optional.empty();
   }
@@ -59,30 +59,31 @@ public final class HandoverCommands {
       waiter.check(options);
       try (OperatorSession operator = options.open()) {
         ElectionView view = operator.view(operator.requireElection(election));
-        String known = operator.requireNode(target, List.of(view));
+        String targetNode = operator.requireNode(target, List.of(view));
         Actor actor = confirmation.actor(options);
         String leader = leader(view);
-        if (leader.equals(known)) {
+        if (leader.equals(targetNode)) {
           return print(
               options, operator, election, HandoverOutcome.ALREADY_LEADER, Optional.empty());
         }
-        withIdleNode(operator, view)
+        previewIfIdleNodeCompetes(operator, view)
             .flatMap(
                 preview ->
-                    view.candidate(known).flatMap(next -> IdleLeader.after(preview, leader, next)))
+                    view.candidate(targetNode)
+                        .flatMap(next -> IdleLeader.takeoverWarning(preview, leader, next)))
             .ifPresent(options::warn);
         confirmation.confirm(
             options,
-            leader + " finishes its work in " + election + ", and then " + known + " leads.");
+            leader + " finishes its work in " + election + ", and then " + targetNode + " leads.");
         options.printProgress(
-            "Asking " + leader + " to hand " + election + " over to " + known + " ...");
+            "Asking " + leader + " to hand " + election + " over to " + targetNode + " ...");
         ElectionView before = operator.current(election);
         HandoverOutcome outcome =
             operator.awaitHandover(
-                election, operator.operations().handOver(election, known, actor));
+                election, operator.operations().handOver(election, targetNode, actor));
         Optional<WorkStart> start =
             outcome.isDone()
-                ? waiter.await(options, operator, before, Optional.of(known))
+                ? waiter.await(options, operator, before, Optional.of(targetNode))
                 : Optional.empty();
         return print(options, operator, election, outcome, start);
       }
@@ -101,7 +102,7 @@ public final class HandoverCommands {
       mixinStandardHelpOptions = true)
   public static final class StepDown implements Callable<Integer> {
 
-    private static final int LONGEST = 3600;
+    private static final int MAX_COOL_DOWN_SECONDS = 3600;
 
     @Mixin private final CommandOptions options = new CommandOptions();
     @Mixin private final Confirmation confirmation = new Confirmation();
@@ -129,8 +130,9 @@ public final class HandoverCommands {
     @Override
     public Integer call() throws InterruptedException {
       waiter.check(options);
-      if (coolDown < 0 || coolDown > LONGEST) {
-        throw options.usage("--cool-down " + coolDown + ": write 0 to " + LONGEST + " seconds.");
+      if (coolDown < 0 || coolDown > MAX_COOL_DOWN_SECONDS) {
+        throw options.usageError(
+            "--cool-down " + coolDown + ": write 0 to " + MAX_COOL_DOWN_SECONDS + " seconds.");
       }
       try (OperatorSession operator = options.open()) {
         ElectionView view = operator.view(operator.requireElection(election));
@@ -139,8 +141,8 @@ public final class HandoverCommands {
           return print(options, operator, election, HandoverOutcome.NOT_LEADER, Optional.empty());
         }
         String leader = view.leader().get().node();
-        withIdleNode(operator, view)
-            .flatMap(preview -> IdleLeader.after(preview, leader))
+        previewIfIdleNodeCompetes(operator, view)
+            .flatMap(preview -> IdleLeader.takeoverWarning(preview, leader))
             .ifPresent(options::warn);
         confirmation.confirm(
             options,
@@ -170,10 +172,10 @@ public final class HandoverCommands {
   }
 
   /** Describes who really leads, since a dead node can still be recorded as the leader. */
-  static String whoLeads(SuccessionPreview preview) {
+  static String describeLeader(SuccessionPreview preview) {
     ElectionView view = preview.view();
     return preview
-        .loss()
+        .describeLeaderLoss()
         .map(loss -> " has no leader: " + loss)
         .or(() -> view.leader().map(leader -> " is led by " + leader.node()))
         .orElse(" has no leader");
@@ -195,14 +197,14 @@ public final class HandoverCommands {
             + (workFailed ? "the leader changed, but the work did not start" : outcome.sentence())
             + ". "
             + election
-            + whoLeads(preview)
+            + describeLeader(preview)
             + after.token().map(token -> ", token " + token).orElse("")
             + "."
-            + start.map(work -> " " + work.sentence()).orElse(""),
+            + start.map(work -> " " + work.describe()).orElse(""),
         Json.done(election, "handover")
             .put("done", done)
             .put("outcome", outcome.name())
-            .put("work", start.map(WorkStart::word).orElse(null))
+            .put("work", start.map(WorkStart::jsonResult).orElse(null))
             .put("leader", after.leader().map(ElectionView.Holder::node).orElse(null))
             .put("token", after.token().map(token -> token.value()).orElse(null)));
     return done ? ExitCode.OK : ExitCode.NO;

@@ -73,7 +73,7 @@ public final class HistoryCommand implements Callable<Integer> {
   private static String text(LastRecovery last) {
     String sentences =
         "The store was recovered at %s, because it may have lost writes: %s. Elections continued because %s."
-            .formatted(Texts.moment(last.wallMillis()), last.cause(), last.evidence());
+            .formatted(Texts.timestamp(last.wallMillis()), last.cause(), last.evidence());
     return System.lineSeparator() + Table.wrapped(sentences, 0);
   }
 
@@ -84,7 +84,7 @@ public final class HistoryCommand implements Callable<Integer> {
    */
   record TransitionHistory(ElectionDetails details, Map<Actor, String> certificates, Clock clock) {
 
-    private static final String STATED = "self-reported";
+    private static final String SELF_REPORTED = "self-reported";
 
     private String text(Ansi ansi) {
       ElectionView view = details.view();
@@ -97,13 +97,13 @@ public final class HistoryCommand implements Callable<Integer> {
     }
 
     /** Returns a table of the last changes of leader, oldest first. */
-    Table table(int most) {
+    Table table(int maxRows) {
       Table table =
           new Table("when", "token#", "from", "to", "cause", "no leader", heading()).compact();
       List<Transition> all = details.view().transitions();
-      for (Transition transition : all.subList(Math.max(0, all.size() - most), all.size())) {
+      for (Transition transition : all.subList(Math.max(0, all.size() - maxRows), all.size())) {
         table.row(
-            Texts.moment(transition.wallMillis()),
+            Texts.timestamp(transition.wallMillis()),
             transition.token().toString(),
             transition.from().orElse("none"),
             transition.node().orElse("none"),
@@ -119,7 +119,7 @@ public final class HistoryCommand implements Callable<Integer> {
       Table table = new Table("when", "cleared", heading()).compact();
       for (Cleared cleared : details.view().cleared()) {
         table.row(
-            Texts.moment(cleared.wallMillis()),
+            Texts.timestamp(cleared.wallMillis()),
             Texts.kind(cleared.kind(), cleared.node()),
             text(cleared.by()));
       }
@@ -127,7 +127,7 @@ public final class HistoryCommand implements Callable<Integer> {
     }
 
     private String heading() {
-      return certificates.isEmpty() ? "requested by (" + STATED + ")" : "requested by";
+      return certificates.isEmpty() ? "requested by (" + SELF_REPORTED + ")" : "requested by";
     }
 
     /**
@@ -136,7 +136,7 @@ public final class HistoryCommand implements Callable<Integer> {
      */
     private String text(Actor by) {
       String verified =
-          certificates.isEmpty() ? "" : " (" + certificates.getOrDefault(by, STATED) + ")";
+          certificates.isEmpty() ? "" : " (" + certificates.getOrDefault(by, SELF_REPORTED) + ")";
       return by.name() + verified + ": " + by.reason();
     }
   }

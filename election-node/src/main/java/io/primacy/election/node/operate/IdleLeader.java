@@ -17,31 +17,31 @@ final class IdleLeader {
   /**
    * Returns the problem and its remedy, if an idle node certainly leads while an application waits.
    */
-  static Optional<String> in(SuccessionPreview election) {
-    return leader(election)
+  static Optional<String> detect(SuccessionPreview preview) {
+    return leader(preview)
         .filter(NodeCommand.RUN::started)
         .flatMap(
             leader ->
-                NodeCommand.worker(election.succession())
+                NodeCommand.worker(preview.succession())
                     .map(
                         worker ->
                             leader.node()
                                 + " leads, but it was started by 'primacy run' and does no work, while "
                                 + worker
                                 + " stands by. Stop "
-                                + election.withProcess(leader.node())));
+                                + preview.withProcess(leader.node())));
   }
 
   /**
-   * Like {@link #in}, but for a leader that only may be idle: nodes of earlier releases do not
+   * Like {@link #detect}, but for a leader that only may be idle: nodes of earlier releases do not
    * publish which command started them, and an application may have no name. Also reports an idle
    * node on standby.
    */
-  static Optional<String> possibleIn(SuccessionPreview election) {
+  static Optional<String> detectPossible(SuccessionPreview preview) {
     List<Candidate> alive =
-        election.view().candidates().stream()
-            .filter(election::isAlive)
-            .filter(election.view()::mayLead)
+        preview.view().candidates().stream()
+            .filter(preview::isAlive)
+            .filter(preview.view()::mayLead)
             .toList();
     List<Candidate> idle = alive.stream().filter(NodeCommand.RUN::started).toList();
     if (!idle.isEmpty() && idle.size() < alive.size()) {
@@ -50,12 +50,12 @@ final class IdleLeader {
               + " was started by 'primacy run' and does no work. If the other candidates are"
               + " applications, stop it: nobody works while it leads");
     }
-    return leader(election)
-        .filter(leader -> isCommandUnknown(election, leader))
+    return leader(preview)
+        .filter(leader -> isCommandUnknown(preview, leader))
         .map(Candidate::node)
         .flatMap(
             leader ->
-                NodeCommand.worker(election.succession())
+                NodeCommand.worker(preview.succession())
                     .map(
                         worker ->
                             leader
@@ -68,35 +68,35 @@ final class IdleLeader {
    * Nodes of earlier releases publish neither their work's state nor their command, so such a
    * leader may be a plain 'primacy run'.
    */
-  private static boolean isCommandUnknown(SuccessionPreview election, Candidate leader) {
-    return election.election().work().isEmpty()
-        && NodeCommand.work(leader, election.sessions()).isEmpty();
+  private static boolean isCommandUnknown(SuccessionPreview preview, Candidate leader) {
+    return preview.election().work().isEmpty()
+        && NodeCommand.work(leader, preview.sessions()).isEmpty();
   }
 
   /**
    * Returns a warning if stopping the leader would stop the work, because an idle node would take
    * over.
    */
-  static Optional<String> after(SuccessionPreview election, String node) {
-    return election.successorOf(node).flatMap(next -> after(election, node, next));
+  static Optional<String> takeoverWarning(SuccessionPreview preview, String node) {
+    return preview.successorOf(node).flatMap(next -> takeoverWarning(preview, node, next));
   }
 
-  /** Like {@link #after(SuccessionPreview, String)}, but for a given successor. */
-  static Optional<String> after(SuccessionPreview election, String node, Candidate next) {
+  /** Like {@link #takeoverWarning(SuccessionPreview, String)}, but for a given successor. */
+  static Optional<String> takeoverWarning(SuccessionPreview preview, String node, Candidate next) {
     boolean losesWork =
-        election.isLedBy(node)
-            && election.view().candidate(node).filter(NodeCommand.RUN::started).isEmpty()
+        preview.isLedBy(node)
+            && preview.view().candidate(node).filter(NodeCommand.RUN::started).isEmpty()
             && NodeCommand.RUN.started(next)
-            && NodeCommand.worker(election.succession()).isPresent();
+            && NodeCommand.worker(preview.succession()).isPresent();
     return losesWork
         ? Optional.of(
-            election.view().election()
+            preview.view().election()
                 + ": nobody would work, because "
                 + next.node()
                 + " would follow "
                 + node
                 + ", and was started by 'primacy run'. First stop "
-                + election.withProcess(next.node())
+                + preview.withProcess(next.node())
                 + ".")
         : Optional.empty();
   }
@@ -105,15 +105,15 @@ final class IdleLeader {
    * Returns whether an idle node competes with nodes of another kind. Only then is it worth reading
    * the sessions.
    */
-  static boolean mayFollowIn(ElectionView view) {
+  static boolean hasIdleCompetitor(ElectionView view) {
     return view.candidates().stream().map(NodeCommand.RUN::started).distinct().count() > 1;
   }
 
-  private static Optional<Candidate> leader(SuccessionPreview election) {
-    return election
+  private static Optional<Candidate> leader(SuccessionPreview preview) {
+    return preview
         .view()
         .leader()
-        .filter(leader -> election.hasLivingLeader())
-        .flatMap(leader -> election.view().candidate(leader.node()));
+        .filter(leader -> preview.hasLivingLeader())
+        .flatMap(leader -> preview.view().candidate(leader.node()));
   }
 }

@@ -48,17 +48,17 @@ record LockReport(String namespace, LockSetView view, long now) {
   private void addRow(Table table, LockSetView.Key key, String role, Claim claim) {
     SessionState state = state(claim);
     table.row(
-        visible(key.key()),
+        quoteIfNeeded(key.key()),
         state == SessionState.ENDED ? "stale" : role,
         claim.node(),
         state == SessionState.RENEWED ? "alive" : Json.word(state),
-        Texts.length(Duration.ofMillis(age(claim))),
+        Texts.duration(Duration.ofMillis(ageMillis(claim))),
         Long.toString(claim.token().value()),
         claim.owner());
   }
 
   /** Quotes a key that is empty or has spaces at either end, which a table would otherwise hide. */
-  private static String visible(String key) {
+  private static String quoteIfNeeded(String key) {
     return key.isEmpty() || !key.equals(key.strip()) ? '"' + key + '"' : key;
   }
 
@@ -100,10 +100,10 @@ record LockReport(String namespace, LockSetView view, long now) {
         .put("owner", claim.owner())
         .put("token", claim.token().value())
         .put("requested_at", StoredTime.instant(claim.requestedAt()).toString())
-        .put("age_ms", age(claim));
+        .put("age_ms", ageMillis(claim));
   }
 
-  private long age(Claim claim) {
+  private long ageMillis(Claim claim) {
     return Math.max(0, now - StoredTime.millis(claim.requestedAt()));
   }
 

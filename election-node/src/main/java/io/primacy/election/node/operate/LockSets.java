@@ -19,7 +19,7 @@ final class LockSets {
    * Returns the set that a lock record belongs to, such as {@code coins} for {@code coins.17}. Each
    * set is spread over numbered records.
    */
-  static Optional<String> ofRecord(String record) {
+  static Optional<String> setNameOf(String record) {
     Matcher matcher = RECORD.matcher(record);
     return matcher.matches() && Integer.parseInt(matcher.group(2)) < RecordKinds.LOCK_BUCKETS
         ? Optional.of(matcher.group(1))
@@ -46,7 +46,7 @@ final class LockSets {
     if (known.isPresent() && !known.get().contains(set)) {
       throw CommandException.refused(
           "The set of locks '%s' has never been used in namespace '%s'.%s"
-              .formatted(set, operator.config().namespace(), Texts.closest(set, known.get())));
+              .formatted(set, operator.config().namespace(), Texts.suggestion(set, known.get())));
     }
     return view;
   }

@@ -42,7 +42,7 @@ public final class LocksCommand implements Callable<Integer> {
       } else {
         LockSetView stored = LockSets.read(operator, set);
         Map<String, NodeView> sessions =
-            operator.snapshots().sessions(stored.sessions().keySet(), OperatorSession::fail);
+            operator.snapshots().sessions(stored.sessions().keySet(), OperatorSession::rethrow);
         LockReport report =
             new LockReport(
                 operator.config().namespace(),

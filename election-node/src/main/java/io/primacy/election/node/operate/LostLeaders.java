@@ -26,28 +26,28 @@ record LostLeaders(ElectionSnapshot election) {
    * Returns a message for each such node. Includes nodes that are not candidates at the moment,
    * because they may be restarting.
    */
-  List<String> all() {
+  List<String> describeAll() {
     return election.view().transitions().stream()
         .flatMap(change -> change.node().stream())
         .distinct()
-        .flatMap(node -> of(node).stream())
+        .flatMap(node -> describe(node).stream())
         .toList();
   }
 
-  Optional<String> of(String node) {
+  Optional<String> describe(String node) {
     List<Duration> ages = lossesInARow(node);
     if (ages.size() < 2) {
       return Optional.empty();
     }
     return Optional.of(
         "%s was lost soon after each of its last %d takeovers, most recently %s ago. Look for a crash in its log."
-            .formatted(node, ages.size(), Texts.length(ages.get(0))));
+            .formatted(node, ages.size(), Texts.duration(ages.get(0))));
   }
 
   /** Returns the age of each of the node's consecutive early losses, the latest first. */
   private List<Duration> lossesInARow(String node) {
     List<Transition> history = election.view().transitions();
-    Duration soon = PROVEN_AFTER.plus(lease(node));
+    Duration earlyLossWindow = PROVEN_AFTER.plus(lease(node));
     List<Duration> ages = new ArrayList<>();
     for (int i = history.size() - 1; i >= 0; i--) {
       if (!history.get(i).node().equals(Optional.of(node))) {
@@ -56,7 +56,7 @@ record LostLeaders(ElectionSnapshot election) {
       boolean hasEnded = i + 1 < history.size();
       Instant end = hasEnded ? time(history.get(i + 1)) : election.readAt();
       Duration age = Duration.between(end, election.readAt());
-      if (end.isAfter(time(history.get(i)).plus(soon)) || age.compareTo(RECENT) > 0) {
+      if (end.isAfter(time(history.get(i)).plus(earlyLossWindow)) || age.compareTo(RECENT) > 0) {
         break;
       }
       // A leadership that has only just begun proves nothing either way.

@@ -26,13 +26,13 @@ record MajorityCheck(boolean harmless, String sentence) {
     // A voter that does not respond, or runs an earlier release, does not name its node. It could
     // therefore belong to the node that is to stop.
     List<VoterStatus> possiblyThisNode =
-        matching.isEmpty() && !VoterReport.isWell(group)
+        matching.isEmpty() && !VoterReport.isHealthy(group)
             ? group.voters().stream().filter(voter -> voter.node().isEmpty()).toList()
             : matching;
     if (possiblyThisNode.isEmpty()) {
       return new MajorityCheck(true, node + " is not a voter" + VoterTexts.problems(group) + ".");
     }
-    int lost = possiblyThisNode.stream().anyMatch(MajorityCheck::counts) ? 1 : 0;
+    int lost = possiblyThisNode.stream().anyMatch(MajorityCheck::isUpToDate) ? 1 : 0;
     boolean mayBeVoter = matching.isEmpty();
     int remaining = group.count(State.UP_TO_DATE) - lost;
     String explanation =
@@ -77,7 +77,7 @@ record MajorityCheck(boolean harmless, String sentence) {
         .toList();
   }
 
-  private static boolean counts(VoterStatus voter) {
+  private static boolean isUpToDate(VoterStatus voter) {
     return voter.state() == State.UP_TO_DATE;
   }
 }

@@ -14,7 +14,7 @@ final class MixedApplications {
   private MixedApplications() {}
 
   /** Returns the problem and its remedy, or empty if all nodes can belong to one application. */
-  static Optional<String> in(ElectionView view, Map<String, NodeView> sessions) {
+  static Optional<String> detect(ElectionView view, Map<String, NodeView> sessions) {
     List<NodeView> known =
         Stream.concat(
                 view.leader().map(ElectionView.Holder::node).stream(),
@@ -26,7 +26,7 @@ final class MixedApplications {
     for (NodeView one : known) {
       for (NodeView other : known) {
         if (application(one).differsFrom(application(other))) {
-          return Optional.of(text(one, other));
+          return Optional.of(describe(one, other));
         }
       }
     }
@@ -37,7 +37,7 @@ final class MixedApplications {
     return session.application().orElseThrow();
   }
 
-  private static String text(NodeView one, NodeView other) {
+  private static String describe(NodeView one, NodeView other) {
     return "shared by two applications, and only one of them works: node "
         + one.node()
         + " belongs to "

@@ -25,14 +25,14 @@ record MoveReport(String text, ObjectNode json, Verdict verdict, Optional<StoreM
     } catch (CommandException e) {
       // The elections can be healthy while the new store is not, so report the problem instead of
       // failing the command.
-      String why = String.valueOf(e.getMessage());
-      ObjectNode json = Json.object().put("phase", "blocked").put("next_step", why);
+      String reason = String.valueOf(e.getMessage());
+      ObjectNode json = Json.object().put("phase", "blocked").put("next_step", reason);
       // A new embedded store has no majority until enough nodes have been restarted with it. If
       // such a store is still unused, the move is being prepared.
       boolean isUnused = voters.get().groups().stream().anyMatch(group -> !group.inUse());
       Optional<StoreMove.Phase> phase =
           isUnused ? Optional.of(StoreMove.Phase.PREPARING) : Optional.empty();
-      return Optional.of(new MoveReport("blocked. " + why, json, Verdict.BAD, phase));
+      return Optional.of(new MoveReport("blocked. " + reason, json, Verdict.BAD, phase));
     }
   }
 
@@ -80,7 +80,7 @@ record MoveReport(String text, ObjectNode json, Verdict verdict, Optional<StoreM
           move.unreadyNodes().isEmpty()
               ? "All running nodes are ready. Run 'primacy move'."
               : "Not ready: "
-                  + Texts.some(move.unreadyNodes())
+                  + Texts.abbreviatedList(move.unreadyNodes())
                   + ". Restart each of these nodes with the new store and primacy.election.move-from. If it"
                   + " has both, its log says why it cannot use the new store. If it is dead, run"
                   + " 'primacy fence NODE --reason host-is-off'.";

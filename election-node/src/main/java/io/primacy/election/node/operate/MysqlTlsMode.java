@@ -15,22 +15,22 @@ final class MysqlTlsMode {
 
   static String makeExplicit(String text) {
     String url = text.replaceFirst("(?i)(?<=[?&])ssl-mode=", "sslMode=");
-    if (has(url, "ssl-?mode=")) {
+    if (hasParameter(url, "ssl-?mode=")) {
       return url;
     }
-    if (has(url, "useSSL=(false|no|0)")) {
-      return with(url, "DISABLED");
+    if (hasParameter(url, "useSSL=(false|no|0)")) {
+      return withMode(url, "DISABLED");
     }
-    boolean demandsTls = has(url, "(use|require)SSL=(true|yes|1)");
+    boolean demandsTls = hasParameter(url, "(use|require)SSL=(true|yes|1)");
     // Never weaken a URL that asks for verification. MariaDB's useSsl implies verification, but
     // MySQL's does not.
-    if (has(
+    if (hasParameter(
             url,
             "verifyServerCertificate=(true|yes)|serverSslCert|trust|ssl|tls=|keyStore|localSocket|pipe=")
         || (demandsTls && url.startsWith("jdbc:mariadb:"))) {
       return url;
     }
-    return with(url, demandsTls ? "REQUIRED" : "PREFERRED");
+    return withMode(url, demandsTls ? "REQUIRED" : "PREFERRED");
   }
 
   /**
@@ -38,14 +38,15 @@ final class MysqlTlsMode {
    * although the URL does not ask for that.
    */
   static boolean isImplied(String url) {
-    return !has(url, "ssl-?mode=") && has(makeExplicit(url), "sslMode=(PREFERRED|REQUIRED)");
+    return !hasParameter(url, "ssl-?mode=")
+        && hasParameter(makeExplicit(url), "sslMode=(PREFERRED|REQUIRED)");
   }
 
-  private static boolean has(String url, String parameter) {
+  private static boolean hasParameter(String url, String parameter) {
     return Pattern.compile("(?i)[?&(,](" + parameter + ")").matcher(url).find();
   }
 
-  private static String with(String url, String mode) {
+  private static String withMode(String url, String mode) {
     String rest = USE_SSL.matcher(url).replaceAll("").replaceFirst("[?&]$", "");
     return rest + (rest.contains("?") ? "&" : "?") + "sslMode=" + mode;
   }

@@ -18,7 +18,7 @@ final class PendingFailback {
    * Returns the explanation. Returns empty if no candidate outranks the leader, or if a pause, a
    * drain or a failed health check already explains why it does not lead.
    */
-  static Optional<String> in(ElectionSnapshot election) {
+  static Optional<String> explain(ElectionSnapshot election) {
     ElectionView view = election.view();
     Optional<Candidate> leader = view.leader().flatMap(holder -> view.candidate(holder.node()));
     if (leader.isEmpty()
@@ -33,10 +33,10 @@ final class PendingFailback {
         .map(
             best ->
                 "%s ranks above %s, but is a standby%s"
-                    .formatted(best.node(), name, why(election, best, name)));
+                    .formatted(best.node(), name, reason(election, best, name)));
   }
 
-  private static String why(ElectionSnapshot election, Candidate better, String leader) {
+  private static String reason(ElectionSnapshot election, Candidate better, String leader) {
     boolean hasFailed = election.failure(better).filter(WorkFailure::delaysFailback).isPresent();
     if (election.details().failback().isEmpty()) {
       return ". Only the leader's failback setting counts, and "
@@ -59,10 +59,10 @@ final class PendingFailback {
     }
     if (!failback.limitedFor().isZero()) {
       return " for another %s, because failback has reached its hourly limit (primacy.elections[].failback.moves-per-hour = %d)"
-          .formatted(Texts.length(failback.limitedFor()), failback.policy().movesPerHour());
+          .formatted(Texts.duration(failback.limitedFor()), failback.policy().movesPerHour());
     }
     return " until it has been eligible for the failback's hold-off of "
-        + Texts.length(failback.policy().holdOff())
+        + Texts.duration(failback.policy().holdOff())
         + (election.work().equals(Optional.of(WorkState.STARTING))
             ? ". After an operator's request, that begins when the leader's work is active"
             : "");

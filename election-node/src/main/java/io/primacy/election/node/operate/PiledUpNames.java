@@ -11,9 +11,9 @@ final class PiledUpNames {
    * The warning threshold for one namespace. It is several times the number of nodes that run in a
    * namespace, and far below the number of records that a recovery can handle.
    */
-  static final int MANY = 2_000;
+  static final int NAMESPACE_THRESHOLD = 2_000;
 
-  private static final int MANY_IN_STORE = 10_000;
+  private static final int STORE_THRESHOLD = 10_000;
 
   private PiledUpNames() {}
 
@@ -25,7 +25,8 @@ final class PiledUpNames {
    */
   static Optional<Finding> check(Map<String, Integer> counts) {
     int total = counts.values().stream().mapToInt(Integer::intValue).sum();
-    if (total < MANY_IN_STORE && counts.values().stream().allMatch(count -> count < MANY)) {
+    if (total < STORE_THRESHOLD
+        && counts.values().stream().allMatch(count -> count < NAMESPACE_THRESHOLD)) {
       return Optional.empty();
     }
     Map.Entry<String, Integer> largest =

@@ -33,9 +33,9 @@ final class RecordSizes {
       for (ElectionView view : views) {
         RecordKey key = new RecordKey(RecordKinds.ELECTIONS, view.election());
         operator
-            .await("read " + key, store.read(key).exceptionally(RecordSizes::failed))
+            .await("read " + key, store.read(key).exceptionally(RecordSizes::rethrow))
             .flatMap(
-                found -> judge(view.election(), found.value().length, view.candidates().size()))
+                found -> checkSize(view.election(), found.value().length, view.candidates().size()))
             .ifPresent(findings::add);
       }
     } catch (CommandException e) {
@@ -44,11 +44,11 @@ final class RecordSizes {
     return findings;
   }
 
-  private static Optional<StoredRecord> failed(Throwable cause) {
+  private static Optional<StoredRecord> rethrow(Throwable cause) {
     throw new ElectionException(String.valueOf(cause.getMessage()), cause);
   }
 
-  static Optional<Finding> judge(String election, int bytes, int candidates) {
+  static Optional<Finding> checkSize(String election, int bytes, int candidates) {
     int percent = bytes * 100 / USABLE_BYTES;
     if (percent < WARN_FROM_PERCENT) {
       return Optional.empty();

@@ -64,45 +64,47 @@ public final class RecoveryCommands {
     public Integer call() {
       try (OperatorSession operator = options.namespaces().openWithElectionsOrLocks()) {
         Clock clock = Clock.systemUTC();
-        List<ElectionView> views = operator.views(operator.names());
-        String known = operator.requireSeenNode(node, views);
+        List<ElectionView> views = operator.views(operator.electionNames());
+        String nodeName = operator.requireSeenNode(node, views);
         // Take the incarnation from the elections too, because after a forged write the recorded
         // leader may have no session in the store.
-        long leading =
+        long leaderIncarnation =
             views.stream()
                 .flatMap(view -> view.leader().stream())
-                .filter(leader -> leader.node().equals(known))
+                .filter(leader -> leader.node().equals(nodeName))
                 .mapToLong(ElectionView.Holder::incarnation)
                 .max()
                 .orElse(0);
-        NodeView before = operator.session(known);
+        NodeView before = operator.session(nodeName);
         Actor actor = confirmation.actor(options);
         Duration lease = before.exists() ? before.lease() : operator.config().timing().lease();
         confirmation.confirm(
             options,
             "The session of "
-                + known
+                + nodeName
                 + " is "
                 + Texts.session(before, before.incarnation(), clock)
                 + ". If its process runs, two nodes may "
                 + (views.isEmpty() ? "hold the same lock" : "lead")
                 + " for up to "
-                + Texts.length(lease)
+                + Texts.duration(lease)
                 + ". Your proof that it does not run: "
                 + actor.reason()
                 + ".");
         NodeView after =
             operator.awaitChange(
-                "close the session of " + known,
-                operator.operations().fence(known, Math.max(leading, before.incarnation()), actor));
+                "close the session of " + nodeName,
+                operator
+                    .operations()
+                    .fence(nodeName, Math.max(leaderIncarnation, before.incarnation()), actor));
         options.print(
-            known
+            nodeName
                 + (before.open() ? ": session closed." : ": the session was closed already.")
                 + " Incarnation "
                 + after.incarnation()
                 + (views.isEmpty() ? " can no longer hold locks." : " can no longer lead."),
             Json.object()
-                .put("node", known)
+                .put("node", nodeName)
                 .put("was_open", before.open())
                 .set("session", StatusDocument.session(after, clock)));
         return ExitCode.OK;
@@ -159,7 +161,7 @@ public final class RecoveryCommands {
     @Override
     public Integer call() {
       if (Stream.of(election, session, locks).filter(Objects::nonNull).count() != 1) {
-        throw options.usage("Write either one ELECTION, --session NODE or --locks RECORD.");
+        throw options.usageError("Write either one ELECTION, --session NODE or --locks RECORD.");
       }
       Actor actor = confirmation.actor(options);
       try (OperatorSession operator =
@@ -167,18 +169,18 @@ public final class RecoveryCommands {
               ? options.namespaces().openWithElectionsOrLocks()
               : options.openWithLocks()) {
         if (lease == null && operator.commandConfig().assumesDefaultTiming()) {
-          throw options.usage(
+          throw options.usageError(
               "Without the configuration of a node, the lease is unknown, and a leader could outlast"
                   + " the wait. Write the longest lease of all nodes with --lease.");
         }
         Duration longest = longestLease(operator.config().timing());
         DamagedRecordException damaged =
-            locks == null ? find(operator) : findAmongLocks(operator, locks);
-        Duration patience = operator.config().timing().patience(longest);
-        confirmation.confirm(options, whatWillHappen(damaged, patience));
+            locks == null ? findDamaged(operator) : findDamagedLockRecord(operator, locks);
+        Duration waitTime = operator.config().timing().patience(longest);
+        confirmation.confirm(options, confirmationPrompt(damaged, waitTime));
         Path saved = save(damaged);
         options.printProgress(
-            (isCut(damaged.stored())
+            (isTruncated(damaged.stored())
                     ? "The first "
                         + damaged.stored().value().length
                         + " bytes of the old content are"
@@ -188,7 +190,7 @@ public final class RecoveryCommands {
                 + ".");
         options.printProgress(
             "Waiting "
-                + seconds(patience)
+                + seconds(waitTime)
                 + ", or longer if the record names a longer lease: "
                 + (locks == null ? "a leader may still hold it" : "its locks may still be held")
                 + " ...");
@@ -197,7 +199,7 @@ public final class RecoveryCommands {
                 .operations()
                 .repair(damaged.key(), damaged.stored().version(), longest, actor));
         options.print(
-            "The record " + damaged.key() + " is replaced. " + whatFollows(patience),
+            "The record " + damaged.key() + " is replaced. " + describeOutcome(waitTime),
             Json.object()
                 .put("record", damaged.key().toString())
                 .put("done", true)
@@ -207,19 +209,19 @@ public final class RecoveryCommands {
       }
     }
 
-    private String whatFollows(Duration patience) {
+    private String describeOutcome(Duration waitTime) {
       if (locks != null) {
         return "Its keys can be locked again.";
       }
       return session == null
-          ? "A candidate leads within " + seconds(patience.multipliedBy(2)) + "."
+          ? "A candidate leads within " + seconds(waitTime.multipliedBy(2)) + "."
           : session + " can open a new session.";
     }
 
-    private DamagedRecordException findAmongLocks(OperatorSession operator, String record) {
-      Optional<String> set = LockSets.ofRecord(record);
+    private DamagedRecordException findDamagedLockRecord(OperatorSession operator, String record) {
+      Optional<String> set = LockSets.setNameOf(record);
       if (set.isEmpty()) {
-        throw options.usage(
+        throw options.usageError(
             "--locks "
                 + record
                 + ": write the set, a dot and a number from 0 to 63, for example coins.17."
@@ -242,30 +244,30 @@ public final class RecoveryCommands {
           ExitCode.NO, "The record locks/" + record + " is not damaged. Nothing was changed.");
     }
 
-    private DamagedRecordException find(OperatorSession operator) {
+    private DamagedRecordException findDamaged(OperatorSession operator) {
       try {
         if (session == null) {
           // Accept any election that exists: each shard has one, which no configuration lists.
           String name = CommandException.requireValid("election", String.valueOf(election));
           ElectionView view = operator.current(name);
-          throw readable("Election " + (view.exists() ? name : operator.requireElection(name)));
+          throw notDamaged("Election " + (view.exists() ? name : operator.requireElection(name)));
         }
         if (!operator.session(CommandException.requireValid("node", session)).exists()) {
           throw CommandException.refused(
               "Node '" + session + "' has no session in this namespace.");
         }
-        throw readable("The session of " + session);
+        throw notDamaged("The session of " + session);
       } catch (DamagedRecordException e) {
         return e;
       }
     }
 
-    private static CommandException readable(String what) {
+    private static CommandException notDamaged(String subject) {
       return new CommandException(
-          ExitCode.NO, what + " has a record that can be read. Nothing was changed.");
+          ExitCode.NO, subject + " has a record that can be read. Nothing was changed.");
     }
 
-    private String whatWillHappen(DamagedRecordException damaged, Duration patience) {
+    private String confirmationPrompt(DamagedRecordException damaged, Duration waitTime) {
       String text = new String(damaged.stored().value(), StandardCharsets.UTF_8);
       String newer =
           text.startsWith("primacy/") && !text.startsWith("primacy/1\n")
@@ -275,17 +277,17 @@ public final class RecoveryCommands {
               .replace(" " + DamagedRecordException.remedy(damaged.key()), "")
           + newer
           + " It will be replaced after "
-          + seconds(patience)
+          + seconds(waitTime)
           + " without a change. "
           + (locks == null ? "Its directives are lost." : "Its locks are lost.")
-          + (isCut(damaged.stored())
+          + (isTruncated(damaged.stored())
               ? " It is too large to be saved completely: if you need all of it, first copy it with"
                   + " the tools of the store."
               : "");
     }
 
     /* A store returns only the first MAX_BYTES + 1 bytes of an oversized record. */
-    private static boolean isCut(StoredRecord stored) {
+    private static boolean isTruncated(StoredRecord stored) {
       return stored.value().length == StoredRecord.MAX_BYTES + 1;
     }
 
@@ -295,7 +297,7 @@ public final class RecoveryCommands {
       }
       Duration length = Seconds.parse(lease).orElse(Duration.ZERO);
       if (length.compareTo(timing.lease()) < 0 || length.compareTo(Timing.LONGEST_LEASE) > 0) {
-        throw options.usage(
+        throw options.usageError(
             "--lease "
                 + lease
                 + ": write "
@@ -335,13 +337,13 @@ public final class RecoveryCommands {
       }
     }
 
-    private static CommandException cannotSave(Path target, String why) {
+    private static CommandException cannotSave(Path target, String reason) {
       return new CommandException(
           ExitCode.CANNOT_WRITE,
           "The old content cannot be saved in "
               + target
               + ": "
-              + why
+              + reason
               + ". Nothing was changed. Choose another file with --save.");
     }
 

@@ -44,7 +44,7 @@ public final class RetireCommand implements Callable<Integer> {
             "Election '"
                 + election
                 + "' has never been seen in this namespace."
-                + Texts.closest(election, operator.stored()));
+                + Texts.suggestion(election, operator.storedElections()));
       }
       Set<String> alive = new TreeSet<>(found.livingCandidates());
       found
@@ -57,7 +57,7 @@ public final class RetireCommand implements Callable<Integer> {
             ExitCode.NO,
             election
                 + " was not retired, because it has live candidates: "
-                + Texts.some(alive)
+                + Texts.abbreviatedList(alive)
                 + ". Stop them, and let their leases expire.");
       }
       operator.awaitChange(

@@ -24,12 +24,12 @@ import picocli.CommandLine.Option;
     mixinStandardHelpOptions = true)
 public final class ServeCommand implements Callable<Integer> {
 
-  private static final int LAST_PORT = 65_535;
+  private static final int MAX_PORT = 65_535;
 
   /**
    * How long a listing is reused. Listing a whole store is costly, and the result rarely changes.
    */
-  private static final Duration LIST_EVERY = Duration.ofSeconds(5);
+  private static final Duration LIST_INTERVAL = Duration.ofSeconds(5);
 
   @Mixin private final CommandOptions options = new CommandOptions();
 
@@ -55,18 +55,18 @@ public final class ServeCommand implements Callable<Integer> {
   private List<String> hostNames = List.of();
 
   // Both guarded by this.
-  private @Nullable CompletionStage<List<String>> listed;
+  private @Nullable CompletionStage<List<String>> cachedNames;
   private long listedAt;
 
   @Override
   public Integer call() {
-    if (port < 1 || port > LAST_PORT) {
-      throw options.usage("--port " + port + ": write a number from 1 to " + LAST_PORT + ".");
+    if (port < 1 || port > MAX_PORT) {
+      throw options.usageError("--port " + port + ": write a number from 1 to " + MAX_PORT + ".");
     }
     HttpConfig http = new HttpConfig(bind, port, hostNames);
     try (OperatorSession operator = options.namespaces().openOnly()) {
-      if (operator.names().isEmpty()) {
-        options.warn(operator.noElections());
+      if (operator.electionNames().isEmpty()) {
+        options.warn(operator.noElectionsMessage());
       }
       Registration server = open(http, operator);
       try {
@@ -105,10 +105,10 @@ public final class ServeCommand implements Callable<Integer> {
 
   private synchronized CompletionStage<List<String>> names(OperatorSession operator) {
     long now = System.nanoTime();
-    if (listed == null || now - listedAt >= LIST_EVERY.toNanos()) {
-      listed = operator.listAgain();
+    if (cachedNames == null || now - listedAt >= LIST_INTERVAL.toNanos()) {
+      cachedNames = operator.listAgain();
       listedAt = now;
     }
-    return listed;
+    return cachedNames;
   }
 }

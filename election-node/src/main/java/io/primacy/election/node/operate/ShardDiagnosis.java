@@ -21,30 +21,31 @@ final class ShardDiagnosis {
   static List<Finding> findings(ClusterSnapshot snapshot) {
     List<Finding> findings = new ArrayList<>();
     for (ShardGroupSnapshot group : snapshot.shardGroups()) {
-      String what = "shards of " + group.name();
-      findings.add(owners(group.view()));
+      String subject = "shards of " + group.name();
+      findings.add(checkOwners(group.view()));
       group.members().stream()
           .flatMap(member -> failedCheck(group, member).stream())
-          .forEach(text -> findings.add(Finding.failedCheck(what, text)));
-      differentLists(group).ifPresent(text -> findings.add(Finding.note(what, text)));
-      drainAdvice(group).ifPresent(text -> findings.add(Finding.note(what, text)));
+          .forEach(text -> findings.add(Finding.failedCheck(subject, text)));
+      differentLists(group).ifPresent(text -> findings.add(Finding.note(subject, text)));
+      drainAdvice(group).ifPresent(text -> findings.add(Finding.note(subject, text)));
     }
     findings.addAll(troubledShards(snapshot.troubledShards()));
     return findings;
   }
 
-  private static Finding owners(ShardGroupView group) {
-    String what = "shards of " + group.group();
-    long orphans = count(group, ShardGroupView.Kind.NO_OWNER);
-    long alone = count(group, ShardGroupView.Kind.NO_STANDBY);
-    if (orphans > 0) {
+  private static Finding checkOwners(ShardGroupView group) {
+    String subject = "shards of " + group.group();
+    long withoutOwner = count(group, ShardGroupView.Kind.NO_OWNER);
+    long withoutStandby = count(group, ShardGroupView.Kind.NO_STANDBY);
+    if (withoutOwner > 0) {
       return Finding.bad(
-          what, someHave(orphans, group) + " no owner. See 'primacy status " + group.group() + "'");
+          subject,
+          someHave(withoutOwner, group) + " no owner. See 'primacy status " + group.group() + "'");
     }
-    return alone > 0
-        ? Finding.note(what, someHave(alone, group) + " no live standby")
+    return withoutStandby > 0
+        ? Finding.note(subject, someHave(withoutStandby, group) + " no live standby")
         : Finding.good(
-            what,
+            subject,
             (group.shards() == 1 ? "the only one has" : "all " + group.shards() + " have")
                 + " an owner and a standby");
   }
@@ -60,9 +61,9 @@ final class ShardDiagnosis {
   private static Optional<String> failedCheck(ShardGroupSnapshot group, Candidate member) {
     return ShardMembers.failedChecks(member)
         .map(
-            why ->
+            reason ->
                 "a health check fails on %s, which owns %s of them: %s"
-                    .formatted(member.node(), group.ownedBy(member.node()), why));
+                    .formatted(member.node(), group.ownedBy(member.node()), reason));
   }
 
   /**
@@ -70,21 +71,21 @@ final class ShardDiagnosis {
    * because it is normal while a new list of named shards is rolled out.
    */
   private static Optional<String> differentLists(ShardGroupSnapshot group) {
-    List<String> others =
+    List<String> mismatches =
         group.membersWithOtherCount().stream()
             .map(
                 member -> member.node() + " lists " + ShardMembers.shardCount(member).orElseThrow())
             .toList();
-    return others.isEmpty()
+    return mismatches.isEmpty()
         ? Optional.empty()
         : Optional.of(
             "the plan has %s, but %s. Only shards that all nodes list are sure to run"
-                .formatted(group.view().shards(), String.join(", ", others)));
+                .formatted(group.view().shards(), String.join(", ", mismatches)));
   }
 
   private static Optional<String> drainAdvice(ShardGroupSnapshot group) {
     return group.troubled().stream()
-        .filter(ShardDiagnosis::failsOnBoth)
+        .filter(ShardDiagnosis::failsOnOwnerAndStandby)
         .findFirst()
         .map(
             shard -> {
@@ -103,7 +104,7 @@ final class ShardDiagnosis {
             });
   }
 
-  private static boolean failsOnBoth(ElectionSnapshot shard) {
+  private static boolean failsOnOwnerAndStandby(ElectionSnapshot shard) {
     FailedWork work = new FailedWork(shard);
     long failed =
         shard.view().candidates().stream().filter(each -> shard.failure(each).isPresent()).count();
@@ -116,7 +117,7 @@ final class ShardDiagnosis {
   static List<Finding> troubledShards(List<ElectionSnapshot> shards) {
     List<Finding> all =
         shards.stream()
-            .flatMap(shard -> ElectionDiagnosis.work("shard " + shard.name(), shard).stream())
+            .flatMap(shard -> ElectionDiagnosis.checkWork("shard " + shard.name(), shard).stream())
             .sorted(Comparator.comparing(finding -> finding.verdict() != Verdict.BAD))
             .toList();
     List<Finding> shown = new ArrayList<>(all.subList(0, Math.min(MAX_SHARD_FINDINGS, all.size())));

@@ -18,9 +18,10 @@ import java.util.stream.Stream;
  * Decides whether the shards of a drained node's groups work without it. Pure functions.
  *
  * @param groups the shard groups of which the node is a member
- * @param since failures before this wall-clock time are ignored while a node can take the shard
+ * @param sinceMillis failures before this wall-clock time are ignored while a node can take the
+ *     shard
  */
-record ShardDrain(String node, List<String> groups, long since) {
+record ShardDrain(String node, List<String> groups, long sinceMillis) {
 
   /**
    * When drain is run again, it ignores failures older than this, because a minute of work clears a
@@ -39,7 +40,7 @@ record ShardDrain(String node, List<String> groups, long since) {
         before.stream()
             .filter(view -> view.candidate(node).flatMap(ShardMembers::shardCount).isPresent())
             .toList();
-    long since =
+    long sinceMillis =
         groups.stream()
             .flatMap(view -> view.directives().of(Directive.Kind.DRAIN, node).stream())
             .mapToLong(Directive::setAt)
@@ -47,7 +48,7 @@ record ShardDrain(String node, List<String> groups, long since) {
     return new ShardDrain(
         node,
         groups.stream().map(ElectionView::election).toList(),
-        Math.max(since, now - MAX_LOOK_BACK.toMillis()));
+        Math.max(sinceMillis, now - MAX_LOOK_BACK.toMillis()));
   }
 
   /** Names a shard whose work fails on another node. */
@@ -72,9 +73,10 @@ record ShardDrain(String node, List<String> groups, long since) {
     FailedWork work = new FailedWork(shard);
     boolean nobodyTries = !shard.isLed() && shard.succession().successors().isEmpty();
     for (Candidate each : shard.view().candidates()) {
-      boolean isNew = shard.failure(each).filter(failure -> failure.at() >= since).isPresent();
-      if (!each.node().equals(node) && (isNew || (nobodyTries && work.backsOff(each)))) {
-        return work.cause(each).map(cause -> shard.name() + " fails. " + cause);
+      boolean isNew =
+          shard.failure(each).filter(failure -> failure.at() >= sinceMillis).isPresent();
+      if (!each.node().equals(node) && (isNew || (nobodyTries && work.isBackingOff(each)))) {
+        return work.describeCause(each).map(cause -> shard.name() + " fails. " + cause);
       }
     }
     return Optional.empty();
@@ -91,10 +93,10 @@ record ShardDrain(String node, List<String> groups, long since) {
         ShardMembers.failedChecks(member)
             .filter(any -> group.ownedBy(member.node()) > 0)
             .ifPresent(
-                why ->
+                reason ->
                     warnings.add(
                         "%s runs shards of %s although its health check fails: %s"
-                            .formatted(member.node(), group.name(), why)));
+                            .formatted(member.node(), group.name(), reason)));
       }
     }
     return warnings;
@@ -111,11 +113,11 @@ record ShardDrain(String node, List<String> groups, long since) {
                             + " is still starting on "
                             + shard.view().leader().orElseThrow().node()
                             + "."),
-            snapshot.shardGroups().stream().flatMap(group -> moving(group).stream()))
+            snapshot.shardGroups().stream().flatMap(group -> pendingMove(group).stream()))
         .findFirst();
   }
 
-  private Optional<String> moving(ShardGroupSnapshot group) {
+  private Optional<String> pendingMove(ShardGroupSnapshot group) {
     if (!group.membersWithOtherCount().isEmpty()) {
       // Do not wait while the members list different shards, because the plan can then give a shard
       // to a node that will never start it.

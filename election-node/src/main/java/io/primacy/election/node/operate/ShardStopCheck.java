@@ -22,7 +22,7 @@ record ShardStopCheck(ShardGroupSnapshot group, String node) {
    * <em>planner</em>, the node that assigns the shards. This applies if no shard works and starts
    * have failed on this node: stopping then ends no work, and a rollback requires it.
    */
-  Optional<StopVerdict> needsNoPlanner() {
+  Optional<StopVerdict> verdictIfNoShardWorks() {
     boolean failsHere =
         group.troubled().stream()
             .anyMatch(
@@ -43,7 +43,7 @@ record ShardStopCheck(ShardGroupSnapshot group, String node) {
    * Returns one verdict for the group, and one for each shard that is paused or whose standby is
    * likely to fail.
    */
-  List<StopVerdict> findings() {
+  List<StopVerdict> verdicts() {
     List<StopVerdict> shards =
         Stream.concat(group.troubled().stream(), group.paused().stream())
             .map(SuccessionPreview::new)
@@ -52,11 +52,11 @@ record ShardStopCheck(ShardGroupSnapshot group, String node) {
             .filter(finding -> !finding.harmless())
             .distinct()
             .toList();
-    return Stream.concat(Stream.of(ofGroup(shards.size())), shards.stream().limit(MAX_NAMED))
+    return Stream.concat(Stream.of(groupVerdict(shards.size())), shards.stream().limit(MAX_NAMED))
         .toList();
   }
 
-  private StopVerdict ofGroup(int atRisk) {
+  private StopVerdict groupVerdict(int atRisk) {
     Set<String> failing = group.retriedBy(node);
     List<String> orphans =
         group.view().problems().stream()
@@ -66,7 +66,7 @@ record ShardStopCheck(ShardGroupSnapshot group, String node) {
             .filter(shard -> !failing.contains(group.name() + "." + shard))
             .toList();
     if (!orphans.isEmpty()) {
-      return finding(
+      return verdict(
           false,
           orphans.size()
               + " would have no owner, because "
@@ -76,19 +76,19 @@ record ShardStopCheck(ShardGroupSnapshot group, String node) {
               + (orphans.size() > MAX_NAMED ? ", ..." : ""));
     }
     if (group.ownedBy(node) > failing.size() && isLastHealthyWorker()) {
-      return finding(
+      return verdict(
           false,
           node
               + " is the last healthy worker. A health check fails on "
-              + String.join(", ", others().stream().map(Candidate::node).toList())
+              + String.join(", ", otherMembers().stream().map(Candidate::node).toList())
               + ". Repair that or, if the shards do not need that check, drain "
               + node
               + " first");
     }
     if (atRisk > 0) {
-      return finding(true, "other nodes would take over all but " + atRisk);
+      return verdict(true, "other nodes would take over all but " + atRisk);
     }
-    return finding(
+    return verdict(
         true,
         failing.isEmpty()
             ? "other nodes would follow " + node + " at once"
@@ -100,13 +100,13 @@ record ShardStopCheck(ShardGroupSnapshot group, String node) {
   }
 
   private boolean isLastHealthyWorker() {
-    List<Candidate> others = others();
+    List<Candidate> others = otherMembers();
     return group.members().stream().anyMatch(each -> each.node().equals(node) && isHealthy(each))
         && !others.isEmpty()
         && others.stream().noneMatch(ShardStopCheck::isHealthy);
   }
 
-  private List<Candidate> others() {
+  private List<Candidate> otherMembers() {
     return group.availableMembers().stream().filter(each -> !each.node().equals(node)).toList();
   }
 
@@ -114,7 +114,7 @@ record ShardStopCheck(ShardGroupSnapshot group, String node) {
     return ShardMembers.failedChecks(member).isEmpty();
   }
 
-  private StopVerdict finding(boolean harmless, String text) {
+  private StopVerdict verdict(boolean harmless, String text) {
     return new StopVerdict(
         group.name(),
         harmless,

@@ -38,19 +38,20 @@ final class Snapshots {
     <T> T await(CompletionStage<T> reads);
   }
 
-  private static final int READS_AT_ONCE = 256;
+  private static final int MAX_CONCURRENT_READS = 256;
 
   private final Store store;
   private final SnapshotReader reader;
-  private final Duration limit;
-  private final Executor afterPause;
+  private final Duration timeout;
+  private final Executor delayedExecutor;
 
-  Snapshots(Elections elections, Store store, Duration limit) {
+  Snapshots(Elections elections, Store store, Duration timeout) {
     this.store = store;
     this.reader =
-        new SnapshotReader(elections, store, READS_AT_ONCE, Clock.systemUTC(), System::nanoTime);
-    this.limit = limit;
-    this.afterPause =
+        new SnapshotReader(
+            elections, store, MAX_CONCURRENT_READS, Clock.systemUTC(), System::nanoTime);
+    this.timeout = timeout;
+    this.delayedExecutor =
         CompletableFuture.delayedExecutor(
             elections.config().timing().renewEvery().toNanos() / 8,
             TimeUnit.NANOSECONDS,
@@ -64,12 +65,12 @@ final class Snapshots {
    *     always expected to have a leader
    */
   ClusterSnapshot everything(Collection<String> elections, Collection<String> named) {
-    return judge(store.await(reader.everything(elections)), named);
+    return toSnapshot(store.await(reader.everything(elections)), named);
   }
 
   /** Reads elections with their sessions, but without shards and jobs. */
   ClusterSnapshot elections(Collection<String> elections) {
-    return judge(store.await(reader.elections(elections)), elections);
+    return toSnapshot(store.await(reader.elections(elections)), elections);
   }
 
   /** Reads elections again, and also the sessions of the nodes that have left them since. */
@@ -99,7 +100,7 @@ final class Snapshots {
     }
   }
 
-  private ClusterSnapshot judge(SnapshotReader.Records records, Collection<String> named) {
+  private ClusterSnapshot toSnapshot(SnapshotReader.Records records, Collection<String> named) {
     Map<String, NodeView> sessions = sessions(records.nodes(), records::addDamaged);
     return records.judge(named, sessions, Instant.now());
   }
@@ -110,7 +111,7 @@ final class Snapshots {
   }
 
   /** Reads sessions once, without waiting to find out which nodes are alive. */
-  Map<String, NodeView> sessionsAtOnce(Collection<String> nodes) {
+  Map<String, NodeView> sessionsWithoutWaiting(Collection<String> nodes) {
     return readUntil(times -> true, nodes, damaged -> {});
   }
 
@@ -127,12 +128,12 @@ final class Snapshots {
       Predicate<RenewalTimes> isEnough,
       Collection<String> nodes,
       Consumer<DamagedRecordException> unreadable) {
-    long end = System.nanoTime() + limit.toNanos();
+    long deadline = System.nanoTime() + timeout.toNanos();
     Map<String, NodeView> found = store.await(reader.sessions(nodes, unreadable));
-    while (!reader.renewals(isEnough::test) && System.nanoTime() - end < 0) {
+    while (!reader.renewals(isEnough::test) && System.nanoTime() - deadline < 0) {
       found =
           store.await(
-              CompletableFuture.supplyAsync(found::keySet, afterPause)
+              CompletableFuture.supplyAsync(found::keySet, delayedExecutor)
                   .thenCompose(readable -> reader.sessions(readable, unreadable)));
     }
     return found;

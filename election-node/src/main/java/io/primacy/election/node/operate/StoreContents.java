@@ -33,8 +33,8 @@ final class StoreContents {
   }
 
   /** Returns the namespaces with an election, in alphabetical order. */
-  List<String> namespaces() {
-    return withRecords(RecordKinds.ELECTIONS);
+  List<String> namespacesWithElections() {
+    return namespacesWith(RecordKinds.ELECTIONS);
   }
 
   /**
@@ -42,7 +42,7 @@ final class StoreContents {
    * command can create one.
    */
   List<String> namespacesWithNodes() {
-    return withRecords(RecordKinds.SESSIONS);
+    return namespacesWith(RecordKinds.SESSIONS);
   }
 
   /**
@@ -89,18 +89,18 @@ final class StoreContents {
    * to namespaces of that move.
    */
   boolean containsOnlyMove() {
-    return !withRecords(RecordKinds.MOVES).isEmpty()
-        && namespaces().stream().allMatch(this::tookPartInMove);
+    return !namespacesWith(RecordKinds.MOVES).isEmpty()
+        && namespacesWithElections().stream().allMatch(this::tookPartInMove);
   }
 
   /** Returns the namespaces in which a lock was ever requested, in alphabetical order. */
   List<String> namespacesWithLocks() {
-    return withRecords(RecordKinds.LOCKS);
+    return namespacesWith(RecordKinds.LOCKS);
   }
 
   /** Returns the namespaces with an election or with locks, in alphabetical order. */
   List<String> namespacesWithWork() {
-    return Stream.concat(namespaces().stream(), namespacesWithLocks().stream())
+    return Stream.concat(namespacesWithElections().stream(), namespacesWithLocks().stream())
         .distinct()
         .sorted()
         .toList();
@@ -109,13 +109,13 @@ final class StoreContents {
   /** Returns the sets of locks of a namespace, in alphabetical order. */
   List<String> lockSets(String namespace) {
     return names(namespace, RecordKinds.LOCKS).stream()
-        .flatMap(record -> LockSets.ofRecord(record).stream())
+        .flatMap(record -> LockSets.setNameOf(record).stream())
         .distinct()
         .sorted()
         .toList();
   }
 
-  private List<String> withRecords(String kind) {
+  private List<String> namespacesWith(String kind) {
     return records.keySet().stream()
         .filter(namespace -> !names(namespace, kind).isEmpty())
         .toList();

@@ -49,25 +49,25 @@ final class StoreListing implements AutoCloseable {
     }
   }
 
-  /** Like {@link #ask}, but uses the caller's connections and leaves them open. */
-  static CompletableFuture<Optional<StoreContents>> askOn(
+  /** Like {@link #listOnce}, but uses the caller's connections and leaves them open. */
+  static CompletableFuture<Optional<StoreContents>> listOnceUsing(
       RawBackends backends, CommandConfig config) {
-    return new StoreListing(config, backends).ask();
+    return new StoreListing(config, backends).listOnce();
   }
 
   /**
    * Lists the store once. The result is empty if the store cannot list its records or the list is
    * truncated, because a partial list would mislead.
    */
-  CompletableFuture<Optional<StoreContents>> ask() {
+  CompletableFuture<Optional<StoreContents>> listOnce() {
     // This timeout only guards against a backend that overruns its own call timeout.
-    Duration limit = config.store().timing().callTimeout().multipliedBy(2);
+    Duration timeout = config.store().timing().callTimeout().multipliedBy(2);
     return paths()
         .thenApplyAsync(
             paths -> paths.filter(all -> all.size() < MAX_RECORDS).map(StoreContents::new),
             task -> NodeThreads.start("listing", task))
         .toCompletableFuture()
-        .orTimeout(limit.toNanos(), TimeUnit.NANOSECONDS);
+        .orTimeout(timeout.toNanos(), TimeUnit.NANOSECONDS);
   }
 
   /**
@@ -79,12 +79,14 @@ final class StoreListing implements AutoCloseable {
     if (oldStore.isEmpty()) {
       return paths;
     }
-    String before = config.store().moveFrom().orElseThrow().namespace();
-    String after = config.store().namespace();
-    return list(oldStore.get(), before)
+    String oldNamespace = config.store().moveFrom().orElseThrow().namespace();
+    String newNamespace = config.store().namespace();
+    return list(oldStore.get(), oldNamespace)
         .thenCombine(
             paths.exceptionally(failure -> Optional.empty()),
-            (ofOld, ofNew) -> ofOld.map(old -> merge(old, before, ofNew.orElse(Set.of()), after)));
+            (oldPaths, newPaths) ->
+                oldPaths.map(
+                    old -> merge(old, oldNamespace, newPaths.orElse(Set.of()), newNamespace)));
   }
 
   /**
@@ -101,17 +103,18 @@ final class StoreListing implements AutoCloseable {
    * Returns the paths as they will be after a move: those of the old store under their new
    * namespace, plus the new store's records in the same namespaces.
    */
-  static Set<String> merge(Set<String> ofOld, String before, Set<String> ofNew, String after) {
+  static Set<String> merge(
+      Set<String> oldPaths, String oldNamespace, Set<String> newPaths, String newNamespace) {
     Set<String> all = new HashSet<>();
-    for (String path : ofOld) {
-      if (namespace(path).equals(before)) {
-        all.add(after + path.substring(before.length()));
-      } else if (!namespace(path).equals(after)) {
+    for (String path : oldPaths) {
+      if (namespace(path).equals(oldNamespace)) {
+        all.add(newNamespace + path.substring(oldNamespace.length()));
+      } else if (!namespace(path).equals(newNamespace)) {
         all.add(path);
       }
     }
     Set<String> moving = all.stream().map(StoreListing::namespace).collect(Collectors.toSet());
-    ofNew.stream().filter(path -> moving.contains(namespace(path))).forEach(all::add);
+    newPaths.stream().filter(path -> moving.contains(namespace(path))).forEach(all::add);
     return all;
   }
 
@@ -128,21 +131,21 @@ final class StoreListing implements AutoCloseable {
    * Lists the store, retrying until the timeout. Returns empty if the store refuses because it
    * needs a recovery.
    */
-  Optional<StoreContents> readUnlessSuspect(Duration wait) {
-    long end = System.nanoTime() + wait.toNanos();
+  Optional<StoreContents> readUnlessSuspect(Duration timeout) {
+    long deadline = System.nanoTime() + timeout.toNanos();
 
     while (true) {
       try {
-        return ask().join();
+        return listOnce().join();
       } catch (CompletionException e) {
         if (isSuspect()) {
           return Optional.empty();
         }
-        boolean refused = e.getCause() instanceof BackendException why && why.isRefusal();
-        if (refused || System.nanoTime() - end >= 0) {
+        boolean refused = e.getCause() instanceof BackendException reason && reason.isRefusal();
+        if (refused || System.nanoTime() - deadline >= 0) {
           Throwable cause = Objects.requireNonNullElse(e.getCause(), e);
-          String why = Objects.requireNonNullElse(cause.getMessage(), "it does not answer");
-          throw new CommandException(ExitCode.UNAVAILABLE, config.unusableStoreMessage(why));
+          String reason = Objects.requireNonNullElse(cause.getMessage(), "it does not answer");
+          throw new CommandException(ExitCode.UNAVAILABLE, config.unusableStoreMessage(reason));
         }
       }
       try {

@@ -27,7 +27,7 @@ public final class StoreOptions {
   private static final int MAX_CAUSES = 20; // Causes can form a cycle.
 
   /** Replaces {@code PRIMACY_} in the variables for the old store of a move. */
-  private static final String FROM = "PRIMACY_FROM_";
+  private static final String OLD_STORE_PREFIX = "PRIMACY_FROM_";
 
   @Option(
       names = "--url",
@@ -91,11 +91,11 @@ public final class StoreOptions {
           "--user and --set apply only to a URL. If you use a file, put these settings in"
               + " it.");
     }
-    CommandConfig read =
+    CommandConfig loaded =
         file.map(CommandConfig::read)
-            .or(() -> address.map(given -> ofUrl(given, environment, "Password: ")))
+            .or(() -> address.map(given -> configFromUrl(given, environment, "Password: ")))
             .orElseThrow(StoreOptions::noStore);
-    return inNamespace(read);
+    return inNamespace(loaded);
   }
 
   /**
@@ -139,10 +139,10 @@ public final class StoreOptions {
         "Name the store with --url URL or --config FILE, or set PRIMACY_URL or PRIMACY_CONFIG.");
   }
 
-  private CommandConfig inNamespace(CommandConfig read) {
+  private CommandConfig inNamespace(CommandConfig loaded) {
     return namespace == null
-        ? read
-        : read.inNamespace(CommandException.requireValid("namespace", namespace));
+        ? loaded
+        : loaded.inNamespace(CommandException.requireValid("namespace", namespace));
   }
 
   private static Optional<String> variable(Map<String, String> environment, String name) {
@@ -161,14 +161,14 @@ public final class StoreOptions {
     StoreOptions old = new StoreOptions();
     old.user = user;
     old.settings = settings;
-    Map<String, String> own = new TreeMap<>();
+    Map<String, String> oldEnvironment = new TreeMap<>();
     environment.forEach(
         (name, value) -> {
-          if (name.startsWith(FROM)) {
-            own.put("PRIMACY_" + name.substring(FROM.length()), value);
+          if (name.startsWith(OLD_STORE_PREFIX)) {
+            oldEnvironment.put("PRIMACY_" + name.substring(OLD_STORE_PREFIX.length()), value);
           }
         });
-    return old.ofUrl(address, own, "Password for the old store: ");
+    return old.configFromUrl(address, oldEnvironment, "Password for the old store: ");
   }
 
   private StoreUrl parse(String address, Map<String, String> environment) {
@@ -179,16 +179,17 @@ public final class StoreOptions {
     return store.withEnvironment(environment);
   }
 
-  private CommandConfig ofUrl(String address, Map<String, String> environment, String prompt) {
+  private CommandConfig configFromUrl(
+      String address, Map<String, String> environment, String prompt) {
     StoreUrl store = parse(address, environment);
     // Tell the backend if the TLS mode is implied, so that it can warn. readNode omits this,
     // because a node logs all warnings of its store anyway.
-    store = store.with(UnlistedSettings.IMPLIED_TLS.name(), store.withImpliedTls());
+    store = store.with(UnlistedSettings.IMPLIED_TLS.name(), store.urlWithImpliedTls());
     Providers providers = InstalledBackends.providers();
     Console terminal = terminal();
     if (terminal != null
         && store.lacksPassword()
-        && (!store.isDatabase() || asksForPassword(CommandConfig.of(store.keys(), providers)))) {
+        && (!store.isDatabase() || requiresPassword(CommandConfig.of(store.keys(), providers)))) {
       char[] typed = terminal.readPassword(prompt);
       store = store.withPassword(typed == null ? "" : new String(typed));
     }
@@ -199,9 +200,9 @@ public final class StoreOptions {
    * Returns whether the database rejects a login without a password. Like psql, a command tries
    * that before it prompts, because many databases trust a certificate or the host.
    */
-  static boolean asksForPassword(CommandConfig config) {
+  static boolean requiresPassword(CommandConfig config) {
     try (StoreListing listing = new StoreListing(config)) {
-      listing.ask().join();
+      listing.listOnce().join();
       return false;
     } catch (CompletionException e) {
       return Stream.<Throwable>iterate(e, Objects::nonNull, Throwable::getCause)

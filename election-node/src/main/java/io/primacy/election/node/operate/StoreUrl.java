@@ -51,13 +51,13 @@ record StoreUrl(String provider, Map<String, String> settings) {
     UrlLogin login = UrlLogin.split(WRAPPER.matcher(text).replaceFirst("jdbc:"));
     boolean isDatabase = DATABASE.matcher(login.url()).matches();
     if (isDatabase) {
-      login = login.withoutParameters();
+      login = login.extractLoginParameters();
     }
-    StoreUrl store = isDatabase ? database(login.url()) : other(login.url());
+    StoreUrl store = isDatabase ? parseDatabaseUrl(login.url()) : parseOtherUrl(login.url());
     return store.with(USER, login.user()).with(PASSWORD, login.password());
   }
 
-  private static StoreUrl database(String text) {
+  private static StoreUrl parseDatabaseUrl(String text) {
     String url =
         text.startsWith("jdbc:") ? text : "jdbc:" + text.replaceFirst("^postgres:", "postgresql:");
     return url.startsWith("jdbc:postgresql:")
@@ -65,7 +65,7 @@ record StoreUrl(String provider, Map<String, String> settings) {
         : new StoreUrl(MYSQL, Map.of("url", url));
   }
 
-  private static StoreUrl other(String text) {
+  private static StoreUrl parseOtherUrl(String text) {
     Matcher url = URL.matcher(text);
     if (!url.matches()) {
       throw CommandException.refused(
@@ -76,11 +76,11 @@ record StoreUrl(String provider, Map<String, String> settings) {
     String provider = url.group("scheme");
     String query = Objects.requireNonNullElse(url.group("query"), "");
     Map<String, String> settings = new TreeMap<>();
-    String place = url.group("address").replaceFirst("/$", "");
-    if (!place.isEmpty()) {
+    String address = url.group("address").replaceFirst("/$", "");
+    if (!address.isEmpty()) {
       // A list of NAME=HOST:PORT entries names voters. Anything else is an address to connect to.
-      String voters = place.contains("=") ? "members" : "connect";
-      settings.put(provider.equals("kubernetes") ? "namespace" : voters, place);
+      String addressSetting = address.contains("=") ? "members" : "connect";
+      settings.put(provider.equals("kubernetes") ? "namespace" : addressSetting, address);
     }
     for (String parameter : query.isEmpty() ? new String[0] : query.split("&", -1)) {
       int equals = parameter.indexOf('=');
@@ -88,7 +88,7 @@ record StoreUrl(String provider, Map<String, String> settings) {
         throw CommandException.refused("Write each parameter of the URL as SETTING=VALUE.");
       }
       settings.put(
-          parameter.substring(0, equals), UrlLogin.decoded(parameter.substring(equals + 1)));
+          parameter.substring(0, equals), UrlLogin.percentDecode(parameter.substring(equals + 1)));
     }
     return new StoreUrl(provider, settings);
   }
@@ -115,27 +115,28 @@ record StoreUrl(String provider, Map<String, String> settings) {
   StoreUrl withEnvironment(Map<String, String> environment) {
     StoreUrl url = this;
     if (isDatabase() || provider.equals(ZOOKEEPER)) {
-      url = url.orFrom(environment, USER, "PRIMACY_USER");
+      url = url.withDefaultFrom(environment, USER, "PRIMACY_USER");
     }
     if (isDatabase()) {
-      String ofClients = provider.equals(POSTGRES) ? "PGPASSWORD" : "MYSQL_PWD";
-      return url.orFrom(
-          environment, PASSWORD, "PRIMACY_PASSWORD", "PRIMACY_DATABASE_PASSWORD", ofClients);
+      String clientVariable = provider.equals(POSTGRES) ? "PGPASSWORD" : "MYSQL_PWD";
+      return url.withDefaultFrom(
+          environment, PASSWORD, "PRIMACY_PASSWORD", "PRIMACY_DATABASE_PASSWORD", clientVariable);
     }
     if (url.settings.containsKey(USER)) {
-      url = url.orFrom(environment, PASSWORD, "PRIMACY_PASSWORD");
+      url = url.withDefaultFrom(environment, PASSWORD, "PRIMACY_PASSWORD");
     } else if (provider.equals(ZOOKEEPER)) {
-      url = url.orFrom(environment, "auth", "PRIMACY_ZOOKEEPER_AUTH");
+      url = url.withDefaultFrom(environment, "auth", "PRIMACY_ZOOKEEPER_AUTH");
     }
     for (String file : List.of("tls-keystore", "tls-truststore")) {
       if (settings.containsKey(file)) {
-        url = url.orFrom(environment, file + "-password", "PRIMACY_KEYSTORE_PASSWORD");
+        url = url.withDefaultFrom(environment, file + "-password", "PRIMACY_KEYSTORE_PASSWORD");
       }
     }
     return url;
   }
 
-  private StoreUrl orFrom(Map<String, String> environment, String setting, String... variables) {
+  private StoreUrl withDefaultFrom(
+      Map<String, String> environment, String setting, String... variables) {
     return settings.containsKey(setting)
         ? this
         : with(
@@ -163,7 +164,7 @@ record StoreUrl(String provider, Map<String, String> settings) {
    * Returns the URL that the backend receives, if {@link MysqlTlsMode} adds a TLS mode that the
    * user did not choose.
    */
-  Optional<String> withImpliedTls() {
+  Optional<String> urlWithImpliedTls() {
     return Optional.ofNullable(settings.get("url"))
         .filter(url -> provider.equals(MYSQL) && MysqlTlsMode.isImplied(url))
         .map(MysqlTlsMode::makeExplicit);
@@ -171,17 +172,19 @@ record StoreUrl(String provider, Map<String, String> settings) {
 
   /** Returns the settings under their full configuration keys. */
   Map<String, String> keys() {
-    Map<String, String> own = new TreeMap<>(settings);
-    if (provider.equals(ZOOKEEPER) && own.containsKey(USER) && own.containsKey(PASSWORD)) {
-      own.put("auth", own.remove(USER) + ":" + own.remove(PASSWORD));
-    } else if (provider.equals(ZOOKEEPER) && own.containsKey(USER)) {
+    Map<String, String> effective = new TreeMap<>(settings);
+    if (provider.equals(ZOOKEEPER)
+        && effective.containsKey(USER)
+        && effective.containsKey(PASSWORD)) {
+      effective.put("auth", effective.remove(USER) + ":" + effective.remove(PASSWORD));
+    } else if (provider.equals(ZOOKEEPER) && effective.containsKey(USER)) {
       throw CommandException.refused("A ZooKeeper user needs a password. Set PRIMACY_PASSWORD.");
     }
     if (provider.equals(MYSQL)) {
-      own.computeIfPresent("url", (key, url) -> MysqlTlsMode.makeExplicit(url));
+      effective.computeIfPresent("url", (key, url) -> MysqlTlsMode.makeExplicit(url));
     }
     Map<String, String> keys = new TreeMap<>(Map.of("election.provider", provider));
-    own.forEach((setting, value) -> keys.put("election." + provider + "." + setting, value));
+    effective.forEach((setting, value) -> keys.put("election." + provider + "." + setting, value));
     return keys;
   }
 

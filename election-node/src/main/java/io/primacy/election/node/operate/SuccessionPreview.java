@@ -56,7 +56,7 @@ record SuccessionPreview(ElectionSnapshot election) {
   }
 
   /** Describes what happened to the recorded leader, if it no longer leads. */
-  Optional<String> loss() {
+  Optional<String> describeLeaderLoss() {
     String leader = view().leader().map(Holder::node).map(this::withProcess).orElse("");
     return switch (succession().leader()) {
       case SILENT -> Optional.of(leader + " does not renew its session");
@@ -118,7 +118,7 @@ record SuccessionPreview(ElectionSnapshot election) {
   }
 
   /** Explains why a candidate does not lead. Returns empty for the leader. */
-  Optional<String> whyNot(Candidate candidate) {
+  Optional<String> whyNotLeading(Candidate candidate) {
     String node = candidate.node();
     if (isLedBy(node)) {
       return Optional.empty();
@@ -135,17 +135,17 @@ record SuccessionPreview(ElectionSnapshot election) {
               + node
               + " --reason maintenance-done'.");
     }
-    Optional<String> coolDown = coolDown(candidate);
+    Optional<String> coolDown = describeCoolDown(candidate);
     if (coolDown.isPresent()) {
       return coolDown.map(
           text ->
               text
-                  + health(candidate)
-                      .map(why -> " A health check has also failed: " + why + ".")
+                  + failedHealthChecks(candidate)
+                      .map(reason -> " A health check has also failed: " + reason + ".")
                       .orElse(""));
     }
     if (!candidate.eligible()
-        && health(candidate).isEmpty()
+        && failedHealthChecks(candidate).isEmpty()
         && isAlive(candidate)
         && hasSteppedDown(node)) {
       return Optional.of(
@@ -156,8 +156,8 @@ record SuccessionPreview(ElectionSnapshot election) {
       return Optional.of(
           node
               + " is not eligible"
-              + health(candidate)
-                  .map(why -> ": health check failed: " + why + ".")
+              + failedHealthChecks(candidate)
+                  .map(reason -> ": health check failed: " + reason + ".")
                   .orElse(
                       ". Either it has declared that itself, or its work is still stopping, or it is cooling down after 'step-down' or a failure."));
     }
@@ -165,13 +165,13 @@ record SuccessionPreview(ElectionSnapshot election) {
       return Optional.of(
           node
               + " does not renew its session ("
-              + session(node)
+              + describeSession(node)
               + "): it is dead, suspended or has no connection to the store.");
     }
     return Optional.of(
         node
             + " can lead and is number "
-            + (place(node) + 1)
+            + (positionInLine(node) + 1)
             + " in line (priority "
             + view().directives().priority(node, candidate.priority())
             + (view().directives().isPreferred(node) ? ", preferred" : "")
@@ -190,14 +190,14 @@ record SuccessionPreview(ElectionSnapshot election) {
   }
 
   /** Describes the cool-down of a candidate, and how to end it. */
-  Optional<String> coolDown(Candidate candidate) {
+  Optional<String> describeCoolDown(Candidate candidate) {
     return election
         .coolDown(candidate)
         .map(
             found ->
                 candidate.node()
                     + " is cooling down until "
-                    + Texts.moment(found.until())
+                    + Texts.timestamp(found.until())
                     + (found.afterFailure()
                         ? ", because its work failed."
                         : ", after its 'step-down'.")
@@ -225,7 +225,7 @@ record SuccessionPreview(ElectionSnapshot election) {
    * They also stop when they suspect that the store has lost writes, and a restart would erase that
    * knowledge.
    */
-  Optional<String> silence() {
+  Optional<String> restartWarning() {
     return election.needsLeader()
             && succession().leader() == LeaderState.SILENT
             && election.livingCandidates().isEmpty()
@@ -234,7 +234,7 @@ record SuccessionPreview(ElectionSnapshot election) {
   }
 
   /** Explains why the election needs no leader, if it is idle. */
-  Optional<String> idle() {
+  Optional<String> idleReason() {
     return election
         .idle()
         .map(
@@ -243,7 +243,7 @@ record SuccessionPreview(ElectionSnapshot election) {
                   case NEVER_USED -> "unused: it has never had a candidate";
                   case BETWEEN_RUNS ->
                       "idle between runs of 'exec --once'"
-                          + loss()
+                          + describeLeaderLoss()
                               .map(loss -> "; the last run did not hand over, and " + loss)
                               .orElse("");
                   case RETIRED ->
@@ -256,11 +256,11 @@ record SuccessionPreview(ElectionSnapshot election) {
   }
 
   /** Returns the failed health checks of a candidate. */
-  static Optional<String> health(Candidate candidate) {
+  static Optional<String> failedHealthChecks(Candidate candidate) {
     return Optional.ofNullable(candidate.attributes().get(ElectionService.HEALTH_ATTRIBUTE));
   }
 
-  String session(String node) {
+  String describeSession(String node) {
     NodeView session = sessions().get(node);
     return session == null
         ? "missing"
@@ -271,7 +271,7 @@ record SuccessionPreview(ElectionSnapshot election) {
   }
 
   /** Returns the node's zero-based position among the candidates that do not lead. */
-  private int place(String node) {
+  private int positionInLine(String node) {
     List<String> others =
         view().candidates().stream().map(Candidate::node).filter(name -> !isLedBy(name)).toList();
     return others.indexOf(node);

@@ -31,14 +31,14 @@ public final class Texts {
    * The observation time needed before a lease is recommended. With less, an adaptive lease stays
    * near its maximum, whatever was observed.
    */
-  private static final Duration ENOUGH_FOR_ADVICE = Duration.ofMinutes(10);
+  private static final Duration MIN_OBSERVATION = Duration.ofMinutes(10);
 
   private static final int MAX_NAMES = 30;
 
   private Texts() {}
 
   /** Formats a duration in at most two units, such as {@code 3 min 20 s}. */
-  public static String length(Duration duration) {
+  public static String duration(Duration duration) {
     long seconds = Math.max(0, duration.toSeconds());
     if (seconds < 60) {
       return seconds + " s";
@@ -52,7 +52,7 @@ public final class Texts {
   }
 
   /** Formats a time in the time zone of this machine, to the second, with its offset from UTC. */
-  public static String moment(long wallMillis) {
+  public static String timestamp(long wallMillis) {
     // Avoid ZoneId, whose first use makes Java search all jars for time zone providers.
     long millis = StoredTime.millis(wallMillis);
     int offset = TimeZone.getDefault().getOffset(millis);
@@ -65,14 +65,14 @@ public final class Texts {
   /**
    * Returns a sentence, with a leading space, that suggests the closest name or lists the choices.
    */
-  static String closest(String name, Collection<String> known) {
+  static String suggestion(String name, Collection<String> known) {
     return Nearest.to(name, known)
         .map(found -> " Closest: " + found + ".")
-        .orElse(known.isEmpty() ? "" : " There are: " + some(known) + ".");
+        .orElse(known.isEmpty() ? "" : " There are: " + abbreviatedList(known) + ".");
   }
 
   /** Joins names with commas, and truncates a long list. */
-  static String some(Collection<String> names) {
+  static String abbreviatedList(Collection<String> names) {
     return names.stream().limit(MAX_NAMES).collect(Collectors.joining(", "))
         + (names.size() > MAX_NAMES ? " and " + (names.size() - MAX_NAMES) + " more" : "");
   }
@@ -83,9 +83,9 @@ public final class Texts {
     return switch (directive.kind()) {
       case PAUSE ->
           (node.isEmpty() ? "paused" : "paused for " + node)
-              + left(directive, clock)
+              + timeLeft(directive, clock)
               + " (until "
-              + moment(directive.until().orElseThrow())
+              + timestamp(directive.until().orElseThrow())
               + ")";
       case PREFER -> node + " is preferred";
       case PRIORITY -> node + " has priority " + directive.priority();
@@ -122,10 +122,10 @@ public final class Texts {
     };
   }
 
-  private static String left(Directive pause, Clock clock) {
+  private static String timeLeft(Directive pause, Clock clock) {
     Duration left =
         Duration.ofMillis(StoredTime.millis(pause.until().orElseThrow()) - clock.millis());
-    return left.isNegative() ? ", over" : ", " + length(left) + " left";
+    return left.isNegative() ? ", over" : ", " + duration(left) + " left";
   }
 
   /** Describes the state of the session with this incarnation. */
@@ -134,7 +134,7 @@ public final class Texts {
     return switch (Liveness.of(node, incarnation, clock.millis())) {
       case MISSING -> "missing";
       case ENDED -> node.open() ? "replaced" : "closed";
-      case SILENT -> "silent " + length(Duration.ofMillis(age));
+      case SILENT -> "silent " + duration(Duration.ofMillis(age));
       case ALIVE ->
           node.renewedAt().isEmpty()
               ? "open"
@@ -158,10 +158,10 @@ public final class Texts {
    * Describes the longest observed delay of a renewal, the lease that would tolerate it, and the
    * resulting failover time.
    *
-   * @param present the leases of the leaders, by node
+   * @param leaderLeases the leases of the leaders, by node
    */
   static String interruptions(
-      Interruptions found, Map<String, Duration> present, ElectionsConfig config) {
+      Interruptions found, Map<String, Duration> leaderLeases, ElectionsConfig config) {
     Timing timing = config.timing();
     Duration lease = found.lease(config);
     String interrupted =
@@ -171,27 +171,28 @@ public final class Texts {
           + ", so a leader gets a lease of "
           + lease.toMillis()
           + " ms"
-          + leases(present)
+          + leases(leaderLeases)
           + ", and failover takes "
           + roughly(timing.patience(lease))
-          + whileLearning(found, config);
+          + learningRemark(found, config);
     }
-    if (found.observed().compareTo(ENOUGH_FOR_ADVICE) < 0) {
-      return interrupted + ", in only " + length(found.observed()) + " of observation";
+    if (found.observed().compareTo(MIN_OBSERVATION) < 0) {
+      return interrupted + ", in only " + duration(found.observed()) + " of observation";
     }
     // A command's file may specify a different lease than the nodes use.
-    Duration longest = present.values().stream().max(Duration::compareTo).orElse(timing.lease());
-    String now = roughly(timing.patience(longest));
+    Duration longest =
+        leaderLeases.values().stream().max(Duration::compareTo).orElse(timing.lease());
+    String currentFailover = roughly(timing.patience(longest));
     String withAuto = roughly(timing.patience(lease));
     return interrupted
         + "; failover takes "
-        + now
-        + (longest.equals(timing.lease()) ? "" : leases(present))
+        + currentFailover
+        + (longest.equals(timing.lease()) ? "" : leases(leaderLeases))
         + ". primacy.election.timing.lease = auto would choose "
         + lease.toMillis()
         + " ms"
-        + (withAuto.equals(now) ? "" : ", for a failover in " + withAuto)
-        + whileLearning(found, config);
+        + (withAuto.equals(currentFailover) ? "" : ", for a failover in " + withAuto)
+        + learningRemark(found, config);
   }
 
   private static String roughly(Duration duration) {
@@ -199,26 +200,26 @@ public final class Texts {
     return String.format(Locale.ROOT, format, duration.toMillis() / 1000.0);
   }
 
-  private static String leases(Map<String, Duration> present) {
-    return present.isEmpty()
+  private static String leases(Map<String, Duration> leaderLeases) {
+    return leaderLeases.isEmpty()
         ? ""
-        : present.entrySet().stream()
+        : leaderLeases.entrySet().stream()
             .map(leader -> leader.getKey() + "'s lease is " + leader.getValue().toMillis() + " ms")
             .collect(Collectors.joining(", ", " (", ")"));
   }
 
   /** Returns whether longer observation of the same renewals would lead to a different lease. */
   static boolean isLearning(Interruptions found, ElectionsConfig config) {
-    return !whileLearning(found, config).isEmpty();
+    return !learningRemark(found, config).isEmpty();
   }
 
   /** Returns a remark that the lease will shrink with longer observation, or "" if it will not. */
-  private static String whileLearning(Interruptions found, ElectionsConfig config) {
+  private static String learningRemark(Interruptions found, ElectionsConfig config) {
     Duration later = new Interruptions(found.longest(), WEEK).lease(config);
     return later.equals(found.lease(config))
         ? ""
         : ". That is based on only "
-            + length(found.observed())
+            + duration(found.observed())
             + " of observation; after a week like this, the lease would be "
             + later.toMillis()
             + " ms";

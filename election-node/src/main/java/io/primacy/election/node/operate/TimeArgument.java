@@ -22,7 +22,7 @@ final class TimeArgument implements IParameterPreprocessor {
           "(\\d{4}-\\d\\d-\\d\\d)[T ](\\d\\d:[\\d:.]+) ?(Z|UTC|[+-]\\d\\d(?::?\\d\\d){0,2})?");
 
   /**
-   * Parses ISO 8601, or the form of {@link Texts#moment}. Returns empty if the text is neither.
+   * Parses ISO 8601, or the form of {@link Texts#timestamp}. Returns empty if the text is neither.
    *
    * @param local the zone of a time without an offset
    */

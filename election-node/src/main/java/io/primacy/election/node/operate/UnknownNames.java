@@ -20,29 +20,29 @@ record UnknownNames(
     String namespace, List<ElectionView> views, Supplier<Optional<StoreContents>> contents) {
 
   /** Returns whether a node is a candidate or the recorded leader in one of these elections. */
-  boolean shows(String node) {
+  boolean containsNode(String node) {
     return nodes().contains(node);
   }
 
   /** Describes a node that has no session and appears in none of these elections. */
-  String node(String node) {
+  String describeUnknownNode(String node) {
     Optional<StoreContents> store = contents.get();
-    Set<String> others = nodes();
-    store.ifPresent(found -> others.addAll(found.nodes(namespace)));
+    Set<String> knownNames = nodes();
+    store.ifPresent(found -> knownNames.addAll(found.nodes(namespace)));
     return namespace(store)
         .orElse(
             "Node '"
                 + node
                 + "' is unknown in this namespace: it has never been seen."
-                + Texts.closest(node, others)
-                + store.map(found -> elsewhere(node, found)).orElse(""));
+                + Texts.suggestion(node, knownNames)
+                + store.map(found -> otherNamespaceHint(node, found)).orElse(""));
   }
 
   /**
    * Points to another namespace that contains the node. A command does not choose a namespace with
    * only locks by itself while another one has elections.
    */
-  private static String elsewhere(String node, StoreContents store) {
+  private static String otherNamespaceHint(String node, StoreContents store) {
     return store.namespacesWithNodes().stream()
         .filter(other -> store.nodes(other).contains(node))
         .findFirst()
@@ -51,15 +51,15 @@ record UnknownNames(
   }
 
   /** Explains the first of these elections that has never had a candidate, if there is one. */
-  Optional<String> election() {
+  Optional<String> describeUnusedElection() {
     return views.stream()
         .filter(view -> !wasUsed(view))
         .findFirst()
-        .map(view -> election(view.election(), contents.get()));
+        .map(view -> describeUnusedElection(view.election(), contents.get()));
   }
 
-  private String election(String name, Optional<StoreContents> store) {
-    List<String> others =
+  private String describeUnusedElection(String name, Optional<StoreContents> store) {
+    List<String> knownNames =
         store.stream()
             .flatMap(found -> found.elections(namespace).stream())
             .filter(other -> !other.equals(name))
@@ -71,7 +71,7 @@ record UnknownNames(
                 + "' has never had a candidate in namespace '"
                 + namespace
                 + "'."
-                + Texts.closest(name, others));
+                + Texts.suggestion(name, knownNames));
   }
 
   private Optional<String> namespace(Optional<StoreContents> store) {
@@ -84,7 +84,7 @@ record UnknownNames(
             + namespace
             + "' has never been seen"
             + (store.isPresent() ? ": no node has run in it." : " with a node in these elections.")
-            + Texts.closest(namespace, used));
+            + Texts.suggestion(namespace, used));
   }
 
   private static boolean wasUsed(ElectionView view) {

@@ -14,29 +14,30 @@ record UrlLogin(String url, Optional<String> user, Optional<String> password) {
    * People rarely escape a password, so it can contain @, / and ?. A parameter can contain @ too.
    * The login is therefore the shortest prefix, if any, that leaves a well-formed address.
    */
-  private static final Pattern BEFORE_HOST =
+  private static final Pattern LOGIN_BEFORE_HOST =
       Pattern.compile(
           "(?s)(?<scheme>[^/]*//)(?:(?<user>[^:/?]*?)(?::(?<password>.*?))?@)??"
               + "(?![\\w.%-]*:(?!\\d+[,/?]).*@)" // What follows a host's colon must be a port.
               + "(?<rest>(?:\\([^()]*\\)|[^?@])*+(?:\\?(?:[^@]*|[\\w.&-]+=.*))?)");
 
   /** Matches MySQL's form that repeats the login before each host. */
-  private static final Pattern REPEATED = Pattern.compile("//([^@/]+@)[^@/]+,\\1");
+  private static final Pattern REPEATED_LOGIN = Pattern.compile("//([^@/]+@)[^@/]+,\\1");
 
   static UrlLogin split(String text) {
-    Matcher repeated = REPEATED.matcher(text);
+    Matcher repeated = REPEATED_LOGIN.matcher(text);
     Matcher parts =
-        BEFORE_HOST.matcher(repeated.find() ? text.replace("," + repeated.group(1), ",") : text);
+        LOGIN_BEFORE_HOST.matcher(
+            repeated.find() ? text.replace("," + repeated.group(1), ",") : text);
     return parts.matches()
         ? new UrlLogin(
             parts.group("scheme") + parts.group("rest"),
-            Optional.ofNullable(parts.group("user")).map(UrlLogin::decoded),
-            Optional.ofNullable(parts.group("password")).map(UrlLogin::decoded))
+            Optional.ofNullable(parts.group("user")).map(UrlLogin::percentDecode),
+            Optional.ofNullable(parts.group("password")).map(UrlLogin::percentDecode))
         : new UrlLogin(text, Optional.empty(), Optional.empty());
   }
 
   /** Also takes the login out of a database URL's parameters, if they contain a password. */
-  UrlLogin withoutParameters() {
+  UrlLogin extractLoginParameters() {
     Optional<String> secret = value("password");
     if (secret.isEmpty()) {
       return this;
@@ -68,10 +69,10 @@ record UrlLogin(String url, Optional<String> user, Optional<String> password) {
   private String asDriverReads(String value) {
     return url.startsWith("jdbc:mariadb:")
         ? value
-        : decoded(url.startsWith("jdbc:") ? value.replace('+', ' ') : value);
+        : percentDecode(url.startsWith("jdbc:") ? value.replace('+', ' ') : value);
   }
 
-  static String decoded(String text) {
+  static String percentDecode(String text) {
     try {
       return URLDecoder.decode(text.replace("+", "%2B"), StandardCharsets.UTF_8);
     } catch (IllegalArgumentException e) {

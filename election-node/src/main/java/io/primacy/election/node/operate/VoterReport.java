@@ -24,7 +24,7 @@ record VoterReport(List<VoterGroup> groups) {
   static final VoterReport NONE = new VoterReport(List.of());
 
   private static final int ATTEMPTS = 3;
-  private static final Executor AFTER_PAUSE =
+  private static final Executor RETRY_EXECUTOR =
       CompletableFuture.delayedExecutor(300, TimeUnit.MILLISECONDS, Runnable::run);
 
   /**
@@ -34,14 +34,15 @@ record VoterReport(List<VoterGroup> groups) {
    * @throws CommandException if the store cannot be asked
    */
   static VoterReport read(OperatorSession operator) {
-    String what = "report its voters";
+    String action = "report its voters";
     Operations store = operator.operations();
-    List<VoterGroup> groups = operator.await(what, store.voters());
-    for (int i = 1; i < ATTEMPTS && !groups.stream().allMatch(VoterReport::isWell); i++) {
+    List<VoterGroup> groups = operator.await(action, store.voters());
+    for (int i = 1; i < ATTEMPTS && !groups.stream().allMatch(VoterReport::isHealthy); i++) {
       groups =
           operator.await(
-              what,
-              CompletableFuture.runAsync(() -> {}, AFTER_PAUSE).thenCompose(now -> store.voters()));
+              action,
+              CompletableFuture.runAsync(() -> {}, RETRY_EXECUTOR)
+                  .thenCompose(now -> store.voters()));
     }
     return new VoterReport(groups);
   }
@@ -56,7 +57,7 @@ record VoterReport(List<VoterGroup> groups) {
     }
   }
 
-  static boolean isWell(VoterGroup group) {
+  static boolean isHealthy(VoterGroup group) {
     return group.isKnown() && group.unavailable() == 0;
   }
 
@@ -90,9 +91,10 @@ record VoterReport(List<VoterGroup> groups) {
   }
 
   /** Adds the lost voters to the error of a store that does not answer. */
-  static CommandException explain(CommandException error, Supplier<VoterReport> voters) {
+  static CommandException withLostVoters(CommandException error, Supplier<VoterReport> voters) {
     return error.exitCode() == ExitCode.UNAVAILABLE
-        ? new CommandException(error.exitCode(), error.getMessage() + voters.get().losses())
+        ? new CommandException(
+            error.exitCode(), error.getMessage() + voters.get().describeLostVoters())
         : error;
   }
 
@@ -100,7 +102,7 @@ record VoterReport(List<VoterGroup> groups) {
    * Describes the unavailable voters. Skips a group in which no voter responds, because the error
    * already says that.
    */
-  private String losses() {
+  private String describeLostVoters() {
     return groups.stream()
         .filter(group -> group.inUse() && group.unavailable() > 0)
         .filter(group -> group.count(State.UNREACHABLE) < group.voters().size())

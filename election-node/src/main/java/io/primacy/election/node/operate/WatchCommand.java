@@ -41,13 +41,13 @@ import picocli.CommandLine.Parameters;
 public final class WatchCommand implements Callable<Integer> {
 
   private static final Duration CHECK_INTERVAL = Duration.ofSeconds(1);
-  private static final Duration LIST_EVERY = Duration.ofSeconds(5);
+  private static final Duration LIST_INTERVAL = Duration.ofSeconds(5);
 
   /**
    * The delay between polls, as a multiple of the last poll's duration. It limits the load if there
    * are many elections to read.
    */
-  private static final int PAUSE_FACTOR = 3;
+  private static final int POLL_DELAY_FACTOR = 3;
 
   @Mixin private final CommandOptions options = new CommandOptions();
 
@@ -74,40 +74,42 @@ public final class WatchCommand implements Callable<Integer> {
     try (OperatorSession operator = options.open()) {
       List<String> names =
           elections.isEmpty()
-              ? operator.names()
+              ? operator.electionNames()
               : elections.stream().map(operator::requireElection).toList();
       operator.views(names); // Fails if the store does not answer.
       names.forEach(name -> observe(operator, name));
-      operator.waitAtMost(operator.config().timing().lease());
-      follow(operator);
+      operator.capTimeout(operator.config().timing().lease());
+      watchLoop(operator);
       return ExitCode.OK;
     }
   }
 
-  private void follow(OperatorSession operator) throws InterruptedException {
+  private void watchLoop(OperatorSession operator) throws InterruptedException {
     Snapshots snapshots = operator.snapshots();
-    long begun = System.nanoTime();
-    long end = begun + TimeUnit.SECONDS.toNanos(seconds == 0 ? Integer.MAX_VALUE : seconds);
-    long nextLook = begun + CHECK_INTERVAL.toNanos();
-    long nextListing = begun + LIST_EVERY.toNanos();
-    for (long now = begun; now - end < 0; now = System.nanoTime()) {
-      if (now - nextLook >= 0) {
-        judge(snapshots, shown.values().stream().map(WatchedElection::view).toList(), false);
-        long pause =
+    long startNanos = System.nanoTime();
+    long deadline =
+        startNanos + TimeUnit.SECONDS.toNanos(seconds == 0 ? Integer.MAX_VALUE : seconds);
+    long nextPoll = startNanos + CHECK_INTERVAL.toNanos();
+    long nextListing = startNanos + LIST_INTERVAL.toNanos();
+    for (long now = startNanos; now - deadline < 0; now = System.nanoTime()) {
+      if (now - nextPoll >= 0) {
+        printChanges(snapshots, shown.values().stream().map(WatchedElection::view).toList(), false);
+        long delayNanos =
             Math.min(
-                (System.nanoTime() - now) * PAUSE_FACTOR,
+                (System.nanoTime() - now) * POLL_DELAY_FACTOR,
                 operator.config().timing().lease().toNanos() / 4);
-        nextLook = System.nanoTime() + Math.max(CHECK_INTERVAL.toNanos(), pause);
+        nextPoll = System.nanoTime() + Math.max(CHECK_INTERVAL.toNanos(), delayNanos);
         continue;
       }
       if (elections.isEmpty() && now - nextListing >= 0) {
-        nextListing = now + LIST_EVERY.toNanos();
+        nextListing = now + LIST_INTERVAL.toNanos();
         // If this fails, the next check fails too and reports it.
         operator.listAgain().thenAccept(names -> names.forEach(name -> observe(operator, name)));
       }
-      ElectionView change = changes.poll(Math.min(end - now, nextLook - now), TimeUnit.NANOSECONDS);
+      ElectionView change =
+          changes.poll(Math.min(deadline - now, nextPoll - now), TimeUnit.NANOSECONDS);
       if (change != null) {
-        judge(snapshots, List.of(change), true);
+        printChanges(snapshots, List.of(change), true);
       }
     }
   }
@@ -122,30 +124,33 @@ public final class WatchCommand implements Callable<Integer> {
    * Prints the elections whose state has changed. The views come from the observers, which deliver
    * changes in order. A fresh snapshot adds only the sessions and the work state.
    */
-  private void judge(Snapshots snapshots, List<ElectionView> views, boolean isChange) {
+  private void printChanges(Snapshots snapshots, List<ElectionView> views, boolean isChange) {
     ClusterSnapshot snapshot;
     try {
       snapshot = snapshots.withSessionsOf(views);
     } catch (CommandException e) {
       views.forEach(
-          view -> show(WatchedElection.unknown(view, String.valueOf(e.getMessage())), isChange));
+          view ->
+              printIfChanged(
+                  WatchedElection.unknown(view, String.valueOf(e.getMessage())), isChange));
       return;
     }
     Map<String, ElectionSnapshot> current = new HashMap<>();
     snapshot.elections().forEach(each -> current.put(each.name(), each));
     for (ElectionView view : views) {
-      Optional<ElectionSnapshot> same =
+      Optional<ElectionSnapshot> sameVersion =
           Optional.ofNullable(current.get(view.election()))
               .filter(found -> found.view().version() == view.version());
       Optional<String> problem = damage(snapshot, view);
       if (problem.isPresent()) {
-        show(WatchedElection.unknown(view, problem.get()), isChange);
+        printIfChanged(WatchedElection.unknown(view, problem.get()), isChange);
       } else if (isChange
           // A poll skips an outdated view, whose change an observer will report.
-          || same.isPresent()) {
+          || sameVersion.isPresent()) {
         Succession succession =
             new Succession(view, snapshot.sessions(), snapshot.readAt().toEpochMilli());
-        show(WatchedElection.of(succession, same.flatMap(ElectionSnapshot::work)), isChange);
+        printIfChanged(
+            WatchedElection.of(succession, sameVersion.flatMap(ElectionSnapshot::work)), isChange);
       }
     }
   }
@@ -159,9 +164,9 @@ public final class WatchCommand implements Callable<Integer> {
         .map(Throwable::getMessage);
   }
 
-  private void show(WatchedElection now, boolean isChange) {
+  private void printIfChanged(WatchedElection now, boolean isChange) {
     WatchedElection before = shown.put(now.view().election(), now);
-    if (isChange || before == null || !now.hasStateOf(before)) {
+    if (isChange || before == null || !now.hasSameStateAs(before)) {
       Clock clock = Clock.fixed(Instant.now().truncatedTo(ChronoUnit.MILLIS), ZoneOffset.UTC);
       options.print(() -> now.line(clock), () -> now.json(clock));
       // Java ignores SIGPIPE, so 'watch | grep -m 1' would never return without this check.

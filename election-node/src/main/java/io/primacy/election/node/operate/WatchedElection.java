@@ -46,7 +46,7 @@ record WatchedElection(
    * Returns whether the other line shows the same state. The text of a problem is ignored, because
    * it changes during an outage.
    */
-  boolean hasStateOf(WatchedElection other) {
+  boolean hasSameStateAs(WatchedElection other) {
     return state == other.state
         && work.equals(other.work)
         && gone.equals(other.gone)
@@ -55,9 +55,10 @@ record WatchedElection(
 
   /** Returns the line as text, wrapped to fit a terminal. */
   String line(Clock clock) {
-    String begin = Texts.moment(clock.millis()) + "  " + view.election() + ": ";
+    String prefix = Texts.timestamp(clock.millis()) + "  " + view.election() + ": ";
     return Table.wrapped(
-        begin + problem.map(why -> "leader unknown. " + why).orElseGet(() -> text(clock)), 4);
+        prefix + problem.map(reason -> "leader unknown. " + reason).orElseGet(() -> text(clock)),
+        4);
   }
 
   private String text(Clock clock) {

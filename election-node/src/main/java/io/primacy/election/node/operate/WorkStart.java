@@ -48,11 +48,11 @@ record WorkStart(
    * Returns the result for JSON. A finished run counts as active, so that the output does not
    * depend on how quickly the run ends.
    */
-  String word() {
+  String jsonResult() {
     return Json.word(hasRun() ? Result.ACTIVE : result);
   }
 
-  String sentence() {
+  String describe() {
     return switch (result) {
       case ACTIVE ->
           "The work of "
@@ -64,7 +64,8 @@ record WorkStart(
                   ? " Unless it sets exec.ready, this only means that its program was launched."
                   : "");
       case FINISHED -> "The program of " + node + " has run once and succeeded.";
-      case ENDED -> node + " lost the election after " + millis + " ms" + why() + ". See its log.";
+      case ENDED ->
+          node + " lost the election after " + millis + " ms" + reasonSuffix() + ". See its log.";
       case STARTING -> "The work of " + node + " is still starting after " + millis + " ms.";
       case FAILED ->
           "The work of "
@@ -72,7 +73,7 @@ record WorkStart(
               + " did not become active: its leadership ended after "
               + millis
               + " ms"
-              + why()
+              + reasonSuffix()
               + ".";
       case UNKNOWN ->
           "Not checked: whether the work of "
@@ -141,7 +142,7 @@ record WorkStart(
    * Returns the result after the node has led for a while: {@code ENDED} if it lost the election
    * other than by failback, and otherwise unchanged.
    */
-  WorkStart after(Duration held, ElectionView before, ElectionView now) {
+  WorkStart afterLeading(Duration held, ElectionView before, ElectionView now) {
     boolean lost =
         now.transitions().stream()
             .filter(each -> !before.transitions().contains(each))
@@ -153,11 +154,11 @@ record WorkStart(
   }
 
   private static Optional<String> health(ElectionView view, String node) {
-    return view.candidate(node).flatMap(SuccessionPreview::health);
+    return view.candidate(node).flatMap(SuccessionPreview::failedHealthChecks);
   }
 
-  private String why() {
-    return reason.map(why -> " (" + why + ")").orElse("");
+  private String reasonSuffix() {
+    return reason.map(text -> " (" + text + ")").orElse("");
   }
 
   /*
@@ -173,7 +174,7 @@ record WorkStart(
    * limits, so this timeout is a last resort.
    */
   static final class Waiter {
-    private static final int LONGEST = 86_400;
+    private static final int MAX_TIMEOUT_SECONDS = 86_400;
 
     @Option(
         names = "--start-timeout",
@@ -193,8 +194,9 @@ record WorkStart(
     }
 
     void check(CommandOptions options) {
-      if (timeout < 0 || timeout > LONGEST) {
-        throw options.usage("--start-timeout " + timeout + ": write 0 to " + LONGEST + " seconds.");
+      if (timeout < 0 || timeout > MAX_TIMEOUT_SECONDS) {
+        throw options.usageError(
+            "--start-timeout " + timeout + ": write 0 to " + MAX_TIMEOUT_SECONDS + " seconds.");
       }
     }
 
@@ -226,10 +228,10 @@ record WorkStart(
         return Optional.empty();
       }
       Snapshots snapshots = operator.snapshots();
-      long begun = System.nanoTime();
+      long startNanos = System.nanoTime();
       boolean announced = false;
       while (true) {
-        long millis = Duration.ofNanos(System.nanoTime() - begun).toMillis();
+        long millis = Duration.ofNanos(System.nanoTime() - startNanos).toMillis();
         WorkStart start = of(snapshots.election(election), token, target, millis);
         if (start.result() != Result.STARTING || millis >= timeout * 1_000L) {
           return Optional.of(start);

@@ -59,9 +59,9 @@ class DoctorCommandTest {
     VoterGroup group = MajorityCheckTest.group(voters);
     Set<String> servers = Set.of("a:1", "b:1", "c:1");
 
-    assertEquals(expected, VoterDiagnosis.ofEmbedded("voters", group, true, false).verdict());
+    assertEquals(expected, VoterDiagnosis.checkEmbedded("voters", group, true, false).verdict());
     assertEquals(
-        expected, VoterDiagnosis.ofServers("voters", servers, group, true, false).verdict());
+        expected, VoterDiagnosis.checkServers("voters", servers, group, true, false).verdict());
   }
 
   @ParameterizedTest
@@ -78,10 +78,11 @@ class DoctorCommandTest {
     VoterGroup group = MajorityCheckTest.group(voters);
     for (Finding found :
         List.of(
-            VoterDiagnosis.ofEmbedded("voters", group, true, true),
-            VoterDiagnosis.ofServers("voters", Set.of("a:1", "b:1", "c:1"), group, true, true))) {
+            VoterDiagnosis.checkEmbedded("voters", group, true, true),
+            VoterDiagnosis.checkServers(
+                "voters", Set.of("a:1", "b:1", "c:1"), group, true, true))) {
       assertEquals(expected, found.verdict());
-      assertThat(found.found()).doesNotContain("no majority");
+      assertThat(found.message()).doesNotContain("no majority");
       assertEquals(
           expected == Verdict.GOOD,
           DoctorCommand.summary(List.of(found)).equals("Nothing is wrong."));
@@ -92,7 +93,7 @@ class DoctorCommandTest {
   @CsvSource({"a+ b+ c-", "a+ b- c-"})
   void noLeaderDependsOnTheDestinationOfAMoveYet(String voters) {
     VoterGroup unused = new VoterGroup("raft", false, MajorityCheckTest.group(voters).voters());
-    assertThat(VoterDiagnosis.ofEmbedded("voters", unused, true, true).found())
+    assertThat(VoterDiagnosis.checkEmbedded("voters", unused, true, true).message())
         .contains("start all its voters before the move")
         .doesNotContain("stop all leaders", "majority");
   }
@@ -100,7 +101,7 @@ class DoctorCommandTest {
   @Test
   void serversThatTheStoreDoesNotReportGetNoAllClear() {
     Finding found =
-        VoterDiagnosis.ofServers(
+        VoterDiagnosis.checkServers(
             "voters", Set.of("a:1", "b:1", "c:1"), MajorityCheckTest.group(""), true, true);
 
     assertThat(DoctorCommand.summary(List.of(found))).startsWith("Not all voters could be checked");
@@ -114,11 +115,12 @@ class DoctorCommandTest {
   @Test
   void anElectionWithoutALivingLeaderIsAProblem() {
     Finding healthy = redundancy(1_000, Directives.NONE);
-    assertEquals(Verdict.GOOD, healthy.verdict(), healthy.found());
+    assertEquals(Verdict.GOOD, healthy.verdict(), healthy.message());
     Finding lost = redundancy(30_000, Directives.NONE);
-    assertEquals(Verdict.BAD, lost.verdict(), lost.found());
+    assertEquals(Verdict.BAD, lost.verdict(), lost.message());
     assertEquals(
-        "has no leader: n1 does not renew its session. See 'primacy explain ledger'", lost.found());
+        "has no leader: n1 does not renew its session. See 'primacy explain ledger'",
+        lost.message());
   }
 
   @Test
@@ -130,8 +132,8 @@ class DoctorCommandTest {
             Directives.NONE.with(
                 Directive.pause(
                     Optional.empty(), Duration.ofMinutes(5), anna, NOW.toEpochMilli())));
-    assertEquals(Verdict.NOTE, paused.verdict(), paused.found());
-    assertThat(paused.found()).endsWith("no other node takes over");
+    assertEquals(Verdict.NOTE, paused.verdict(), paused.message());
+    assertThat(paused.message()).endsWith("no other node takes over");
   }
 
   @ParameterizedTest
@@ -150,7 +152,8 @@ class DoctorCommandTest {
       String command1, String application1, String command2, String application2, Verdict verdict) {
     SuccessionPreview preview = preview(command1, application1, command2, application2);
     assertEquals(
-        verdict, ElectionDiagnosis.idleLeader(preview).map(Finding::verdict).orElse(Verdict.GOOD));
+        verdict,
+        ElectionDiagnosis.checkIdleLeader(preview).map(Finding::verdict).orElse(Verdict.GOOD));
   }
 
   @Test
@@ -160,7 +163,7 @@ class DoctorCommandTest {
         new SuccessionPreview(
             view(Directives.NONE, work, work), preview("", "", "", "").sessions(), NOW);
 
-    assertThat(ElectionDiagnosis.idleLeader(preview)).isEmpty();
+    assertThat(ElectionDiagnosis.checkIdleLeader(preview)).isEmpty();
   }
 
   /* Guice lists no work for a contender, and listed none at all before preview 10. */
@@ -265,7 +268,7 @@ class DoctorCommandTest {
   /** n1 leads and has renewed its session before this time, n2 just now. */
   private static Finding redundancy(long ageMillis, Directives directives) {
     ElectionView view = view(directives, Map.of(), Map.of());
-    return ElectionDiagnosis.redundancy(
+    return ElectionDiagnosis.checkRedundancy(
         new SuccessionPreview(
             view,
             Map.of(
@@ -278,9 +281,9 @@ class DoctorCommandTest {
     List<VoterStatus> all =
         Stream.of(servers).map(name -> new VoterStatus(name, State.UP_TO_DATE, "")).toList();
     Finding found =
-        VoterDiagnosis.ofServers(
+        VoterDiagnosis.checkServers(
             "voters", Set.of(servers), new VoterGroup("zk", true, all), true, false);
-    assertThat(found.found()).doesNotContain("witness");
+    assertThat(found.message()).doesNotContain("witness");
     return found.verdict();
   }
 
@@ -290,6 +293,6 @@ class DoctorCommandTest {
     assertThat(PiledUpNames.check(Map.of("shop", 400, "bank", 400))).isEmpty();
     Finding finding = PiledUpNames.check(Map.of("shop", 2, "bank", 11_000)).orElseThrow();
     assertThat(finding.verdict()).isEqualTo(Verdict.NOTE);
-    assertThat(finding.found()).contains("11002 names, 11000 of them in namespace bank");
+    assertThat(finding.message()).contains("11002 names, 11000 of them in namespace bank");
   }
 }

@@ -198,7 +198,7 @@ class FailedWorkTest {
 
   private static String text(List<Finding> findings) {
     return findings.stream()
-        .map(each -> each.verdict() + " " + each.found())
+        .map(each -> each.verdict() + " " + each.message())
         .collect(Collectors.joining("\n"));
   }
 

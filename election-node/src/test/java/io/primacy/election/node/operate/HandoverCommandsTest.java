@@ -72,6 +72,6 @@ class HandoverCommandsTest {
             transitions,
             List.of(),
             0);
-    return DrillCommand.wayBack(answer, after, "n1", "n2");
+    return DrillCommand.handBackOutcome(answer, after, "n1", "n2");
   }
 }

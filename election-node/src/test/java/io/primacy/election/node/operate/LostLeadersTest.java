@@ -72,6 +72,8 @@ class LostLeadersTest {
         new LostLeaders(
             ElectionSnapshot.of(view, Map.of("b", session), Instant.ofEpochSecond(now)));
 
-    assertThat(lost.all()).hasSize(isLost ? 1 : 0).allMatch(text -> text.startsWith("a was lost"));
+    assertThat(lost.describeAll())
+        .hasSize(isLost ? 1 : 0)
+        .allMatch(text -> text.startsWith("a was lost"));
   }
 }

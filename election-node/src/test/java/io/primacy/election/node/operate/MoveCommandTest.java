@@ -148,10 +148,10 @@ class MoveCommandTest {
         ElectionsConfig.builder()
             .node("n1")
             .provider(InstalledBackends.providers().get("kubernetes"));
-    assertThat(MoveCommand.lostService(old.build())).isEmpty();
+    assertThat(MoveCommand.lostServiceWarning(old.build())).isEmpty();
 
     old.set("election.kubernetes.endpoint-slice", "payments-leader");
-    assertThat(MoveCommand.lostService(old.build()).orElseThrow())
+    assertThat(MoveCommand.lostServiceWarning(old.build()).orElseThrow())
         .contains("EndpointSlice payments-leader without an address");
   }
 

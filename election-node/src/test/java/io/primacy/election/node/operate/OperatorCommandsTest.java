@@ -212,14 +212,15 @@ class OperatorCommandsTest {
         .contains("only means that its program was launched");
     WorkStart start = new WorkStart("n2", WorkStart.Result.ACTIVE, 0, Optional.empty(), true);
     Duration held = Duration.ofSeconds(3);
-    assertThat(start.after(held, before, get(n2.operations().election("ledger")))).isEqualTo(start);
+    assertThat(start.afterLeading(held, before, get(n2.operations().election("ledger"))))
+        .isEqualTo(start);
 
     get(n2.election("ledger").change(new Candidacy(0, false, Map.of("health", "exit code 1"))));
     n1.election("ledger").awaitLeadership(LIMIT);
-    WorkStart ended = start.after(held, before, get(n1.operations().election("ledger")));
+    WorkStart ended = start.afterLeading(held, before, get(n1.operations().election("ledger")));
 
     assertThat(ended.isBad()).isTrue();
-    assertThat(ended.sentence()).startsWith("n2 lost the election after 3000 ms (exit code 1)");
+    assertThat(ended.describe()).startsWith("n2 lost the election after 3000 ms (exit code 1)");
   }
 
   @Test

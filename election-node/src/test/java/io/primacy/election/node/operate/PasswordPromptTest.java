@@ -62,7 +62,7 @@ class PasswordPromptTest {
   }
 
   private static boolean asks(String url) {
-    return StoreOptions.asksForPassword(
+    return StoreOptions.requiresPassword(
         CommandConfig.of(StoreUrl.parse(url).keys(), InstalledBackends.providers()));
   }
 }

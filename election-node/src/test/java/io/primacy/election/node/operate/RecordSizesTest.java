@@ -17,6 +17,6 @@ class RecordSizesTest {
   }
 
   private static Optional<Verdict> verdict(int bytes, int candidates) {
-    return RecordSizes.judge("ledger", bytes, candidates).map(Finding::verdict);
+    return RecordSizes.checkSize("ledger", bytes, candidates).map(Finding::verdict);
   }
 }

@@ -108,16 +108,16 @@ class ShardCommandsTest {
     workers.settle(List.of("n1"));
     assertThat(workers.refusals("n1"))
         .contains("1 shard of ledger: 1 would have no owner, because it has no live standby: 0.");
-    assertThat(workers.doctor()).map(Finding::found).contains("1 of 1 has no live standby");
+    assertThat(workers.doctor()).map(Finding::message).contains("1 of 1 has no live standby");
   }
 
   @Test
   void doctorTellsDrainedCandidatesFromMissingOnes() {
     workers.settle(List.of("n1"));
     drain("n1");
-    assertThat(workers.doctor().get(0).found()).startsWith("every live candidate is drained");
+    assertThat(workers.doctor().get(0).message()).startsWith("every live candidate is drained");
     workers.stop("n1");
-    assertThat(workers.doctor().get(0).found()).startsWith("no candidate is alive. Start a node");
+    assertThat(workers.doctor().get(0).message()).startsWith("no candidate is alive. Start a node");
   }
 
   @Test
@@ -160,12 +160,12 @@ class ShardCommandsTest {
   void doctorsAdviceHealsShardsWhoseOwnerAndStandbyFail() {
     workers.failsStart = (node, shard) -> !node.equals("n3");
     workers.settle(THREE);
-    assertThat(workers.doctor()).anyMatch(each -> each.found().contains("'primacy drain n1 "));
+    assertThat(workers.doctor()).anyMatch(each -> each.message().contains("'primacy drain n1 "));
 
     workers.drain("n1");
     workers.pass(30);
     assertThat(workers.owned()).containsExactly(0, 0, SHARDS);
-    assertThat(workers.doctor()).noneMatch(each -> each.found().contains("primacy drain"));
+    assertThat(workers.doctor()).noneMatch(each -> each.message().contains("primacy drain"));
   }
 
   /** The error, if there is one. */

@@ -161,7 +161,7 @@ class SituationsTest {
         worker.ifPresent(node -> assertThat(answers.stopCheck(node).harmless()).isFalse());
       }
     }
-    for (String lost : new LostLeaders(election).all()) {
+    for (String lost : new LostLeaders(election).describeAll()) {
       assertThat(answers.doctor()).contains(lost).doesNotContain("tolerates");
       assertThat(answers.explain()).contains(lost);
       assertThat(answers.stopCheck("small").sentence()).contains(lost);
@@ -195,7 +195,7 @@ class SituationsTest {
 
     String doctor() {
       return ElectionDiagnosis.findings(preview().election()).stream()
-          .map(Finding::found)
+          .map(Finding::message)
           .collect(Collectors.joining("\n"));
     }
 

@@ -145,9 +145,9 @@ class StatusReportTest {
 
   @Test
   void showsTimesInTheTimeZoneOfTheMachine() {
-    assertEquals("2025-03-30 01:59:59 +01:00", Texts.moment(atUtc("2025-03-30T00:59:59.999Z")));
-    assertEquals("2025-03-30 03:00:00 +02:00", Texts.moment(atUtc("2025-03-30T01:00:00Z")));
-    assertEquals("1969-12-31 23:59:59 +01:00", Texts.moment(atUtc("1969-12-31T22:59:59.500Z")));
+    assertEquals("2025-03-30 01:59:59 +01:00", Texts.timestamp(atUtc("2025-03-30T00:59:59.999Z")));
+    assertEquals("2025-03-30 03:00:00 +02:00", Texts.timestamp(atUtc("2025-03-30T01:00:00Z")));
+    assertEquals("1969-12-31 23:59:59 +01:00", Texts.timestamp(atUtc("1969-12-31T22:59:59.500Z")));
   }
 
   @Test
@@ -534,11 +534,11 @@ class StatusReportTest {
 
     assertEquals(
         Optional.of("n1 is not eligible: health check failed: " + UNWELL + "."),
-        preview.whyNot(unwell));
+        preview.whyNotLeading(unwell));
     assertEquals(
         Optional.of(
             "n3 is not eligible. Either it has declared that itself, or its work is still stopping, or it is cooling down after 'step-down' or a failure."),
-        preview.whyNot(preview.view().candidate("n3").orElseThrow()));
+        preview.whyNotLeading(preview.view().candidate("n3").orElseThrow()));
   }
 
   @Test

@@ -161,7 +161,7 @@ class StoreUrlTest {
                 "b/elections/x",
                 "other"));
     assertEquals(List.of("flows", "v1.2"), contents.elections("a"));
-    assertEquals(List.of("a", "b"), contents.namespaces());
+    assertEquals(List.of("a", "b"), contents.namespacesWithElections());
     assertEquals(List.of("a"), contents.namespacesWithNodes());
   }
 

@@ -28,7 +28,8 @@ class TimeArgumentTest {
   void aTimeFromStatusCanBePastedWithoutQuotes() {
     Instant end = Instant.parse("2030-01-02T03:04:05Z");
     String[] line =
-        ("pause ledger --until " + Texts.moment(end.toEpochMilli()) + " --reason test").split(" ");
+        ("pause ledger --until " + Texts.timestamp(end.toEpochMilli()) + " --reason test")
+            .split(" ");
     String pasted =
         Main.commandLine(line).parseArgs(line).subcommand().matchedOptionValue("--until", "");
     assertThat(TimeArgument.parse(pasted, ZoneId.systemDefault())).contains(end);

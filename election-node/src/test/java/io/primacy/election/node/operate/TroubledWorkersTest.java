@@ -130,7 +130,7 @@ class TroubledWorkersTest {
       assertThat(workers.starts).isEqualTo(1);
     }
     assertThat(dead.ended()).isCompletedWithValue(EndReason.CONTENDER_FAILED);
-    assertThat(workers.doctor()).anyMatch(each -> each.found().contains("the stream ended"));
+    assertThat(workers.doctor()).anyMatch(each -> each.message().contains("the stream ended"));
   }
 
   @Test
@@ -204,7 +204,7 @@ class TroubledWorkersTest {
     workers.pass(30);
     assertThat(messages()).singleElement().asString().contains("n1 lists", "bank-b");
     assertThat(workers.doctor())
-        .anyMatch(each -> each.found().contains("the plan has 1, but n1 lists 2"))
+        .anyMatch(each -> each.message().contains("the plan has 1, but n1 lists 2"))
         .noneMatch(each -> each.verdict() == Verdict.BAD);
   }
 
