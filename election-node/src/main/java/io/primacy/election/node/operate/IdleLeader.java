@@ -22,7 +22,7 @@ final class IdleLeader {
         .filter(NodeCommand.RUN::started)
         .flatMap(
             leader ->
-                NodeCommand.worker(preview.succession())
+                NodeCommand.describeWorker(preview.succession())
                     .map(
                         worker ->
                             leader.node()
@@ -55,7 +55,7 @@ final class IdleLeader {
         .map(Candidate::node)
         .flatMap(
             leader ->
-                NodeCommand.worker(preview.succession())
+                NodeCommand.describeWorker(preview.succession())
                     .map(
                         worker ->
                             leader
@@ -70,7 +70,7 @@ final class IdleLeader {
    */
   private static boolean isCommandUnknown(SuccessionPreview preview, Candidate leader) {
     return preview.election().work().isEmpty()
-        && NodeCommand.work(leader, preview.sessions()).isEmpty();
+        && NodeCommand.describeWork(leader, preview.sessions()).isEmpty();
   }
 
   /**
@@ -87,7 +87,7 @@ final class IdleLeader {
         preview.isLedBy(node)
             && preview.view().candidate(node).filter(NodeCommand.RUN::started).isEmpty()
             && NodeCommand.RUN.started(next)
-            && NodeCommand.worker(preview.succession()).isPresent();
+            && NodeCommand.describeWorker(preview.succession()).isPresent();
     return losesWork
         ? Optional.of(
             preview.view().election()

@@ -39,12 +39,12 @@ final class ApplicationWarning {
           .view()
           .filter(
               view -> view.candidates().stream().anyMatch(each -> !NodeCommand.RUN.started(each)))
-          .filter(this::isOwnCandidacyIdle)
+          .filter(this::isLocalCandidateIdle)
           .ifPresentOrElse(this::check, () -> reported.remove(election));
     }
   }
 
-  private boolean isOwnCandidacyIdle(ElectionView view) {
+  private boolean isLocalCandidateIdle(ElectionView view) {
     return view.candidate(node.elections().node())
         .filter(NodeCommand.RUN::started)
         .filter(view::mayLead)
@@ -55,7 +55,7 @@ final class ApplicationWarning {
     ElectionStatus status = node.election(view.election());
     Succession election =
         new Succession(view, node.watchedSessions(status), node.elections().wallMillis());
-    Optional<String> worker = NodeCommand.worker(election);
+    Optional<String> worker = NodeCommand.describeWorker(election);
     Boolean leads = status.held().isPresent();
     if (worker.isPresent() && !leads.equals(reported.put(view.election(), leads))) {
       events.accept(NodeEvents.blocksApplication(view.election(), worker.get()));

@@ -98,7 +98,7 @@ final class EventReporter implements NodeExtension {
     private record Leader(Optional<String> node, Optional<FencingToken> token) {}
 
     // Both confined to the calls of the observer, which come one at a time.
-    private Leader last = new Leader(Optional.empty(), Optional.empty());
+    private Leader lastLeader = new Leader(Optional.empty(), Optional.empty());
     private long reportedIncarnation;
 
     @Override
@@ -114,17 +114,20 @@ final class EventReporter implements NodeExtension {
       reportLeader(view);
     }
 
-    private void reportCandidacy(String election, ElectionView.Candidate own) {
-      reportedIncarnation = own.incarnation();
+    private void reportCandidacy(String election, ElectionView.Candidate localCandidate) {
+      reportedIncarnation = localCandidate.incarnation();
       events.accept(
           NodeEvents.candidacyRecorded(
-              election, own.priority(), own.eligible(), own.incarnation()));
+              election,
+              localCandidate.priority(),
+              localCandidate.eligible(),
+              localCandidate.incarnation()));
     }
 
     private void reportLeader(ElectionView view) {
       Leader leader = new Leader(view.leader().map(ElectionView.Holder::node), view.token());
-      boolean changed = !leader.equals(last);
-      last = leader;
+      boolean changed = !leader.equals(lastLeader);
+      lastLeader = leader;
       // Skip this node's own leaderships, which EventLoggingContender reports.
       if (changed && !leader.node().equals(Optional.of(elections.node()))) {
         events.accept(

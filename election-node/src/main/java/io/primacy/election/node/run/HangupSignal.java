@@ -22,7 +22,7 @@ public final class HangupSignal {
     try {
       Class<?> signal = Class.forName("sun.misc.Signal");
       Class<?> handler = Class.forName("sun.misc.SignalHandler");
-      Object handles =
+      Object handlerProxy =
           Proxy.newProxyInstance(
               handler.getClassLoader(),
               new Class<?>[] {handler},
@@ -35,7 +35,7 @@ public final class HangupSignal {
                 return method.invoke(action, arguments);
               });
       Object hangup = signal.getConstructor(String.class).newInstance("HUP");
-      signal.getMethod("handle", signal, handler).invoke(null, hangup, handles);
+      signal.getMethod("handle", signal, handler).invoke(null, hangup, handlerProxy);
     } catch (ReflectiveOperationException | IllegalArgumentException e) {
       LOG.log(Level.INFO, "SIGHUP is not available: the configuration cannot be reloaded", e);
     }

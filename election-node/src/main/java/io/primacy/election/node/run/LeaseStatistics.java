@@ -28,13 +28,13 @@ import java.util.Optional;
 public final class LeaseStatistics implements NodeExtension {
 
   /** A recommendation needs this much observed time. */
-  public static final Duration REQUIRED = Duration.ofDays(7);
+  public static final Duration MIN_OBSERVATION = Duration.ofDays(7);
 
   static final int MAX_HOURS = 14 * 24;
   private static final int MAX_BYTES = MAX_HOURS * 128; // Five numbers for each hour.
-  static final Duration SAMPLE_EVERY = Duration.ofMillis(100);
-  private static final Duration WRITE_EVERY = Duration.ofMinutes(1);
-  private static final Duration SHORTEST_LEASE = Duration.ofMillis(500);
+  static final Duration SAMPLE_INTERVAL = Duration.ofMillis(100);
+  private static final Duration WRITE_INTERVAL = Duration.ofMinutes(1);
+  private static final Duration MIN_LEASE = Duration.ofMillis(500);
   private static final long HOUR_MILLIS = Duration.ofHours(1).toMillis();
   private static final Logger LOG = System.getLogger(LeaseStatistics.class.getName());
 
@@ -50,10 +50,10 @@ public final class LeaseStatistics implements NodeExtension {
    */
   record Hour(long number, Duration observed, Duration renewal, Duration gap, Duration pause) {
 
-    Hour with(Duration more, Duration renewal, Duration gap, Duration pause) {
+    Hour with(Duration moreObserved, Duration renewal, Duration gap, Duration pause) {
       return new Hour(
           number,
-          observed.plus(more),
+          observed.plus(moreObserved),
           longer(this.renewal, renewal),
           longer(this.gap, gap),
           longer(this.pause, pause));
@@ -111,11 +111,11 @@ public final class LeaseStatistics implements NodeExtension {
      * decreases further after the node has run with a shorter lease.
      */
     public Optional<Duration> recommendedLease() {
-      if (observed.compareTo(REQUIRED) < 0) {
+      if (observed.compareTo(MIN_OBSERVATION) < 0) {
         return Optional.empty();
       }
       long longest = Math.max(gap.toMillis(), pause.toMillis());
-      long lease = Math.max(SHORTEST_LEASE.toMillis(), longest * 3 / 2);
+      long lease = Math.max(MIN_LEASE.toMillis(), longest * 3 / 2);
       return Optional.of(Duration.ofMillis((lease + 99) / 100 * 100));
     }
   }
@@ -129,7 +129,7 @@ public final class LeaseStatistics implements NodeExtension {
   private long lastSample;
   private long lastWrite;
   private long lastRenewal;
-  private boolean renewed;
+  private boolean isLastRenewalKnown;
 
   /** Creates the extension without opening the file. */
   public LeaseStatistics(Path file) {
@@ -155,35 +155,35 @@ public final class LeaseStatistics implements NodeExtension {
           }
           lastSample = environment.time().nanoTime();
           lastWrite = lastSample;
-          loop.schedule(SAMPLE_EVERY, () -> sample(node));
+          loop.schedule(SAMPLE_INTERVAL, () -> sample(node));
         });
   }
 
   private void sample(NodeStatus node) {
     long now = environment.time().nanoTime();
-    Duration since = Duration.ofNanos(now - lastSample);
+    Duration elapsed = Duration.ofNanos(now - lastSample);
     SessionView session = node.session();
     switch (session.state()) {
       case OPEN -> {
         if (!session.remaining().isZero()) {
           lastRenewal = now - session.lease().minus(session.remaining()).toNanos();
-          renewed = true;
+          isLastRenewalKnown = true;
         }
       }
       case OPENING -> {} // After a session is lost, the gap continues until the next one opens.
-      case NONE, REFUSED, CLOSED -> renewed = false;
+      case NONE, REFUSED, CLOSED -> isLastRenewalKnown = false;
     }
-    if (renewed) {
+    if (isLastRenewalKnown) {
       Duration gap = Duration.ofNanos(now - lastRenewal);
-      Duration pause = since.minus(SAMPLE_EVERY);
-      add(since, session.renewals().last(), gap, pause.isNegative() ? Duration.ZERO : pause);
+      Duration pause = elapsed.minus(SAMPLE_INTERVAL);
+      add(elapsed, session.renewals().last(), gap, pause.isNegative() ? Duration.ZERO : pause);
     }
-    if (now - lastWrite >= WRITE_EVERY.toNanos()) {
+    if (now - lastWrite >= WRITE_INTERVAL.toNanos()) {
       write();
       lastWrite = now;
     }
     lastSample = environment.time().nanoTime(); // Do not count a slow disk as a process pause.
-    loop.schedule(SAMPLE_EVERY, () -> sample(node));
+    loop.schedule(SAMPLE_INTERVAL, () -> sample(node));
   }
 
   private void add(Duration observed, Duration renewal, Duration gap, Duration pause) {
@@ -200,10 +200,11 @@ public final class LeaseStatistics implements NodeExtension {
   }
 
   private void write() {
-    Path next = file.resolveSibling(file.getFileName() + ".new");
+    Path temporaryFile = file.resolveSibling(file.getFileName() + ".new");
     try {
-      Files.write(next, hours.stream().map(Hour::line).toList());
-      Files.move(next, file, StandardCopyOption.REPLACE_EXISTING, StandardCopyOption.ATOMIC_MOVE);
+      Files.write(temporaryFile, hours.stream().map(Hour::line).toList());
+      Files.move(
+          temporaryFile, file, StandardCopyOption.REPLACE_EXISTING, StandardCopyOption.ATOMIC_MOVE);
     } catch (IOException e) {
       LOG.log(Level.WARNING, "Lease statistics cannot be written to " + file + ": " + e);
     }

@@ -31,20 +31,20 @@ public enum NodeCommand {
 
   /** Adds this command to a candidacy, if there is room for it. */
   public Candidacy mark(Candidacy candidacy) {
-    return with(candidacy, ATTRIBUTE, word());
+    return withAttribute(candidacy, ATTRIBUTE, word());
   }
 
   /** Marks a candidate that leaves after one run, so that its election may be without a leader. */
   public static Candidacy markOnce(Candidacy candidacy) {
-    return with(candidacy, ElectionDetails.ONCE, "true");
+    return withAttribute(candidacy, ElectionDetails.ONCE, "true");
   }
 
   /** Marks a single run as successful, so that a handover to it does not count as failed. */
   public static Candidacy markSucceeded(Candidacy candidacy) {
-    return with(candidacy, ElectionDetails.SUCCEEDED, "true");
+    return withAttribute(candidacy, ElectionDetails.SUCCEEDED, "true");
   }
 
-  private static Candidacy with(Candidacy candidacy, String attribute, String value) {
+  private static Candidacy withAttribute(Candidacy candidacy, String attribute, String value) {
     Map<String, String> attributes = new TreeMap<>(candidacy.attributes());
     attributes.put(attribute, value);
     return attributes.size() > MAX_ATTRIBUTES ? candidacy : candidacy.withAttributes(attributes);
@@ -65,19 +65,19 @@ public enum NodeCommand {
    * Describes a live candidate that is known to do work when it leads: an application, or a program
    * under {@code exec}. Empty if there is none.
    */
-  public static Optional<String> worker(Succession election) {
+  public static Optional<String> describeWorker(Succession election) {
     return election.view().candidates().stream()
         .filter(candidate -> !RUN.started(candidate) && election.isAlive(candidate))
         .flatMap(
             candidate ->
-                work(candidate, election.sessions())
+                describeWork(candidate, election.sessions())
                     .map(work -> candidate.node() + " (" + work + ")")
                     .stream())
         .findFirst();
   }
 
   /** Describes what a candidate does when it leads. Empty if that is unknown. */
-  public static Optional<String> work(Candidate candidate, Map<String, NodeView> sessions) {
+  public static Optional<String> describeWork(Candidate candidate, Map<String, NodeView> sessions) {
     return EXEC.started(candidate)
         ? Optional.of("a program under 'primacy exec'")
         : Optional.ofNullable(sessions.get(candidate.node()))

@@ -20,11 +20,11 @@ import java.util.concurrent.CompletableFuture;
  */
 final class NodeEnding {
 
-  private static final Duration LONGEST_STAY = Duration.ofMinutes(3);
+  private static final Duration MAX_STAY = Duration.ofMinutes(3);
 
   private final ElectionService service;
   private final EventSink events;
-  private boolean hasBegun; // Guarded by this.
+  private boolean isClosing; // Guarded by this.
   private volatile boolean mustStop;
 
   /** Completes when a stop need not wait any longer. The value is whether the process stays. */
@@ -40,7 +40,7 @@ final class NodeEnding {
     NodeThreads.start(
         "finish",
         () -> {
-          if (begin()) {
+          if (tryBeginClosing()) {
             try {
               closePatiently();
             } finally {
@@ -55,7 +55,7 @@ final class NodeEnding {
   /** Closes the node, or cuts a stay short. Returns whether the process has stayed. */
   boolean stop() {
     mustStop = true;
-    if (begin()) {
+    if (tryBeginClosing()) {
       try {
         events.accept(NodeEvents.closing());
         service.close();
@@ -71,15 +71,15 @@ final class NodeEnding {
    * Runs the start-up, and delays any closing until it returns. The work can finish immediately,
    * but the service must not be closed while it starts.
    */
-  synchronized void holdOffDuring(Runnable start) {
+  synchronized void deferClosingDuring(Runnable start) {
     start.run();
   }
 
-  private synchronized boolean begin() {
-    if (hasBegun) {
+  private synchronized boolean tryBeginClosing() {
+    if (isClosing) {
       return false;
     }
-    hasBegun = true;
+    isClosing = true;
     return true;
   }
 
@@ -87,17 +87,17 @@ final class NodeEnding {
     events.accept(NodeEvents.closing());
     service.leave(); // Also frees the HTTP port for the next run.
     RecoveryControl node = Internals.recovery(service.status().elections());
-    if (!node.closePatiently(LONGEST_STAY, this::stays).toCompletableFuture().join()) {
+    if (!node.closePatiently(MAX_STAY, this::onCloseDelayed).toCompletableFuture().join()) {
       events.accept(NodeEvents.sessionLeftOpen());
     }
     events.accept(NodeEvents.closed());
   }
 
-  private void stays() {
+  private void onCloseDelayed() {
     events.accept(
         mustStop
             ? NodeEvents.sessionLeftOpen()
-            : NodeEvents.waitingToCloseSession(LONGEST_STAY.toMillis()));
+            : NodeEvents.waitingToCloseSession(MAX_STAY.toMillis()));
     mayExit.complete(true);
   }
 }

@@ -82,28 +82,28 @@ public final class NodeProcess {
     ElectionService service;
     Optional<SupervisorConnection> supervisor;
     try {
-      ElectionService.Builder parts = describe(config, elections, events);
+      ElectionService.Builder builder = serviceBuilder(config, elections, events);
       config
           .candidacies()
-          .forEach(each -> parts.candidate(each.election(), work.adjust(each.candidacy())));
-      work.addTo(parts);
-      service = parts.build();
+          .forEach(each -> builder.candidate(each.election(), work.adjust(each.candidacy())));
+      work.addTo(builder);
+      service = builder.build();
       supervisor =
-          SupervisorConnection.begin(
-              elections, config.watchdog().heartbeatInterval(), () -> orphaned(events));
+          SupervisorConnection.connect(
+              elections, config.watchdog().heartbeatInterval(), () -> onSupervisorDeath(events));
     } catch (RuntimeException e) {
       elections.close();
       throw e;
     }
     NodeEnding ending = new NodeEnding(service, events);
     finished.thenRun(ending::finish);
-    Thread stop = NodeThreads.onShutdown(() -> stop(ending, events, work, supervisor));
+    Thread shutdownHook = NodeThreads.onShutdown(() -> stop(ending, events, work, supervisor));
     try {
       ConfigReload reload = new ConfigReload(config, service, events, work::adjust);
       HangupSignal.onSignal(reload);
       work.adjustedBy(reload::refresh);
       supervisor.ifPresent(work::supervisedBy);
-      ending.holdOffDuring(
+      ending.deferClosingDuring(
           () -> {
             work.opened(elections);
             start(service, events);
@@ -112,7 +112,7 @@ public final class NodeProcess {
     } finally {
       // Remove the shutdown hook, because it exits with success, which is right only after a
       // signal.
-      if (removed(stop)) {
+      if (tryRemoveHook(shutdownHook)) {
         ending.stop();
         events.flush();
       }
@@ -120,7 +120,7 @@ public final class NodeProcess {
   }
 
   /** Returns a builder with all the parts of a running node. */
-  static ElectionService.Builder describe(
+  static ElectionService.Builder serviceBuilder(
       NodeConfig config, Elections elections, EventSink events) {
     NodeMetrics metrics = new NodeMetrics();
     events.setNodeName(elections::node);
@@ -155,7 +155,7 @@ public final class NodeProcess {
     try {
       boolean hasStayed = ending.stop();
       code = work.closed();
-      supervisor.ifPresent(connection -> connection.askedToEnd(hasStayed));
+      supervisor.ifPresent(connection -> connection.sendAskedToEnd(hasStayed));
     } finally {
       events.flush();
       Runtime.getRuntime().halt(code);
@@ -163,12 +163,12 @@ public final class NodeProcess {
   }
 
   /* Ends the process, so that its ports and its session are free when the node is started again. */
-  private static void orphaned(EventSink events) {
+  private static void onSupervisorDeath(EventSink events) {
     events.accept(NodeEvents.supervisorDied());
     System.exit(0);
   }
 
-  private static boolean removed(Thread hook) {
+  private static boolean tryRemoveHook(Thread hook) {
     try {
       return Runtime.getRuntime().removeShutdownHook(hook);
     } catch (IllegalStateException alreadyStopping) {

@@ -40,10 +40,10 @@ final class StartupMonitor {
   // All confined to the thread that waits.
   private boolean failing;
   private boolean hadSession;
-  private long waitsSince = System.nanoTime();
+  private long waitStartNanos = System.nanoTime();
   private SessionView.State reportedState = SessionView.State.NONE;
   // The reasons already reported, with their changing numbers masked.
-  private final Set<String> reasons = new HashSet<>();
+  private final Set<String> reportedReasons = new HashSet<>();
 
   StartupMonitor(NodeStatus node, NodeConfig config, EventSink events) {
     this.node = node;
@@ -86,7 +86,7 @@ final class StartupMonitor {
    * Returns a hint if the node's name is an unquoted number, or else "". HOCON reads 1.1 and 1.10
    * as the same number, so two such nodes would share a name.
    */
-  private String sameNumber() {
+  private String numericNameHint() {
     return config
         .snapshot()
         .nodeAsWritten()
@@ -109,22 +109,24 @@ final class StartupMonitor {
     if (session.state() == SessionView.State.REFUSED) {
       if (reportedState != session.state()) {
         reportedState = session.state();
-        events.accept(NodeEvents.waiting("It waits: " + session.detail() + "." + sameNumber()));
+        events.accept(
+            NodeEvents.waiting("It waits: " + session.detail() + "." + numericNameHint()));
       }
     } else if (session.state() != SessionView.State.OPENING) {
-      waitsSince = now;
+      waitStartNanos = now;
       reportedState = SessionView.State.NONE;
-      reasons.clear();
-    } else if (now - waitsSince > reportAfterNanos
-        && reasons.size() < MAX_REASONS
-        && reasons.add(withoutNumbers(session.detail()))) {
-      waitsSince = now;
+      reportedReasons.clear();
+    } else if (now - waitStartNanos > reportAfterNanos
+        && reportedReasons.size() < MAX_REASONS
+        && reportedReasons.add(withoutNumbers(session.detail()))) {
+      waitStartNanos = now;
       reportedState = session.state();
       String detail = session.detail().replaceFirst("\\.$", "");
-      String why = whyNoSession().orElse("It is " + detail + ".");
+      String reason = whyNoSession().orElse("It is " + detail + ".");
       // The session may have opened while the store was being probed.
-      if (node.session().state() == SessionView.State.OPENING && reasons.add(withoutNumbers(why))) {
-        events.accept(NodeEvents.waiting(why));
+      if (node.session().state() == SessionView.State.OPENING
+          && reportedReasons.add(withoutNumbers(reason))) {
+        events.accept(NodeEvents.waiting(reason));
       }
     }
   }
@@ -135,10 +137,11 @@ final class StartupMonitor {
    */
   private Optional<String> whyNoSession() throws InterruptedException {
     if (hadSession && config.elections().moveFrom().isEmpty()) {
-      ElectionBackend own = Internals.administration(node.elections()).rawBackends().store();
-      Optional<String> why = StoreProbe.whyUnavailable(own, config.elections());
-      if (why.isPresent()) {
-        return why;
+      ElectionBackend nodeBackend =
+          Internals.administration(node.elections()).rawBackends().store();
+      Optional<String> reason = StoreProbe.whyUnavailable(nodeBackend, config.elections());
+      if (reason.isPresent()) {
+        return reason;
       }
     }
     return StoreProbe.whyNoSession(config.clientConfig());

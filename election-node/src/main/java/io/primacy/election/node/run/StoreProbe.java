@@ -21,7 +21,7 @@ import java.util.concurrent.TimeoutException;
 /** Finds out whether a store answers and whether this configuration may write to it. */
 public final class StoreProbe {
 
-  private static final String CLIENT_TIMEOUT =
+  private static final String CLIENT_TIMEOUT_MESSAGE =
       "The store's client did not end a call within its limit.";
 
   private StoreProbe() {}
@@ -33,9 +33,9 @@ public final class StoreProbe {
    */
   public static Optional<String> whyUnavailable(ElectionsConfig config, List<String> elections)
       throws InterruptedException {
-    Optional<String> ofOld = inOldStore(config, old -> whyUnavailable(old, elections));
-    if (ofOld.isPresent()) {
-      return ofOld;
+    Optional<String> oldStoreProblem = probeOldStore(config, old -> whyUnavailable(old, elections));
+    if (oldStoreProblem.isPresent()) {
+      return oldStoreProblem;
     }
     try (ElectionBackend backend = open(config)) {
       // Start a watch as nodes and commands do, because a server that is too old may fail only
@@ -45,7 +45,9 @@ public final class StoreProbe {
       for (int i = 0; i < elections.size() && problem.isEmpty(); i++) {
         problem =
             whyUnavailable(
-                backend, new RecordKey(RecordKinds.ELECTIONS, elections.get(i)), limit(config));
+                backend,
+                new RecordKey(RecordKinds.ELECTIONS, elections.get(i)),
+                probeTimeout(config));
       }
       return problem;
     }
@@ -58,21 +60,21 @@ public final class StoreProbe {
    * @return why the node cannot have a session; empty if it can
    */
   public static Optional<String> whyNoSession(ElectionsConfig config) throws InterruptedException {
-    Optional<String> ofOld = inOldStore(config, StoreProbe::whyNoSession);
-    if (ofOld.isPresent()) {
-      return ofOld;
+    Optional<String> oldStoreProblem = probeOldStore(config, StoreProbe::whyNoSession);
+    if (oldStoreProblem.isPresent()) {
+      return oldStoreProblem;
     }
     try (ElectionBackend backend = open(config)) {
       RecordKey session = new RecordKey(RecordKinds.SESSIONS, config.node());
       WriteOutcome outcome =
-          await(backend.write(session, Long.MAX_VALUE, new byte[0]), limit(config));
+          await(backend.write(session, Long.MAX_VALUE, new byte[0]), probeTimeout(config));
       return outcome instanceof WriteOutcome.Unknown unknown
           ? Optional.of(String.valueOf(unknown.cause().getMessage()))
           : Optional.empty();
     } catch (ExecutionException e) {
       throw new IllegalStateException("A write never completes exceptionally.", e);
     } catch (TimeoutException e) {
-      return Optional.of(CLIENT_TIMEOUT);
+      return Optional.of(CLIENT_TIMEOUT_MESSAGE);
     }
   }
 
@@ -87,23 +89,24 @@ public final class StoreProbe {
   public static Optional<WriteOutcome> tryToWrite(
       RawBackends backends, ElectionsConfig config, List<RecordKey> records)
       throws InterruptedException {
-    Optional<WriteOutcome> inOld =
-        inOldStore(
-            config, old -> tryToWrite(backends.oldStore().orElseThrow(), records, limit(old)));
-    if (inOld.filter(WriteOutcome.Unknown.class::isInstance).isPresent()) {
-      return inOld;
+    Optional<WriteOutcome> oldStoreOutcome =
+        probeOldStore(
+            config,
+            old -> tryToWrite(backends.oldStore().orElseThrow(), records, probeTimeout(old)));
+    if (oldStoreOutcome.filter(WriteOutcome.Unknown.class::isInstance).isPresent()) {
+      return oldStoreOutcome;
     }
-    return tryToWrite(backends.store(), records, limit(config)).or(() -> inOld);
+    return tryToWrite(backends.store(), records, probeTimeout(config)).or(() -> oldStoreOutcome);
   }
 
   /** Asks a store for its voters. Returns an empty list if it does not report them. */
   public static List<VoterStatus> voters(ElectionBackend backend, ElectionsConfig config)
       throws InterruptedException {
     try {
-      List<VoterStatus> found = await(backend.voters(), limit(config));
+      List<VoterStatus> found = await(backend.voters(), probeTimeout(config));
       // Retry once, because the first connections of a process are slow, especially with TLS.
       return found.stream().anyMatch(voter -> voter.state() == State.UNREACHABLE)
-          ? await(backend.voters(), limit(config))
+          ? await(backend.voters(), probeTimeout(config))
           : found;
     } catch (ExecutionException | TimeoutException e) {
       return List.of();
@@ -111,31 +114,31 @@ public final class StoreProbe {
   }
 
   private interface Probe<T> {
-    Optional<T> of(ElectionsConfig store) throws InterruptedException;
+    Optional<T> run(ElectionsConfig store) throws InterruptedException;
   }
 
   /**
    * Probes the old store if {@code move-from} is set, because the process then needs both stores.
    */
-  private static <T> Optional<T> inOldStore(ElectionsConfig config, Probe<T> probe)
+  private static <T> Optional<T> probeOldStore(ElectionsConfig config, Probe<T> probe)
       throws InterruptedException {
-    return config.moveFrom().isPresent() ? probe.of(config.moveFrom().get()) : Optional.empty();
+    return config.moveFrom().isPresent() ? probe.run(config.moveFrom().get()) : Optional.empty();
   }
 
   static Optional<WriteOutcome> tryToWrite(
-      ElectionBackend backend, List<RecordKey> records, Duration limit)
+      ElectionBackend backend, List<RecordKey> records, Duration timeout)
       throws InterruptedException {
     Optional<WriteOutcome> outcome = Optional.empty();
     try {
       for (RecordKey key : records) {
-        Optional<StoredRecord> found = await(backend.read(key), limit);
+        Optional<StoredRecord> found = await(backend.read(key), timeout);
         if (found.isPresent()) {
           for (long expected : new long[] {0, Long.MAX_VALUE}) {
             // Write the record's own content, so that it is restored if an operator has just
             // deleted it.
-            WriteOutcome now = await(backend.write(key, expected, found.get().value()), limit);
-            outcome = Optional.of(now);
-            if (now instanceof WriteOutcome.Unknown) {
+            WriteOutcome latest = await(backend.write(key, expected, found.get().value()), timeout);
+            outcome = Optional.of(latest);
+            if (latest instanceof WriteOutcome.Unknown) {
               return outcome;
             }
           }
@@ -145,7 +148,7 @@ public final class StoreProbe {
     } catch (ExecutionException e) {
       return Optional.of(new WriteOutcome.Unknown(e.getCause() == null ? e : e.getCause()));
     } catch (TimeoutException e) {
-      return Optional.of(new WriteOutcome.Unknown(new TimeoutException(CLIENT_TIMEOUT)));
+      return Optional.of(new WriteOutcome.Unknown(new TimeoutException(CLIENT_TIMEOUT_MESSAGE)));
     }
   }
 
@@ -156,29 +159,29 @@ public final class StoreProbe {
   static Optional<String> whyUnavailable(ElectionBackend backend, ElectionsConfig config)
       throws InterruptedException {
     return whyUnavailable(
-        backend, new RecordKey(RecordKinds.SESSIONS, config.node()), limit(config));
+        backend, new RecordKey(RecordKinds.SESSIONS, config.node()), probeTimeout(config));
   }
 
   private static Optional<String> whyUnavailable(
-      ElectionBackend backend, RecordKey key, Duration limit) throws InterruptedException {
+      ElectionBackend backend, RecordKey key, Duration timeout) throws InterruptedException {
     try {
-      await(backend.read(key), limit);
+      await(backend.read(key), timeout);
       return Optional.empty();
     } catch (ExecutionException e) {
       Throwable cause = e.getCause() == null ? e : e.getCause();
       return Optional.of(String.valueOf(cause.getMessage()));
     } catch (TimeoutException e) {
-      return Optional.of(CLIENT_TIMEOUT);
+      return Optional.of(CLIENT_TIMEOUT_MESSAGE);
     }
   }
 
   /** Returns a timeout that only guards against a backend that overruns its own call timeout. */
-  private static Duration limit(ElectionsConfig config) {
+  private static Duration probeTimeout(ElectionsConfig config) {
     return config.timing().callTimeout().multipliedBy(2);
   }
 
-  private static <T> T await(CompletionStage<T> call, Duration limit)
+  private static <T> T await(CompletionStage<T> call, Duration timeout)
       throws InterruptedException, ExecutionException, TimeoutException {
-    return call.toCompletableFuture().get(limit.toNanos(), TimeUnit.NANOSECONDS);
+    return call.toCompletableFuture().get(timeout.toNanos(), TimeUnit.NANOSECONDS);
   }
 }

@@ -73,45 +73,47 @@ public final class SupervisorConnection {
    */
   public static final String GUARDED = "guarded ";
 
-  private static final int MAX_ANSWERS = 16;
-  private static final Duration LAST_MESSAGE = Duration.ofSeconds(1);
+  private static final int MAX_REPLIES = 16;
+  private static final Duration LAST_MESSAGE_TIMEOUT = Duration.ofSeconds(1);
 
   private final SocketChannel channel;
   private final Elections elections;
-  private final Duration every;
+  private final Duration heartbeatInterval;
   private final CountDownLatch disconnected = new CountDownLatch(1);
   private volatile boolean runsPrograms; // Written by the thread that starts a program.
-  private final BlockingQueue<String> answers = new ArrayBlockingQueue<>(MAX_ANSWERS);
+  private final BlockingQueue<String> replies = new ArrayBlockingQueue<>(MAX_REPLIES);
 
-  private SupervisorConnection(SocketChannel channel, Elections elections, Duration every) {
+  private SupervisorConnection(
+      SocketChannel channel, Elections elections, Duration heartbeatInterval) {
     this.channel = channel;
     this.elections = elections;
-    this.every = every;
+    this.heartbeatInterval = heartbeatInterval;
   }
 
   /**
    * Connects this process to its supervisor, if it has one.
    *
-   * @param every the time between two heartbeats
-   * @param orphaned called once, on its own thread, when the supervisor is dead
+   * @param heartbeatInterval the time between two heartbeats
+   * @param onSupervisorDeath called once, on its own thread, when the supervisor is dead
    * @return the connection; empty without a living supervisor
    */
-  static Optional<SupervisorConnection> begin(
-      Elections elections, Duration every, Runnable orphaned) {
+  static Optional<SupervisorConnection> connect(
+      Elections elections, Duration heartbeatInterval, Runnable onSupervisorDeath) {
     Optional<String> path = Optional.ofNullable(System.getProperty(PROPERTY));
     if (path.isEmpty()) {
       return Optional.empty();
     }
     try {
       SocketChannel channel = SocketChannel.open(UnixDomainSocketAddress.of(path.get()));
-      SupervisorConnection line = new SupervisorConnection(channel, elections, every);
-      line.send(RUN + elections.runId());
-      NodeThreads.start("lifeline-beats", line::beat);
-      NodeThreads.start("lifeline-end", () -> line.awaitEnd(orphaned));
-      return Optional.of(line);
+      SupervisorConnection connection =
+          new SupervisorConnection(channel, elections, heartbeatInterval);
+      connection.send(RUN + elections.runId());
+      NodeThreads.start("lifeline-beats", connection::sendHeartbeats);
+      NodeThreads.start("lifeline-end", () -> connection.readReplies(onSupervisorDeath));
+      return Optional.of(connection);
     } catch (IOException e) {
       // The supervisor died after it started this process.
-      NodeThreads.start("lifeline-end", orphaned);
+      NodeThreads.start("lifeline-end", onSupervisorDeath);
       return Optional.empty();
     }
   }
@@ -122,22 +124,22 @@ public final class SupervisorConnection {
    *
    * @return whether the supervisor has confirmed within the timeout
    */
-  public boolean guard(String node, long pid, Duration limit) throws InterruptedException {
-    long end = System.nanoTime() + limit.toNanos();
+  public boolean guard(String node, long pid, Duration timeout) throws InterruptedException {
+    long deadline = System.nanoTime() + timeout.toNanos();
     runsPrograms = true;
     // Use another thread, because the write would block forever if the supervisor is frozen.
-    NodeThreads.start("lifeline-program", () -> request(node, pid));
+    NodeThreads.start("lifeline-program", () -> sendGuardRequest(node, pid));
     while (true) {
-      String answer = answers.poll(end - System.nanoTime(), TimeUnit.NANOSECONDS);
-      if (answer == null || answer.equals(GUARDED + pid)) {
-        return answer != null;
+      String reply = replies.poll(deadline - System.nanoTime(), TimeUnit.NANOSECONDS);
+      if (reply == null || reply.equals(GUARDED + pid)) {
+        return reply != null;
       }
     }
   }
 
-  private void request(String node, long pid) {
+  private void sendGuardRequest(String node, long pid) {
     try {
-      send(NODE + node + "\n" + lease() + "\n" + PROGRAM + pid);
+      send(NODE + node + "\n" + leaseMessages() + "\n" + PROGRAM + pid);
     } catch (IOException e) {
       // The reader thread will detect the broken connection.
     }
@@ -147,13 +149,13 @@ public final class SupervisorConnection {
    * Tells the supervisor not to restart this process, whatever its exit code. Call this just before
    * exiting.
    */
-  void askedToEnd(boolean hasStayed) {
+  void sendAskedToEnd(boolean hasStayed) {
     try {
       // A frozen supervisor does not read, and must not keep this process from exiting.
       NodeThreads.start(
               "lifeline-last",
               () -> sendLast(hasStayed ? STAYED + "\n" + ASKED_TO_END : ASKED_TO_END))
-          .join(LAST_MESSAGE.toMillis());
+          .join(LAST_MESSAGE_TIMEOUT.toMillis());
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
@@ -163,7 +165,7 @@ public final class SupervisorConnection {
    * Builds the lease messages. The clocks are read before the remaining time, so the reported end
    * is never later than the real one.
    */
-  private String lease() {
+  private String leaseMessages() {
     OptionalLong uptime = Environment.system().time().uptimeNanos();
     long nanos = System.nanoTime();
     long wall = System.currentTimeMillis();
@@ -175,12 +177,12 @@ public final class SupervisorConnection {
     return byUptime + LEASE + (nanos + remaining.toNanos()) + " " + (wall + remaining.toMillis());
   }
 
-  private void beat() {
+  private void sendHeartbeats() {
     try {
       do {
         elections.pulse().toCompletableFuture().get();
-        send(runsPrograms ? lease() + "\n" + BEAT : BEAT);
-      } while (!disconnected.await(every.toNanos(), TimeUnit.NANOSECONDS));
+        send(runsPrograms ? leaseMessages() + "\n" + BEAT : BEAT);
+      } while (!disconnected.await(heartbeatInterval.toNanos(), TimeUnit.NANOSECONDS));
     } catch (ExecutionException closed) {
       sendLast(CLOSED);
     } catch (IOException e) {
@@ -199,14 +201,14 @@ public final class SupervisorConnection {
   }
 
   /** Reads replies until the connection closes, which means that the supervisor is dead. */
-  private void awaitEnd(Runnable orphaned) {
+  private void readReplies(Runnable onSupervisorDeath) {
     try {
       ByteBuffer next = ByteBuffer.allocate(1);
       StringBuilder line = new StringBuilder();
       while (channel.read(next.clear()) >= 0) {
         char letter = (char) next.get(0);
         if (letter == '\n') {
-          answers.offer(line.toString()); // If the queue is full, nobody is waiting for a reply.
+          replies.offer(line.toString()); // If the queue is full, nobody is waiting for a reply.
           line.setLength(0);
         } else if (line.length() < ShortLines.MAX_LENGTH) {
           line.append(letter);
@@ -216,7 +218,7 @@ public final class SupervisorConnection {
       // A broken connection also means that the supervisor is dead.
     }
     disconnected.countDown();
-    orphaned.run();
+    onSupervisorDeath.run();
   }
 
   private synchronized void send(String line) throws IOException {

@@ -56,8 +56,8 @@ public final class WitnessProcess {
   private final VoterMonitor voters;
   private final CountDownLatch stopped = new CountDownLatch(1);
   private volatile List<String> loggedWarnings = List.of();
-  private long warningsAskedAt; // Used by the main thread only.
-  private volatile Optional<String> unavailable =
+  private long lastWarningCheck; // Used by the main thread only.
+  private volatile Optional<String> unavailableReason =
       Optional.of("It is connecting to the other voters.");
   private volatile int exitCode = ExitCode.OK;
 
@@ -69,7 +69,7 @@ public final class WitnessProcess {
     this.voters =
         new VoterMonitor(
             this::askForVoters, loop, Environment.system().time(), config.timing().lease());
-    this.port = port.open(() -> unavailable);
+    this.port = port.open(() -> unavailableReason);
   }
 
   /**
@@ -116,7 +116,7 @@ public final class WitnessProcess {
 
   /** Logs the store's new warnings. Like a node, a witness does so at start-up and once a day. */
   private void logStoreWarnings() {
-    warningsAskedAt = System.nanoTime();
+    lastWarningCheck = System.nanoTime();
     backend
         .warnings(config.node())
         .whenComplete(
@@ -152,18 +152,18 @@ public final class WitnessProcess {
   }
 
   private void watch() throws InterruptedException {
-    Optional<Boolean> last = Optional.empty();
+    Optional<Boolean> wasAvailable = Optional.empty();
     do {
-      unavailable = StoreProbe.whyUnavailable(backend, config).or(this::whyNotReady);
-      if (unavailable.isEmpty()) {
+      unavailableReason = StoreProbe.whyUnavailable(backend, config).or(this::whyNotReady);
+      if (unavailableReason.isEmpty()) {
         voters.startOnce();
       }
-      Optional<Boolean> now = Optional.of(unavailable.isEmpty());
-      if (!now.equals(last) && stopped.getCount() > 0) {
-        events.accept(unavailable.map(NodeEvents::waiting).orElseGet(NodeEvents::votes));
+      Optional<Boolean> isAvailable = Optional.of(unavailableReason.isEmpty());
+      if (!isAvailable.equals(wasAvailable) && stopped.getCount() > 0) {
+        events.accept(unavailableReason.map(NodeEvents::waiting).orElseGet(NodeEvents::votes));
       }
-      last = now;
-      if (System.nanoTime() - warningsAskedAt > TimeUnit.DAYS.toNanos(1)) {
+      wasAvailable = isAvailable;
+      if (System.nanoTime() - lastWarningCheck > TimeUnit.DAYS.toNanos(1)) {
         logStoreWarnings();
       }
     } while (!stopped.await(CHECK_INTERVAL.toMillis(), TimeUnit.MILLISECONDS));

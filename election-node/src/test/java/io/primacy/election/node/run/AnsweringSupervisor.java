@@ -36,7 +36,7 @@ public final class AnsweringSupervisor implements AutoCloseable {
     System.setProperty(SupervisorConnection.PROPERTY, socket.toString());
     try {
       connection =
-          SupervisorConnection.begin(elections(), Duration.ofSeconds(1), () -> {}).orElseThrow();
+          SupervisorConnection.connect(elections(), Duration.ofSeconds(1), () -> {}).orElseThrow();
     } finally {
       System.clearProperty(SupervisorConnection.PROPERTY);
     }

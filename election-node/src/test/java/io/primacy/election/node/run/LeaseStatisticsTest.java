@@ -95,7 +95,7 @@ class LeaseStatisticsTest {
 
   @Test
   void theLeaseIsAboveTheLongestGapAndTheLongestPause() {
-    Duration week = LeaseStatistics.REQUIRED;
+    Duration week = LeaseStatistics.MIN_OBSERVATION;
     Duration little = Duration.ofMillis(20);
     assertEquals(
         Optional.of(Duration.ofMillis(4500)),

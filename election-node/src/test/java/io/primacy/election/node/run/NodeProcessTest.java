@@ -125,7 +125,7 @@ class NodeProcessTest {
             ElectionsConfig.builder().application("pay").provider(store).build(),
             store.machine("pay"));
 
-    NodeProcess.start(NodeProcess.describe(nameless, free, printer).build(), printer);
+    NodeProcess.start(NodeProcess.serviceBuilder(nameless, free, printer).build(), printer);
 
     assertTrue(
         time.runUntil(
@@ -278,7 +278,7 @@ class NodeProcessTest {
   }
 
   private ElectionService node(Consumer<ElectionService.Builder> work) {
-    ElectionService.Builder parts = NodeProcess.describe(config, elections, events::add);
+    ElectionService.Builder parts = NodeProcess.serviceBuilder(config, elections, events::add);
     work.accept(parts);
     return parts.build();
   }

@@ -62,7 +62,7 @@ class SupervisorConnectionTest {
 
   @Test
   void itSaysItsRunAndThenBeatsAsLongAsTheLoopDoes() throws Exception {
-    SupervisorConnection.begin(elections(), Duration.ofMillis(1), orphaned::countDown);
+    SupervisorConnection.connect(elections(), Duration.ofMillis(1), orphaned::countDown);
     try (SocketChannel channel = server.accept();
         BufferedReader lines = lines(channel)) {
       assertEquals("run 5eed", lines.readLine());
@@ -87,14 +87,14 @@ class SupervisorConnectionTest {
   @Test
   void aSupervisorThatIsGoneBeforeItBeganIsNoticedToo() throws Exception {
     server.close();
-    SupervisorConnection.begin(elections(), Duration.ofMillis(1), orphaned::countDown);
+    SupervisorConnection.connect(elections(), Duration.ofMillis(1), orphaned::countDown);
     assertTrue(orphaned.await(120, TimeUnit.SECONDS));
   }
 
   @Test
   void aNodeWithoutASupervisorSendsNoHeartbeat() {
     System.clearProperty(SupervisorConnection.PROPERTY);
-    SupervisorConnection.begin(elections(), Duration.ofMillis(1), orphaned::countDown);
+    SupervisorConnection.connect(elections(), Duration.ofMillis(1), orphaned::countDown);
     assertEquals(0, pulses.size());
     assertEquals(1, orphaned.getCount());
   }
