@@ -18,14 +18,14 @@ final class ChildProcess implements AutoCloseable {
   interface Program {
 
     /** Starts a process that connects to the given socket. */
-    Process start(Path lifeline);
+    Process start(Path socket);
   }
 
   /**
    * How often to look for the node's children. Each scan reads all processes of the machine, which
    * takes milliseconds.
    */
-  private static final Duration CHECK_INTERVAL = Duration.ofSeconds(1);
+  private static final Duration SCAN_INTERVAL = Duration.ofSeconds(1);
 
   private final Process process;
   private final HeartbeatMonitor monitor;
@@ -46,7 +46,7 @@ final class ChildProcess implements AutoCloseable {
   static ChildProcess start(Program program, WatchdogConfig config, Optional<ProgramGuard> guard) {
     long now = System.nanoTime();
     HeartbeatMonitor monitor = new HeartbeatMonitor(config, now);
-    HeartbeatServer server = HeartbeatServer.begin(monitor, guard);
+    HeartbeatServer server = HeartbeatServer.start(monitor, guard);
     try {
       return new ChildProcess(program.start(server.socket()), monitor, server, now);
     } catch (RuntimeException | Error e) {
@@ -60,8 +60,8 @@ final class ChildProcess implements AutoCloseable {
   }
 
   /** Returns the time since the last heartbeat if it exceeds the limit, otherwise zero. */
-  Duration silentTooLong() {
-    return monitor.silentTooLong(System.nanoTime());
+  Duration stalledFor() {
+    return monitor.stalledFor(System.nanoTime());
   }
 
   /** Sends SIGTERM. */
@@ -85,7 +85,7 @@ final class ChildProcess implements AutoCloseable {
   void trackChildren() {
     long now = System.nanoTime();
     if (now - nextScan >= 0) {
-      nextScan = now + CHECK_INTERVAL.toNanos();
+      nextScan = now + SCAN_INTERVAL.toNanos();
       scanChildren();
     }
   }
@@ -115,8 +115,8 @@ final class ChildProcess implements AutoCloseable {
    *
    * @return whether the process ended within the timeout
    */
-  boolean awaitEnd(Duration limit) throws InterruptedException {
-    return process.waitFor(limit.toNanos(), TimeUnit.NANOSECONDS);
+  boolean awaitExit(Duration timeout) throws InterruptedException {
+    return process.waitFor(timeout.toNanos(), TimeUnit.NANOSECONDS);
   }
 
   int exitCode() {

@@ -14,44 +14,44 @@ final class HeartbeatMonitor {
   /** The time that a process has to exit after it has closed its elections. */
   static final Duration EXIT_TIMEOUT = Duration.ofSeconds(10);
 
-  private final long stallNanos;
-  private final long startNanos;
-  private final long longestGap;
+  private final long stallTimeoutNanos;
+  private final long startTimeoutNanos;
+  private final long maxCheckGapNanos;
 
   // All guarded by this.
-  private long since; // The last heartbeat, or the last reset of the timer.
-  private long lookedAt;
-  private long limit;
+  private long timerStart; // The last heartbeat, or the last reset of the timer.
+  private long lastCheck;
+  private long timeoutNanos;
 
   /** Monitors a process that starts now. */
   HeartbeatMonitor(WatchdogConfig config, long now) {
-    this.stallNanos = config.stallLimit().toNanos();
-    this.startNanos = config.startLimit().toNanos();
-    this.longestGap = stallNanos / 2;
-    this.since = now;
-    this.lookedAt = now;
-    this.limit = startNanos;
+    this.stallTimeoutNanos = config.stallLimit().toNanos();
+    this.startTimeoutNanos = config.startLimit().toNanos();
+    this.maxCheckGapNanos = stallTimeoutNanos / 2;
+    this.timerStart = now;
+    this.lastCheck = now;
+    this.timeoutNanos = startTimeoutNanos;
   }
 
   /** Records a heartbeat. */
-  synchronized void beat(long now) {
-    since = now;
-    limit = stallNanos;
+  synchronized void onHeartbeat(long now) {
+    timerStart = now;
+    timeoutNanos = stallTimeoutNanos;
   }
 
   /** Records that the process has closed its elections, and must exit soon. */
-  synchronized void closed(long now) {
-    since = now;
-    limit = EXIT_TIMEOUT.toNanos();
+  synchronized void onClosed(long now) {
+    timerStart = now;
+    timeoutNanos = EXIT_TIMEOUT.toNanos();
   }
 
   /** Returns the time since the last heartbeat if it exceeds the timeout, otherwise zero. */
-  synchronized Duration silentTooLong(long now) {
+  synchronized Duration stalledFor(long now) {
     // A long gap between two checks means that the supervisor itself was paused.
-    if (now - lookedAt > longestGap) {
-      since = now;
+    if (now - lastCheck > maxCheckGapNanos) {
+      timerStart = now;
     }
-    lookedAt = now;
-    return now - since >= limit ? Duration.ofNanos(now - since) : Duration.ZERO;
+    lastCheck = now;
+    return now - timerStart >= timeoutNanos ? Duration.ofNanos(now - timerStart) : Duration.ZERO;
   }
 }

@@ -30,8 +30,8 @@ import java.util.regex.Pattern;
  */
 final class HeartbeatServer implements AutoCloseable {
 
-  private static final int LONGEST_LINE = 64;
-  private static final Pattern RUN_NUMBER = Pattern.compile("[0-9a-f]{1,16}");
+  private static final int MAX_LINE_LENGTH = 64;
+  private static final Pattern RUN_ID = Pattern.compile("[0-9a-f]{1,16}");
   private static final Duration FINAL_READ_TIMEOUT = Duration.ofSeconds(1);
 
   private final Path socket;
@@ -39,7 +39,7 @@ final class HeartbeatServer implements AutoCloseable {
   private final HeartbeatMonitor monitor;
   private final Optional<ProgramGuard> guard;
   private final Thread listener = NodeThreads.daemon("lifeline", this::listen);
-  private volatile Optional<String> run = Optional.empty(); // Written by the listener.
+  private volatile Optional<String> runId = Optional.empty(); // Written by the listener.
   private volatile Optional<String> node = Optional.empty(); // Written by the listener.
   private volatile boolean askedToEnd; // Written by the listener.
 
@@ -58,7 +58,7 @@ final class HeartbeatServer implements AutoCloseable {
    * Starts a server for one process. A background thread passes its heartbeats to the monitor, and
    * its messages about a program to the guard.
    */
-  static HeartbeatServer begin(HeartbeatMonitor monitor, Optional<ProgramGuard> guard) {
+  static HeartbeatServer start(HeartbeatMonitor monitor, Optional<ProgramGuard> guard) {
     Path socket = Path.of("");
     try {
       socket = Files.createTempDirectory("primacy-").resolve("lifeline");
@@ -100,7 +100,7 @@ final class HeartbeatServer implements AutoCloseable {
     }
     listener.join(FINAL_READ_TIMEOUT.toMillis());
     close();
-    return run;
+    return runId;
   }
 
   /**
@@ -144,24 +144,24 @@ final class HeartbeatServer implements AutoCloseable {
       node = Optional.of(line.substring(SupervisorConnection.NODE.length())).filter(Names::isValid);
       return;
     }
-    if (line.length() > LONGEST_LINE) {
+    if (line.length() > MAX_LINE_LENGTH) {
       return;
     }
     if (line.equals(SupervisorConnection.BEAT)) {
-      monitor.beat(System.nanoTime());
+      monitor.onHeartbeat(System.nanoTime());
     } else if (line.equals(SupervisorConnection.CLOSED)) {
-      monitor.closed(System.nanoTime());
+      monitor.onClosed(System.nanoTime());
     } else if (line.equals(SupervisorConnection.ASKED_TO_END)) {
       askedToEnd = true;
     } else if (line.equals(SupervisorConnection.STAYED)) {
-      run = Optional.empty();
+      runId = Optional.empty();
     } else if (line.startsWith(SupervisorConnection.RUN)) {
       Optional<String> received = Optional.of(line.substring(SupervisorConnection.RUN.length()));
-      run = run.or(() -> received.filter(number -> RUN_NUMBER.matcher(number).matches()));
+      runId = runId.or(() -> received.filter(id -> RUN_ID.matcher(id).matches()));
     } else {
-      Optional<String> answer = guard.flatMap(programs -> programs.handleMessage(line));
-      if (answer.isPresent()) {
-        channel.write(ByteBuffer.wrap((answer.get() + "\n").getBytes(StandardCharsets.US_ASCII)));
+      Optional<String> reply = guard.flatMap(programs -> programs.handleMessage(line));
+      if (reply.isPresent()) {
+        channel.write(ByteBuffer.wrap((reply.get() + "\n").getBytes(StandardCharsets.US_ASCII)));
       }
     }
   }

@@ -42,7 +42,7 @@ final class KernelWatchdog {
           "The kernel's watchdog "
               + device
               + " (primacy.watchdog.device) cannot be used: "
-              + why(device, e)
+              + explainOpenFailure(device, e)
               + " Nothing was started.");
     }
   }
@@ -63,9 +63,9 @@ final class KernelWatchdog {
     return problem;
   }
 
-  private Optional<String> write(byte[] what) {
+  private Optional<String> write(byte[] bytes) {
     try {
-      channel.write(ByteBuffer.wrap(what));
+      channel.write(ByteBuffer.wrap(bytes));
       return Optional.empty();
     } catch (IOException e) {
       return Optional.of(describe(e));
@@ -76,7 +76,7 @@ final class KernelWatchdog {
     return "The kernel's watchdog " + device + " cannot be written: " + e.getMessage() + ".";
   }
 
-  private static String why(Path device, IOException e) {
+  private static String explainOpenFailure(Path device, IOException e) {
     if (e instanceof NoSuchFileException) {
       return "there is no such file. Load the driver of the machine, or softdog."
           + " Under systemd, also set PrivateDevices=no and DeviceAllow.";

@@ -32,23 +32,23 @@ final class NodeProgram implements ChildProcess.Program {
   }
 
   @Override
-  public Process start(Path lifeline) {
+  public Process start(Path socket) {
     try {
-      return Subprocess.start(new ProcessBuilder(command(lifeline)).inheritIO());
+      return Subprocess.start(new ProcessBuilder(command(socket)).inheritIO());
     } catch (IOException e) {
       throw new CommandException(
           ExitCode.SOFTWARE, "The node's process cannot be started: " + e.getMessage() + ".");
     }
   }
 
-  private List<String> command(Path lifeline) {
+  private List<String> command(Path socket) {
     List<String> command = new ArrayList<>();
-    command.add(java());
+    command.add(javaExecutable());
     command.addAll(ManagementFactory.getRuntimeMXBean().getInputArguments());
     // Remove each option only once, because the launcher may have set it for both processes.
-    words("PRIMACY_SUPERVISOR_OPTS").forEach(command::remove);
-    command.addAll(words("PRIMACY_OPTS"));
-    command.add("-D" + SupervisorConnection.PROPERTY + "=" + lifeline);
+    optionsFrom("PRIMACY_SUPERVISOR_OPTS").forEach(command::remove);
+    command.addAll(optionsFrom("PRIMACY_OPTS"));
+    command.add("-D" + SupervisorConnection.PROPERTY + "=" + socket);
     command.addAll(List.of("-cp", System.getProperty("java.class.path")));
     command.addAll(arguments);
     return command;
@@ -58,7 +58,7 @@ final class NodeProgram implements ChildProcess.Program {
    * Returns the Java executable. An update may have removed the running JVM's directory, so this
    * falls back to JAVA_HOME and then the PATH, as the launcher script does.
    */
-  private static String java() {
+  private static String javaExecutable() {
     return Stream.of(System.getProperty("java.home"), System.getenv().getOrDefault("JAVA_HOME", ""))
         .filter(home -> !home.isEmpty())
         .map(home -> Path.of(home, "bin"))
@@ -68,7 +68,7 @@ final class NodeProgram implements ChildProcess.Program {
         .orElse("java");
   }
 
-  static List<String> words(String variable) {
+  static List<String> optionsFrom(String variable) {
     String value = System.getenv(variable);
     return value == null || value.isBlank() ? List.of() : List.of(value.strip().split("\\s+"));
   }

@@ -36,28 +36,28 @@ final class ProgramGuard implements AutoCloseable {
 
   private final String node;
   private final ProcessGroup group;
-  private final long lease;
-  private final long killBefore;
+  private final long leaseNanos;
+  private final long killBeforeNanos;
   private final boolean hasStopCommand;
   private final EventSink events;
   private final TimeSource time = Environment.system().time();
 
   // All guarded by this.
-  private boolean guards; // True from the start of a program until its node exits.
+  private boolean isGuarding; // True from the start of a program until its node exits.
   private boolean closed;
-  private boolean reported; // Whether the kill of the current program was reported.
+  private boolean killReported; // Whether the kill of the current program was reported.
   private long leaseEnd; // On the monotonic clock.
   private long leaseEndWall;
   private OptionalLong leaseEndByUptime = OptionalLong.empty();
   // Held until the LEASE message arrives.
   private OptionalLong nextLeaseEndByUptime = OptionalLong.empty();
-  private long inTime; // When the program was last known not to be overdue.
+  private long lastOnTime; // When the program was last known not to be overdue.
 
   private ProgramGuard(NodeConfig node, ProcessGroup group, EventSink events) {
     this.node = node.elections().node();
     this.group = group;
-    this.lease = node.elections().timing().lease().toNanos();
-    this.killBefore = node.exec().killBefore().toNanos();
+    this.leaseNanos = node.elections().timing().lease().toNanos();
+    this.killBeforeNanos = node.exec().killBefore().toNanos();
     this.hasStopCommand = !node.exec().stopCommand().isEmpty();
     this.events = events;
   }
@@ -84,16 +84,16 @@ final class ProgramGuard implements AutoCloseable {
     }
     Matcher program = PROGRAM.matcher(message);
     // More than one lease remaining would mean that the two processes do not share a clock.
-    if (!program.matches() || left() <= 0 || leaseEnd - System.nanoTime() > lease) {
+    if (!program.matches() || nanosUntilKill() <= 0 || leaseEnd - System.nanoTime() > leaseNanos) {
       return Optional.empty();
     }
     long pid = Long.parseLong(program.group(1));
     if (!group.trackAddedProcess(pid)) {
       return Optional.empty();
     }
-    guards = true;
-    reported = false;
-    inTime = System.nanoTime();
+    isGuarding = true;
+    killReported = false;
+    lastOnTime = System.nanoTime();
     notifyAll();
     return Optional.of(SupervisorConnection.GUARDED + pid);
   }
@@ -103,29 +103,29 @@ final class ProgramGuard implements AutoCloseable {
    * while the machine is suspended, so a second clock counts, too: the uptime, or else the wall
    * clock.
    */
-  private long left() {
+  private long nanosUntilKill() {
     long monotonic = leaseEnd - System.nanoTime();
     OptionalLong uptime = leaseEndByUptime.isPresent() ? time.uptimeNanos() : OptionalLong.empty();
-    long second =
+    long bySecondClock =
         uptime.isPresent()
             ? leaseEndByUptime.getAsLong() - uptime.getAsLong()
             : TimeUnit.MILLISECONDS.toNanos(leaseEndWall - System.currentTimeMillis());
-    return Math.min(monotonic, second) - killBefore;
+    return Math.min(monotonic, bySecondClock) - killBeforeNanos;
   }
 
   private synchronized void watch() {
-    long tick = killBefore / 8;
+    long tick = killBeforeNanos / 8;
     try {
       while (!closed) {
-        if (!guards) {
+        if (!isGuarding) {
           wait();
           continue;
         }
         TimeUnit.NANOSECONDS.timedWait(this, tick);
         long now = System.nanoTime();
-        if (left() > 0) {
-          inTime = now;
-        } else if (now - inTime >= 2 * tick && (group.isRunning() || !group.isEmpty())) {
+        if (nanosUntilKill() > 0) {
+          lastOnTime = now;
+        } else if (now - lastOnTime >= 2 * tick && (group.isRunning() || !group.isEmpty())) {
           killOverdue();
         }
       }
@@ -136,8 +136,8 @@ final class ProgramGuard implements AutoCloseable {
 
   private void killOverdue() {
     group.kill();
-    if (!reported) {
-      reported = true;
+    if (!killReported) {
+      killReported = true;
       events.accept(SupervisorEvents.programKilled());
       if (hasStopCommand) {
         events.accept(ProgramEvents.stopCommandSkipped());
@@ -155,9 +155,9 @@ final class ProgramGuard implements AutoCloseable {
   }
 
   /** Ends the program of a dead node. Returns when all of its processes have ended. */
-  void end() {
+  void killAndAwait() {
     synchronized (this) {
-      guards = false;
+      isGuarding = false;
     }
     group.killAndAwait(() -> events.accept(ProgramEvents.stillExists(node)));
   }

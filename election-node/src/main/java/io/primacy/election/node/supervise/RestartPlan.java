@@ -14,15 +14,15 @@ final class RestartPlan {
 
   private final Restarts limits;
   private final ArrayDeque<Long> restarts = new ArrayDeque<>();
-  private Duration pause;
+  private Duration nextDelay;
 
   RestartPlan(Restarts limits) {
     this.limits = limits;
-    this.pause = limits.firstPause();
+    this.nextDelay = limits.firstPause();
   }
 
   /** Returns the delay before the next start, or empty if the process died too often. */
-  Optional<Duration> next(long started, long died) {
+  Optional<Duration> delayBeforeRestart(long started, long died) {
     long window = limits.within().toNanos();
     while (!restarts.isEmpty() && died - restarts.peek() >= window) {
       restarts.remove();
@@ -33,11 +33,11 @@ final class RestartPlan {
     restarts.add(died);
     // A process that ran for the whole period resets the backoff.
     if (died - started >= window) {
-      pause = limits.firstPause();
+      nextDelay = limits.firstPause();
     }
-    Duration now = pause;
-    Duration twice = pause.multipliedBy(2);
-    pause = twice.compareTo(limits.longestPause()) < 0 ? twice : limits.longestPause();
-    return Optional.of(now);
+    Duration delay = nextDelay;
+    Duration doubled = nextDelay.multipliedBy(2);
+    nextDelay = doubled.compareTo(limits.longestPause()) < 0 ? doubled : limits.longestPause();
+    return Optional.of(delay);
   }
 }

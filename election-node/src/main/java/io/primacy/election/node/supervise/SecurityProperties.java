@@ -21,7 +21,7 @@ import java.util.stream.Stream;
 public final class SecurityProperties {
 
   /** Matches the properties to inherit. Debug switches are excluded, because they print keys. */
-  private static final Pattern LOGIN =
+  private static final Pattern SECURITY_PROPERTY =
       Pattern.compile(
           "(?!.*debug$)(javax?\\.security\\.(auth|krb5)|sun\\.security\\.(krb5|jgss)"
               + "|javax\\.net\\.ssl|jdk\\.tls|zookeeper)\\..+");
@@ -39,18 +39,22 @@ public final class SecurityProperties {
    * only once.
    */
   public static void inheritFromNode() {
-    inherited(NodeProgram.words("PRIMACY_OPTS"), NodeProgram.words("PRIMACY_SUPERVISOR_OPTS"))
+    inherited(
+            NodeProgram.optionsFrom("PRIMACY_OPTS"),
+            NodeProgram.optionsFrom("PRIMACY_SUPERVISOR_OPTS"))
         .forEach(System::setProperty);
   }
 
   /**
    * Returns the node's security properties, except those that the supervisor's options override.
    */
-  static Map<String, String> inherited(List<String> nodeOptions, List<String> ownOptions) {
-    Set<String> own = login(ownOptions).keySet();
-    Map<String, String> login = login(nodeOptions);
-    login.keySet().removeIf(name -> own.contains(name) || own.contains(fileProperty(name)));
-    return login;
+  static Map<String, String> inherited(List<String> nodeOptions, List<String> supervisorOptions) {
+    Set<String> overridden = securityProperties(supervisorOptions).keySet();
+    Map<String, String> nodeProperties = securityProperties(nodeOptions);
+    nodeProperties
+        .keySet()
+        .removeIf(name -> overridden.contains(name) || overridden.contains(fileProperty(name)));
+    return nodeProperties;
   }
 
   /**
@@ -63,13 +67,13 @@ public final class SecurityProperties {
         : name.replaceFirst("Store\\w+$", "Store").replaceFirst("Store\\..+", "Store.location");
   }
 
-  private static Map<String, String> login(List<String> options) {
+  private static Map<String, String> securityProperties(List<String> options) {
     Map<String, String> properties = new TreeMap<>();
     options.stream()
         .flatMap(SecurityProperties::expand)
         .filter(option -> option.startsWith("-D"))
         .map(option -> option.substring(2).split("=", 2))
-        .filter(pair -> LOGIN.matcher(pair[0]).matches())
+        .filter(pair -> SECURITY_PROPERTY.matcher(pair[0]).matches())
         .forEach(pair -> properties.put(pair[0], pair.length > 1 ? pair[1] : ""));
     return properties;
   }

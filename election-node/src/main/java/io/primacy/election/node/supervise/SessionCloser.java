@@ -27,7 +27,7 @@ final class SessionCloser implements AutoCloseable {
 
   private final ElectionsConfig clientConfig;
   private final EventSink events;
-  private final Duration keepWarm;
+  private final Duration probeInterval;
   private final Function<ElectionsConfig, Elections> connect;
   private Elections elections;
   private boolean readable = true; // Assumed until the first failure.
@@ -49,7 +49,7 @@ final class SessionCloser implements AutoCloseable {
     this.connect = connect;
     this.elections = connect.apply(clientConfig);
     this.events = events;
-    this.keepWarm = clientConfig.timing().lease();
+    this.probeInterval = clientConfig.timing().lease();
   }
 
   /**
@@ -66,7 +66,7 @@ final class SessionCloser implements AutoCloseable {
   void keepWarm() {
     long now = System.nanoTime();
     if (lastProbe.isDone() && now - nextProbe >= 0) {
-      nextProbe = now + keepWarm.toNanos();
+      nextProbe = now + probeInterval.toNanos();
       onProbeResult(lastProbe.join());
       lastProbe =
           elections
@@ -105,24 +105,24 @@ final class SessionCloser implements AutoCloseable {
   }
 
   /** Starts to close the session of a dead process, and reports the result as an event. */
-  void reap(String node, String run, long pid) {
-    long dead = System.nanoTime();
+  void reap(String node, String runId, long pid) {
+    long deathNanos = System.nanoTime();
     lastClose =
         elections
             .operations()
-            .reap(node, run)
+            .reap(node, runId)
             .handle(
                 (outcome, failure) -> {
-                  report(pid, dead, outcome, failure);
+                  report(pid, deathNanos, outcome, failure);
                   return (Void) null;
                 })
             .toCompletableFuture();
   }
 
   /** Waits until the last session is closed, or the timeout expires. */
-  void await(Duration limit) throws InterruptedException {
+  void await(Duration timeout) throws InterruptedException {
     try {
-      lastClose.get(limit.toNanos(), TimeUnit.NANOSECONDS);
+      lastClose.get(timeout.toNanos(), TimeUnit.NANOSECONDS);
     } catch (TimeoutException e) {
       // The other nodes wait for the lease instead.
     } catch (ExecutionException e) {
@@ -135,10 +135,11 @@ final class SessionCloser implements AutoCloseable {
     elections.close();
   }
 
-  private void report(long pid, long dead, ReapOutcome outcome, Throwable failure) {
+  private void report(long pid, long deathNanos, ReapOutcome outcome, Throwable failure) {
     events.accept(
         failure == null
-            ? SupervisorEvents.sessionClosed(pid, outcome, (System.nanoTime() - dead) / 1_000_000)
+            ? SupervisorEvents.sessionClosed(
+                pid, outcome, (System.nanoTime() - deathNanos) / 1_000_000)
             : SupervisorEvents.sessionNotClosed(pid, String.valueOf(failure.getMessage())));
   }
 }

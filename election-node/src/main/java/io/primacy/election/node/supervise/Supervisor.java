@@ -37,7 +37,7 @@ public final class Supervisor {
    * A node that ends with one of these codes is not restarted: it was asked to end, or its command
    * line is wrong.
    */
-  private static final Set<Integer> FINAL = Set.of(ExitCode.OK, ExitCode.USAGE);
+  private static final Set<Integer> NO_RESTART_CODES = Set.of(ExitCode.OK, ExitCode.USAGE);
 
   private final NodeConfig node;
   private final WatchdogConfig config;
@@ -46,37 +46,37 @@ public final class Supervisor {
   private final RestartPlan plan;
   private final SessionCloser sessionCloser;
   private final Optional<ProgramGuard> guard;
-  private final Optional<KernelWatchdog> kernel;
+  private final Optional<KernelWatchdog> kernelWatchdog;
 
   /** Counted down when this process or the node is asked to stop. */
   private final CountDownLatch stopping = new CountDownLatch(1);
 
-  private final CompletableFuture<Integer> ended = new CompletableFuture<>();
+  private final CompletableFuture<Integer> exitCode = new CompletableFuture<>();
   private volatile @Nullable ChildProcess currentChild; // Written by the thread that supervises.
   private boolean deviceFailed;
-  private boolean restarts = true;
+  private boolean shouldRestart = true;
 
   /**
    * Creates the supervisor without starting a process. Arms the watchdog device, if one is
    * configured.
    *
-   * @param leaders the processes that the node runs while it leads, if it runs a program
+   * @param programGroup the processes that the node runs while it leads, if it runs a program
    */
   Supervisor(
       NodeConfig node,
       EventSink events,
       ChildProcess.Program program,
-      Optional<ProcessGroup> leaders) {
+      Optional<ProcessGroup> programGroup) {
     this.node = node;
     this.config = node.watchdog();
     this.events = events;
     this.program = program;
     this.plan = new RestartPlan(config.restarts());
     this.sessionCloser = new SessionCloser(node.clientConfig(), events, SessionCloser::connect);
-    this.guard = leaders.map(group -> ProgramGuard.start(node, group, events));
+    this.guard = programGroup.map(group -> ProgramGuard.start(node, group, events));
     // Arm the device last, because from then on the kernel resets the machine if this process
     // fails.
-    this.kernel = config.device().map(KernelWatchdog::arm);
+    this.kernelWatchdog = config.device().map(KernelWatchdog::arm);
   }
 
   /**
@@ -85,44 +85,47 @@ public final class Supervisor {
    *
    * @param arguments the main class of the node and its command line without the option for the
    *     supervisor
-   * @param leaders the processes that the node runs while it leads, if it runs a program
+   * @param programGroup the processes that the node runs while it leads, if it runs a program
    * @return the exit code: that of the node, or {@link ExitCode#GAVE_UP}
    */
   public static int run(
-      NodeConfig node, EventSink events, List<String> arguments, Optional<ProcessGroup> leaders)
+      NodeConfig node,
+      EventSink events,
+      List<String> arguments,
+      Optional<ProcessGroup> programGroup)
       throws InterruptedException {
-    return run(node, events, arguments, leaders, true);
+    return run(node, events, arguments, programGroup, true);
   }
 
   /** Like {@link #run}, but without restarts: a new node would run its program a second time. */
   public static int runOnce(
-      NodeConfig node, EventSink events, List<String> arguments, ProcessGroup leaders)
+      NodeConfig node, EventSink events, List<String> arguments, ProcessGroup programGroup)
       throws InterruptedException {
-    return run(node, events, arguments, Optional.of(leaders), false);
+    return run(node, events, arguments, Optional.of(programGroup), false);
   }
 
   private static int run(
       NodeConfig node,
       EventSink events,
       List<String> arguments,
-      Optional<ProcessGroup> leaders,
-      boolean restarts)
+      Optional<ProcessGroup> programGroup,
+      boolean shouldRestart)
       throws InterruptedException {
-    if (node.elections().takesFreeName() && leaders.isEmpty()) {
+    if (node.elections().takesFreeName() && programGroup.isEmpty()) {
       throw new ConfigurationException(
           List.of(
               "primacy.election.node is missing. A supervisor finds the session of its node by this name,"
                   + " so 'run --supervised' cannot take a free name."));
     }
-    Supervisor supervisor = new Supervisor(node, events, new NodeProgram(arguments), leaders);
-    supervisor.restarts = restarts;
+    Supervisor supervisor = new Supervisor(node, events, new NodeProgram(arguments), programGroup);
+    supervisor.shouldRestart = shouldRestart;
     NodeThreads.onShutdown(supervisor::stop);
     HangupSignal.onSignal(supervisor::reload);
     int code = ExitCode.SOFTWARE;
     try {
       code = supervisor.supervise();
     } finally {
-      supervisor.ended.complete(code);
+      supervisor.exitCode.complete(code);
     }
     return code;
   }
@@ -137,7 +140,7 @@ public final class Supervisor {
     if (running != null) {
       running.terminate();
     }
-    int code = ended.join();
+    int code = exitCode.join();
     events.flush();
     Runtime.getRuntime().halt(code);
   }
@@ -160,7 +163,7 @@ public final class Supervisor {
     } finally {
       // Give the close of the last session a limited time to complete.
       sessionCloser.await(node.elections().timing().callTimeout().multipliedBy(2));
-      kernel.flatMap(KernelWatchdog::disarm).ifPresent(this::deviceFails);
+      kernelWatchdog.flatMap(KernelWatchdog::disarm).ifPresent(this::reportDeviceFailure);
       sessionCloser.close();
       guard.ifPresent(ProgramGuard::close);
     }
@@ -170,18 +173,18 @@ public final class Supervisor {
     while (true) {
       long started = System.nanoTime();
       int code = runNode();
-      if (!restarts || stopping.getCount() == 0 || FINAL.contains(code)) {
+      if (!shouldRestart || stopping.getCount() == 0 || NO_RESTART_CODES.contains(code)) {
         return code;
       }
-      Optional<Duration> pause = plan.next(started, System.nanoTime());
-      if (pause.isEmpty()) {
+      Optional<Duration> delay = plan.delayBeforeRestart(started, System.nanoTime());
+      if (delay.isEmpty()) {
         WatchdogConfig.Restarts limits = config.restarts();
         events.accept(
             SupervisorEvents.notRestarted(limits.maxRestarts(), limits.within().toMillis()));
         return ExitCode.GAVE_UP;
       }
-      events.accept(SupervisorEvents.restarts(pause.get().toMillis()));
-      if (awaitStop(pause.get())) {
+      events.accept(SupervisorEvents.restarts(delay.get().toMillis()));
+      if (awaitStop(delay.get())) {
         return code;
       }
     }
@@ -203,23 +206,23 @@ public final class Supervisor {
     if (stopping.getCount() == 0) {
       child.terminate(); // The shutdown hook may have run before this process existed.
     }
-    awaitEnd(child);
+    superviseUntilExit(child);
     return cleanUpAfter(child);
   }
 
-  private void awaitEnd(ChildProcess child) throws InterruptedException {
+  private void superviseUntilExit(ChildProcess child) throws InterruptedException {
     Duration tick = config.heartbeatInterval();
-    while (!child.awaitEnd(tick)) {
-      Duration silent = child.silentTooLong();
+    while (!child.awaitExit(tick)) {
+      Duration silent = child.stalledFor();
       if (!silent.isZero()) {
         child.kill(); // Kill first, because reporting could take time.
         events.accept(SupervisorEvents.stalled(child.pid(), silent.toMillis()));
-        awaitGone(child);
+        awaitExitAfterKill(child);
         return;
       }
-      pet();
-      attempt(sessionCloser::keepWarm);
-      attempt(child::trackChildren);
+      petWatchdog();
+      runAndLogFailure(sessionCloser::keepWarm);
+      runAndLogFailure(child::trackChildren);
     }
   }
 
@@ -227,10 +230,10 @@ public final class Supervisor {
    * Waits for a killed process to exit. Deliberately does not reset the kernel's watchdog: if the
    * kernel cannot kill the process, it should reset the machine.
    */
-  private void awaitGone(ChildProcess child) throws InterruptedException {
-    if (!child.awaitEnd(config.stallLimit())) {
+  private void awaitExitAfterKill(ChildProcess child) throws InterruptedException {
+    if (!child.awaitExit(config.stallLimit())) {
       events.accept(SupervisorEvents.stillExists(child.pid()));
-      while (!child.awaitEnd(config.stallLimit())) {}
+      while (!child.awaitExit(config.stallLimit())) {}
     }
   }
 
@@ -238,16 +241,16 @@ public final class Supervisor {
     currentChild = null;
     guard.ifPresent(ProgramGuard::kill);
     int code = child.exitCode();
-    if (!FINAL.contains(code)) {
-      endOrphans(child); // This must happen before another node can lead.
+    if (!NO_RESTART_CODES.contains(code)) {
+      killOrphans(child); // This must happen before another node can lead.
     }
-    Optional<String> run = child.awaitRunId(); // Also reads the last messages for the guard.
+    Optional<String> runId = child.awaitRunId(); // Also reads the last messages for the guard.
     if (child.wasAskedToEnd()) {
       stopping.countDown();
     }
-    guard.ifPresent(ProgramGuard::end);
+    guard.ifPresent(ProgramGuard::killAndAwait);
     String name = child.node().orElse(node.elections().node());
-    run.ifPresent(number -> attempt(() -> sessionCloser.reap(name, number, child.pid())));
+    runId.ifPresent(id -> runAndLogFailure(() -> sessionCloser.reap(name, id, child.pid())));
     events.accept(SupervisorEvents.died(child.pid(), code));
     return code;
   }
@@ -256,10 +259,10 @@ public final class Supervisor {
    * Kills the child processes of a crashed node. After a clean shutdown they are left alone,
    * because the node has decided which of them survive it.
    */
-  private void endOrphans(ChildProcess child) {
-    List<Long> ended = child.killOrphans().stream().map(ProcessHandle::pid).toList();
-    if (!ended.isEmpty()) {
-      events.accept(SupervisorEvents.childProcessesKilled(child.pid(), ended));
+  private void killOrphans(ChildProcess child) {
+    List<Long> killedPids = child.killOrphans().stream().map(ProcessHandle::pid).toList();
+    if (!killedPids.isEmpty()) {
+      events.accept(SupervisorEvents.childProcessesKilled(child.pid(), killedPids));
     }
   }
 
@@ -267,12 +270,12 @@ public final class Supervisor {
    * Waits out the restart delay, and returns true if asked to stop meanwhile. Keeps resetting the
    * kernel's watchdog, which is safe because no node is running.
    */
-  private boolean awaitStop(Duration pause) throws InterruptedException {
-    long end = System.nanoTime() + pause.toNanos();
+  private boolean awaitStop(Duration delay) throws InterruptedException {
+    long deadline = System.nanoTime() + delay.toNanos();
     while (true) {
-      pet();
-      attempt(sessionCloser::keepWarm);
-      long left = end - System.nanoTime();
+      petWatchdog();
+      runAndLogFailure(sessionCloser::keepWarm);
+      long left = deadline - System.nanoTime();
       if (left <= 0) {
         return false;
       }
@@ -287,7 +290,7 @@ public final class Supervisor {
    * Runs a task and logs any failure. A temporary lack of memory, threads or file handles must not
    * stop the supervisor, because the node would stop with it.
    */
-  private void attempt(Runnable task) {
+  private void runAndLogFailure(Runnable task) {
     try {
       task.run();
     } catch (RuntimeException | Error e) {
@@ -295,11 +298,11 @@ public final class Supervisor {
     }
   }
 
-  private void pet() {
-    kernel.flatMap(KernelWatchdog::pet).ifPresent(this::deviceFails);
+  private void petWatchdog() {
+    kernelWatchdog.flatMap(KernelWatchdog::pet).ifPresent(this::reportDeviceFailure);
   }
 
-  private void deviceFails(String reason) {
+  private void reportDeviceFailure(String reason) {
     if (!deviceFailed) {
       deviceFailed = true;
       events.accept(SupervisorEvents.deviceFailed(reason));

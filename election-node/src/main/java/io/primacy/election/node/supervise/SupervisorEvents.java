@@ -65,13 +65,13 @@ final class SupervisorEvents {
 
   /** The session of a dead process was closed, or needed no closing. */
   static NodeEvent sessionClosed(long pid, ReapOutcome outcome, long millis) {
-    String what =
+    String description =
         switch (outcome) {
           case CLOSED -> "session closed for process " + pid;
           case ANOTHER_RUN -> "session belongs to a later process and stays open";
           default -> "had no open session as process " + pid;
         };
-    return NodeEvent.of("session-closed", what + ", " + millis + " ms after it exited")
+    return NodeEvent.of("session-closed", description + ", " + millis + " ms after it exited")
         .with("pid", pid)
         .with("outcome", Json.word(outcome))
         .with("millis", millis);

@@ -28,16 +28,16 @@ class HeartbeatMonitorTest {
 
   @Test
   void afterTheFirstSignTheStallLimitHolds() {
-    monitor.beat(at(100));
+    monitor.onHeartbeat(at(100));
     assertEquals(0, lookUntil(0, 1000));
-    monitor.beat(at(1000));
+    monitor.onHeartbeat(at(1000));
     assertEquals(0, lookUntil(1000, 1900));
     assertEquals(1000, lookUntil(1900, 3000));
   }
 
   @Test
   void aTimeWithoutObservationsProvesNothing() {
-    monitor.beat(at(100));
+    monitor.onHeartbeat(at(100));
     assertEquals(0, lookUntil(0, 200));
 
     assertEquals(0, look(30_000), "the supervisor stood still itself");
@@ -46,8 +46,8 @@ class HeartbeatMonitorTest {
 
   @Test
   void aClosedProcessHasTimeToEnd() {
-    monitor.beat(at(100));
-    monitor.closed(at(200));
+    monitor.onHeartbeat(at(100));
+    monitor.onClosed(at(200));
     assertEquals(0, lookUntil(0, 10_100));
     assertEquals(10_000, lookUntil(10_100, 11_000));
   }
@@ -63,7 +63,7 @@ class HeartbeatMonitorTest {
   }
 
   private long look(long at) {
-    return monitor.silentTooLong(at(at)).toMillis();
+    return monitor.stalledFor(at(at)).toMillis();
   }
 
   private long at(long millis) {

@@ -30,7 +30,7 @@ class HeartbeatServerTest {
               new Restarts(Duration.ofSeconds(1), Duration.ofSeconds(1), 1, Duration.ofMinutes(1)),
               Optional.empty()),
           System.nanoTime());
-  private final HeartbeatServer listening = HeartbeatServer.begin(monitor, Optional.empty());
+  private final HeartbeatServer listening = HeartbeatServer.start(monitor, Optional.empty());
 
   @Test
   void theOutputOfADeadProcessIsReadCompletely() throws Exception {

@@ -60,7 +60,7 @@ class ProgramGuardTest {
 
   @AfterEach
   void stop() {
-    guard.end();
+    guard.killAndAwait();
     guard.close();
     ProcessTree.kill(program.toHandle());
   }
@@ -90,7 +90,7 @@ class ProgramGuardTest {
     guard.handleMessage("program " + program.pid());
 
     guard.kill();
-    guard.end();
+    guard.killAndAwait();
     guard.kill();
 
     assertEquals(

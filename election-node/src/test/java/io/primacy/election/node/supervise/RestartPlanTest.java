@@ -42,6 +42,6 @@ class RestartPlanTest {
 
   private Optional<Duration> next(long started, long died) {
     long origin = Long.MAX_VALUE - Duration.ofSeconds(30).toNanos();
-    return plan.next(origin + started * 1_000_000_000, origin + died * 1_000_000_000);
+    return plan.delayBeforeRestart(origin + started * 1_000_000_000, origin + died * 1_000_000_000);
   }
 }
