@@ -18,14 +18,14 @@ import org.postgresql.ds.PGSimpleDataSource;
 final class ApplicationDatabase {
 
   // The names under which connection pools expose these settings. They are called by reflection.
-  private static final String[] SCHEMA = {"getSchema", "getDefaultSchema"};
-  private static final String[] FIRST_STATEMENT = {"getConnectionInitSql", "getInitSQL"};
+  private static final String[] SCHEMA_GETTERS = {"getSchema", "getDefaultSchema"};
+  private static final String[] INIT_SQL_GETTERS = {"getConnectionInitSql", "getInitSQL"};
 
   private static final ApplicationDataSource.Kind POSTGRES =
       new ApplicationDataSource.Kind(
           "a PostgreSQL database",
           "primacy.election.postgres.url",
-          Login::isPossible,
+          Login::isSupportedUrl,
           List.of("org.postgresql.ds.common.BaseDataSource"),
           type ->
               type.startsWith("org.postgresql.ds.")
@@ -55,8 +55,8 @@ final class ApplicationDatabase {
   /** Returns the schema that a pool sets on each connection, if the pool exposes it. */
   Optional<String> schema() {
     for (DataSource level : source.levels()) {
-      Optional<String> name = ApplicationDataSource.find(String.class, level, SCHEMA);
-      Optional<String> sql = ApplicationDataSource.find(String.class, level, FIRST_STATEMENT);
+      Optional<String> name = ApplicationDataSource.find(String.class, level, SCHEMA_GETTERS);
+      Optional<String> sql = ApplicationDataSource.find(String.class, level, INIT_SQL_GETTERS);
       if (name.isPresent() || sql.isPresent()) {
         return name.or(() -> sql.flatMap(ApplicationSchema::setBy));
       }
@@ -68,14 +68,14 @@ final class ApplicationDatabase {
    * Returns the schemas that the application may use. Unless the pool sets a schema, this queries
    * the application's database with the application's login.
    *
-   * @param limit the timeout for each wait for the server; rounded up to at least one second
+   * @param timeout the timeout for each wait for the server; rounded up to at least one second
    */
-  Set<String> askForSchemas(Duration limit) throws SQLException {
-    Optional<String> ofPool = schema();
-    if (ofPool.isPresent()) {
-      return Set.of(ofPool.get());
+  Set<String> querySchemas(Duration timeout) throws SQLException {
+    Optional<String> poolSchema = schema();
+    if (poolSchema.isPresent()) {
+      return Set.of(poolSchema.get());
     }
-    String seconds = Long.toString(Math.max(1, limit.toSeconds()));
+    String seconds = Long.toString(Math.max(1, timeout.toSeconds()));
     JdbcLogin login =
         login()
             .with(PGProperty.APPLICATION_NAME.getName(), "primacy schema")
@@ -85,7 +85,8 @@ final class ApplicationDatabase {
         Statement statement = connection.createStatement();
         ResultSet row = statement.executeQuery("SELECT " + ApplicationSchema.COLUMNS)) {
       row.next();
-      return ApplicationSchema.possible(row.getString(1), row.getString(2), row.getString(3));
+      return ApplicationSchema.possibleSchemas(
+          row.getString(1), row.getString(2), row.getString(3));
     }
   }
 }

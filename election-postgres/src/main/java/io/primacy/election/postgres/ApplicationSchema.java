@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class ApplicationSchema {
 
-  /** The select list that yields the three arguments of {@link #possible}. */
+  /** The select list that yields the three arguments of {@link #possibleSchemas}. */
   static final String COLUMNS = "current_setting('search_path'), current_user, current_schema()";
 
   /*
@@ -27,23 +27,24 @@ final class ApplicationSchema {
           "\\bsearch_path\\s*(?:=|\\bto\\b)\\s*(?:\"([^\"]+)\"|'([^']+)'|([^\"',;\\s]+))"
               + "|\\bset\\s+schema\\s+'([^']+)'",
           Pattern.CASE_INSENSITIVE);
-  static final String USER = "$user";
+  static final String USER_PLACEHOLDER = "$user";
 
   private ApplicationSchema() {}
 
   /** Returns the schema that a statement sets, for example {@code SET search_path TO north}. */
   static Optional<String> setBy(String sql) {
-    Matcher set = SET_PATH.matcher(sql);
-    if (!set.find()) {
+    Matcher matcher = SET_PATH.matcher(sql);
+    if (!matcher.find()) {
       return Optional.empty();
     }
     // Groups 1, 2 and 4 match quoted names, which keep their case. Group 3 is an unquoted name.
-    for (int quoted : new int[] {1, 2, 4}) {
-      if (set.group(quoted) != null) {
-        return Optional.of(set.group(quoted)).filter(name -> !name.equals(USER));
+    for (int quotedGroup : new int[] {1, 2, 4}) {
+      if (matcher.group(quotedGroup) != null) {
+        return Optional.of(matcher.group(quotedGroup))
+            .filter(name -> !name.equals(USER_PLACEHOLDER));
       }
     }
-    return Optional.of(set.group(3).toLowerCase(Locale.ROOT));
+    return Optional.of(matcher.group(3).toLowerCase(Locale.ROOT));
   }
 
   /**
@@ -54,10 +55,10 @@ final class ApplicationSchema {
    *
    * @param current the first schema that exists
    */
-  static Set<String> possible(String searchPath, String user, @Nullable String current) {
+  static Set<String> possibleSchemas(String searchPath, String user, @Nullable String current) {
     Set<String> possible = new TreeSet<>();
     for (String name : elements(searchPath)) {
-      if (!name.equals(USER)) {
+      if (!name.equals(USER_PLACEHOLDER)) {
         possible.add(name);
         return possible;
       }

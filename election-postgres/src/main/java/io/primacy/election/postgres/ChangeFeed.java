@@ -33,30 +33,30 @@ final class ChangeFeed {
 
   private static final Logger LOG = System.getLogger(ChangeFeed.class.getName());
 
-  private static final long MAX_END_MILLIS = 30_000;
-  private static final long RECONNECT_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
+  private static final long JOIN_TIMEOUT_MILLIS = 30_000;
+  private static final long IDLE_CHECK_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
 
   /*
    * Up to this many watched records are polled as often as sessions are. That needs no extra
    * statement, and it quickly finds changes that are not announced on this release's channel.
    */
-  private static final int FEW = 100;
+  private static final int MAX_FAST_POLLED_RECORDS = 100;
 
   private final ConnectionSource source;
   private final RequestMonitor requests;
   private final Watchers watchers;
   private final Duration callTimeout;
-  private final String sessions;
+  private final String sessionPathPrefix;
   private final Duration lease;
   private volatile long leaseEnd = System.nanoTime(); // The node has no valid lease after that.
-  private final Duration compareEvery;
-  private final Duration compareSessionsEvery;
+  private final Duration fullPollInterval;
+  private final Duration sessionPollInterval;
   private final boolean isClientOnly;
   private final Thread thread;
-  private final Backoff pause = new Backoff(PostgresProblems::isWrongLogin);
+  private final Backoff backoff = new Backoff(PostgresProblems::isWrongLogin);
 
   /** The last version seen of each watched record, by path. Confined to the feed's thread. */
-  private final Map<String, Long> known = new HashMap<>();
+  private final Map<String, Long> knownVersions = new HashMap<>();
 
   private final Queue<CompletableFuture<List<String>>> durabilityChecks =
       new ArrayBlockingQueue<>(10);
@@ -72,17 +72,17 @@ final class ChangeFeed {
       ThreadFactory threads) {
     this.source = source;
     this.requests = requests;
-    this.sessions = context.namespace() + "/" + RecordKinds.SESSIONS + "/";
+    this.sessionPathPrefix = context.namespace() + "/" + RecordKinds.SESSIONS + "/";
     this.watchers = watchers;
     this.callTimeout = context.callTimeout();
     this.lease = context.lease();
-    this.compareEvery = lease.dividedBy(2);
+    this.fullPollInterval = lease.dividedBy(2);
     // Seeing the last renewal of a dead leader late delays the failover by the same time, and
     // Timing.worstCaseFailover allows one call for it.
-    this.compareSessionsEvery =
+    this.sessionPollInterval =
         Collections.min(List.of(lease.dividedBy(16), callTimeout.dividedBy(2)));
     this.isClientOnly = context.clientOnly();
-    this.thread = threads.newThread(this::work);
+    this.thread = threads.newThread(this::runLoop);
     thread.start();
   }
 
@@ -99,8 +99,8 @@ final class ChangeFeed {
     LockSupport.unpark(thread);
   }
 
-  /** Queues a run of {@link PostgresProblems#durability} on this feed's connection. */
-  CompletableFuture<List<String>> durability() {
+  /** Queues a run of {@link PostgresProblems#durabilityWarnings} on this feed's connection. */
+  CompletableFuture<List<String>> checkDurability() {
     CompletableFuture<List<String>> check = new CompletableFuture<>();
     if (!durabilityChecks.offer(check)) {
       check.completeExceptionally(
@@ -120,27 +120,27 @@ final class ChangeFeed {
     wake();
   }
 
-  void awaitEnd() {
+  void awaitTermination() {
     try {
-      thread.join(MAX_END_MILLIS);
+      thread.join(JOIN_TIMEOUT_MILLIS);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
   }
 
-  private void work() {
+  private void runLoop() {
     while (!closed) {
-      if (!isNeeded()) {
-        LockSupport.parkNanos(RECONNECT_NANOS);
+      if (!needsConnection()) {
+        LockSupport.parkNanos(IDLE_CHECK_NANOS);
         continue;
       }
-      try (PostgresConnection fresh = source.open("changes")) {
-        database = fresh;
-        follow(fresh);
+      try (PostgresConnection connection = source.open("changes")) {
+        database = connection;
+        listenAndPoll(connection);
       } catch (SQLException | RuntimeException e) {
         if (!closed) {
           LOG.log(Level.DEBUG, "The PostgreSQL connection for notifications failed", e);
-          pause.await(e, leaseEnd - System.nanoTime() > 0, () -> closed);
+          backoff.await(e, leaseEnd - System.nanoTime() > 0, () -> closed);
         }
       }
     }
@@ -150,7 +150,7 @@ final class ChangeFeed {
    * Client-only processes connect on demand, so that a supervisor adds just one connection to its
    * node's two.
    */
-  private boolean isNeeded() {
+  private boolean needsConnection() {
     return !isClientOnly
         || !watchers.paths().isEmpty()
         || !durabilityChecks.isEmpty()
@@ -158,54 +158,55 @@ final class ChangeFeed {
   }
 
   /** Waits for notifications and polls, until the connection is unneeded or must be replaced. */
-  private void follow(PostgresConnection fresh) throws SQLException {
+  private void listenAndPoll(PostgresConnection connection) throws SQLException {
     long start = System.nanoTime();
-    long nextComparison = start;
-    long nextOfSessions = start;
+    long nextFullPoll = start;
+    long nextSessionPoll = start;
     // While a request is waiting for a standby, reconnect periodically: another server may have
     // become the primary, in which case abortIfLost abandons the request.
     while (!closed
-        && isNeeded()
-        && !(requests.isStuck() && System.nanoTime() - start > compareEvery.toNanos())) {
+        && needsConnection()
+        && !(requests.isStuck() && System.nanoTime() - start > fullPollInterval.toNanos())) {
       long now = System.nanoTime();
-      long left = Math.min(nextComparison - now, nextOfSessions - now);
-      if (left <= 0) {
-        boolean all = nextComparison - now <= 0;
-        compareVersions(fresh, all);
-        nextOfSessions = System.nanoTime() + compareSessionsEvery.toNanos();
-        nextComparison = all ? System.nanoTime() + compareEvery.toNanos() : nextComparison;
+      long nanosUntilPoll = Math.min(nextFullPoll - now, nextSessionPoll - now);
+      if (nanosUntilPoll <= 0) {
+        boolean fullPoll = nextFullPoll - now <= 0;
+        pollVersions(connection, fullPoll);
+        nextSessionPoll = System.nanoTime() + sessionPollInterval.toNanos();
+        nextFullPoll = fullPoll ? System.nanoTime() + fullPollInterval.toNanos() : nextFullPoll;
       } else {
-        Duration wait = Duration.ofNanos(Math.min(left, callTimeout.toNanos() / 4));
-        fresh.notified(wait).forEach(this::changed);
+        Duration wait = Duration.ofNanos(Math.min(nanosUntilPoll, callTimeout.toNanos() / 4));
+        connection.awaitNotifications(wait).forEach(this::onNotification);
       }
-      requests.abortIfLost(fresh);
+      requests.abortIfLost(connection);
       CompletableFuture<List<String>> check = durabilityChecks.poll();
       if (check != null) {
-        check.complete(PostgresProblems.durability(fresh, source));
+        check.complete(PostgresProblems.durabilityWarnings(connection, source));
       }
     }
   }
 
-  private void compareVersions(PostgresConnection fresh, boolean all) throws SQLException {
-    if (all || !fresh.isListening()) {
-      fresh.listen(); // Listening starts before the poll, so that no change is missed in between.
+  private void pollVersions(PostgresConnection connection, boolean fullPoll) throws SQLException {
+    if (fullPoll || !connection.isListening()) {
+      connection
+          .listen(); // Listening starts before the poll, so that no change is missed in between.
     }
     List<String> watched = watchers.paths();
-    if (all) {
-      known.keySet().retainAll(new HashSet<>(watched));
-    } else if (watched.size() > FEW) {
-      watched = watched.stream().filter(path -> path.startsWith(sessions)).toList();
+    if (fullPoll) {
+      knownVersions.keySet().retainAll(new HashSet<>(watched));
+    } else if (watched.size() > MAX_FAST_POLLED_RECORDS) {
+      watched = watched.stream().filter(path -> path.startsWith(sessionPathPrefix)).toList();
     }
     if (watched.isEmpty()) {
       return;
     }
-    Map<String, Long> versions = fresh.versions(watched);
+    Map<String, Long> versions = connection.versions(watched);
     for (String path : watched) {
       long version = versions.getOrDefault(path, 0L);
-      Long last = known.put(path, version);
+      Long last = knownVersions.put(path, version);
       // Versions only rise on one server, so a lower version reveals a different server.
       if (last != null && version != 0 && version < last) {
-        known.clear();
+        knownVersions.clear();
         throw new SQLException("The server is not the primary that Primacy used before");
       }
       if (last == null || last != version) {
@@ -214,9 +215,9 @@ final class ChangeFeed {
     }
   }
 
-  private void changed(String path, long version) {
+  private void onNotification(String path, long version) {
     if (watchers.has(path)) {
-      known.merge(path, version, Math::max);
+      knownVersions.merge(path, version, Math::max);
       watchers.hint(path, version);
     }
   }

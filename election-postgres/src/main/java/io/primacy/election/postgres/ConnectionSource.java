@@ -49,9 +49,9 @@ final class ConnectionSource {
    *     administrators can tell the connections apart
    */
   Primary<PostgresConnection> primary(String purpose) {
-    Duration limit = context.callTimeout();
+    Duration timeout = context.callTimeout();
     return new Primary<>(
-        new PostgresServerSql(name, purpose, schema, isManaged, limit), login, limit);
+        new PostgresServerSql(name, purpose, schema, isManaged, timeout), login, timeout);
   }
 
   Policy policy() {
@@ -63,7 +63,7 @@ final class ConnectionSource {
   }
 
   /** Returns the other servers in the URL that accept writes. */
-  List<String> writableBeside(PostgresConnection database) throws SQLException {
+  List<String> otherWritableServers(PostgresConnection database) throws SQLException {
     // The check gets only a quarter of the call timeout, because an unresponsive host may already
     // have delayed the connection, and the whole call must not time out.
     return primary("survey").writableBeside(database, context.callTimeout().dividedBy(4));
@@ -71,17 +71,17 @@ final class ConnectionSource {
 
   PostgresConnection open(String purpose) throws SQLException {
     PostgresConnection database = primary(purpose).open();
-    opened(database);
+    rememberSchemas(database);
     return database;
   }
 
-  void opened(PostgresConnection database) {
+  void rememberSchemas(PostgresConnection database) {
     schemasAtLogin = database.schemasAtLogin();
   }
 
   /**
    * Returns the schemas that the last connection had at login; see {@link
-   * ApplicationSchema#possible}.
+   * ApplicationSchema#possibleSchemas}.
    */
   Set<String> schemasAtLogin() {
     return schemasAtLogin;

@@ -19,7 +19,7 @@ final class FalseStandbys {
    * role without pg_monitor privileges sees only the name and the slot. The two names are those
    * that pg_receivewal uses by default and when Barman starts it.
    */
-  static final String IS_CONNECTED =
+  static final String IS_FALSE_STANDBY =
       "(r.application_name IN ('pg_receivewal', 'barman_receive_wal') OR EXISTS ("
           + "SELECT FROM pg_replication_slots WHERE active_pid = r.pid"
           + " AND (slot_type = 'logical' OR starts_with(slot_name, 'pg_basebackup_'))))";
@@ -28,9 +28,9 @@ final class FalseStandbys {
    * Includes inactive slots, because their clients can connect at any time. By default, a client
    * has the same name as its slot.
    */
-  private static final String NAMES =
+  private static final String SELECT_NAMES =
       "SELECT application_name FROM pg_stat_replication r WHERE "
-          + IS_CONNECTED
+          + IS_FALSE_STANDBY
           + " UNION SELECT slot_name::text FROM pg_replication_slots"
           + " WHERE slot_type = 'logical' AND NOT active ORDER BY 1";
 
@@ -39,7 +39,7 @@ final class FalseStandbys {
   /** Returns the names of the clients that are connected, and of those that can connect. */
   static List<String> names(PostgresConnection database) throws SQLException {
     List<String> names = new ArrayList<>();
-    database.query(NAMES, row -> names.add(row.getString(1)));
+    database.query(SELECT_NAMES, row -> names.add(row.getString(1)));
     return names;
   }
 
@@ -52,18 +52,18 @@ final class FalseStandbys {
    */
   static Optional<String> problem(String setting, List<String> names) {
     StandbyNames standbys = StandbyNames.parse(setting);
-    String counted =
+    String matchingNames =
         names.stream()
             .filter(standbys::matches)
             .map(name -> '"' + name + '"')
             .collect(Collectors.joining(", "));
-    return counted.isEmpty()
+    return matchingNames.isEmpty()
         ? Optional.empty()
         : Optional.of(
             "synchronous_standby_names = '"
                 + setting
                 + "' matches clients that are not standbys: "
-                + counted
+                + matchingNames
                 + ". PostgreSQL can confirm commits that only they have, so after a failover, two nodes"
                 + " can lead with the same token. Name the standbys instead, by the application_name in"
                 + " their primary_conninfo.");

@@ -28,7 +28,7 @@ final class Login {
    * Matches the URLs of drivers that find or start the server themselves, such as
    * jdbc:tc:postgresql:16:///app.
    */
-  private static final Pattern OF_ANOTHER_DRIVER =
+  private static final Pattern WRAPPER_DRIVER_URL =
       Pattern.compile("jdbc[a-z0-9:-]*:(postgresql|postgis|timescaledb|pgvector):.*");
 
   private static final Pattern HOSTS = Pattern.compile("^([^/?]*//)([^/?]+)");
@@ -39,12 +39,12 @@ final class Login {
   private Login() {}
 
   /** Returns whether a driver can open a PostgreSQL database with this URL. */
-  static boolean isPossible(String url) {
+  static boolean isSupportedUrl(String url) {
     if (url.startsWith("jdbc:postgresql:")) {
       return Driver.parseURL(url, new Properties()) != null;
     }
     try {
-      return OF_ANOTHER_DRIVER.matcher(url).matches() && DriverManager.getDriver(url) != null;
+      return WRAPPER_DRIVER_URL.matcher(url).matches() && DriverManager.getDriver(url) != null;
     } catch (SQLException e) {
       return false; // There is no such driver.
     }
@@ -55,9 +55,9 @@ final class Login {
    */
   static List<JdbcLogin> servers(JdbcLogin login) {
     String type = PGProperty.TARGET_SERVER_TYPE.getName();
-    List<String> urls = inAuthority(login.url());
-    if (urls.isEmpty() || parsed(new JdbcLogin(urls.get(0), login.options())).size() > 1) {
-      urls = inParameters(login);
+    List<String> urls = splitByAuthority(login.url());
+    if (urls.isEmpty() || parseHosts(new JdbcLogin(urls.get(0), login.options())).size() > 1) {
+      urls = splitByParameters(login);
     }
     return urls.isEmpty()
         ? List.of(login.with(type, "primary"))
@@ -68,7 +68,7 @@ final class Login {
    * Returns one URL for each host in the authority. Another driver's URL with a single host is left
    * alone, because that driver may give the name its own meaning, such as a container's name.
    */
-  private static List<String> inAuthority(String url) {
+  private static List<String> splitByAuthority(String url) {
     Matcher hosts = HOSTS.matcher(url);
     if (!hosts.find() || !(url.startsWith("jdbc:postgresql:") || hosts.group(2).contains(","))) {
       return List.of();
@@ -83,8 +83,8 @@ final class Login {
    * host list in the host and port parameters, in its properties, and in a service file. The last
    * parameter in the URL overrides all of these.
    */
-  private static List<String> inParameters(JdbcLogin login) {
-    List<Host> hosts = parsed(login);
+  private static List<String> splitByParameters(JdbcLogin login) {
+    List<Host> hosts = parseHosts(login);
     String start = login.url() + (login.url().contains("?") ? "&" : "?");
     return hosts.size() < 2
         ? List.of()
@@ -100,12 +100,12 @@ final class Login {
   private record Host(String name, String port) {}
 
   /* Returns the hosts as the driver parses them, or none for the URL of another driver. */
-  private static List<Host> parsed(JdbcLogin login) {
-    Properties all = Driver.parseURL(login.url(), login.options());
+  private static List<Host> parseHosts(JdbcLogin login) {
+    Properties properties = Driver.parseURL(login.url(), login.options());
     List<Host> hosts = new ArrayList<>();
-    if (all != null) {
-      String[] names = all.getProperty(PGProperty.PG_HOST.getName(), "").split(",", -1);
-      String[] ports = all.getProperty(PGProperty.PG_PORT.getName(), "").split(",", -1);
+    if (properties != null) {
+      String[] names = properties.getProperty(PGProperty.PG_HOST.getName(), "").split(",", -1);
+      String[] ports = properties.getProperty(PGProperty.PG_PORT.getName(), "").split(",", -1);
       for (int i = 0; i < names.length; i++) {
         hosts.add(new Host(names[i], ports[Math.min(i, ports.length - 1)]));
       }
@@ -115,7 +115,7 @@ final class Login {
 
   /** Returns the host and port of one of the {@link #servers}, without credentials. */
   static String address(JdbcLogin server) {
-    List<Host> hosts = parsed(server);
+    List<Host> hosts = parseHosts(server);
     if (!hosts.isEmpty()) {
       return hosts.get(0).name + ":" + hosts.get(0).port;
     }
@@ -123,9 +123,9 @@ final class Login {
     return host.find() ? host.group(2).replaceFirst(".*@", "") : "";
   }
 
-  /** Opens a connection, possibly a wrapped one. {@link #direct} unwraps it. */
+  /** Opens a connection, possibly a wrapped one. {@link #unwrapDriverConnection} unwraps it. */
   static Connection open(JdbcLogin login) throws SQLException {
-    requireShortFiles(login);
+    rejectOversizedKeyFiles(login);
     String url = login.url();
     java.sql.Driver driver =
         url.startsWith("jdbc:postgresql:") ? new Driver() : DriverManager.getDriver(url);
@@ -140,10 +140,10 @@ final class Login {
    * Rejects oversized key and certificate files, which the driver would read in full. The driver
    * also has default locations for such files; those are not checked here.
    */
-  private static void requireShortFiles(JdbcLogin login) throws SQLException {
-    Properties all = Driver.parseURL(login.url(), login.options());
-    for (PGProperty file : all == null ? List.<PGProperty>of() : KEY_FILES) {
-      String name = file.getOrDefault(all);
+  private static void rejectOversizedKeyFiles(JdbcLogin login) throws SQLException {
+    Properties properties = Driver.parseURL(login.url(), login.options());
+    for (PGProperty file : properties == null ? List.<PGProperty>of() : KEY_FILES) {
+      String name = file.getOrDefault(properties);
       try {
         ShortFile.require(Path.of(name == null ? "" : name), TlsFiles.LARGEST);
       } catch (IOException e) {
@@ -159,7 +159,7 @@ final class Login {
    * Unwraps the PostgreSQL driver's own connection. A wrapping driver could trace every statement,
    * or silently fail over to another server.
    */
-  static Connection direct(Connection connection) {
+  static Connection unwrapDriverConnection(Connection connection) {
     try {
       return connection.unwrap(PGConnection.class) instanceof Connection found ? found : connection;
     } catch (SQLException e) {

@@ -14,9 +14,9 @@ import java.util.Optional;
  */
 final class MixedStandbys {
 
-  private static final String NAMES =
+  private static final String SELECT_NAMES =
       "SELECT application_name FROM pg_stat_replication r WHERE state IS DISTINCT FROM 'backup' AND NOT "
-          + FalseStandbys.IS_CONNECTED;
+          + FalseStandbys.IS_FALSE_STANDBY;
 
   private MixedStandbys() {}
 
@@ -26,7 +26,7 @@ final class MixedStandbys {
    */
   static List<String> connected(PostgresConnection database) throws SQLException {
     List<String> names = new ArrayList<>();
-    database.query(NAMES, row -> names.add(row.getString(1)));
+    database.query(SELECT_NAMES, row -> names.add(row.getString(1)));
     return names;
   }
 
@@ -40,8 +40,9 @@ final class MixedStandbys {
     long listed = connected.stream().filter(standbys::matches).count();
     // Without ANY, the listed standbys beyond the needed number are asynchronous spares.
     boolean isQuorum = setting.strip().toLowerCase(Locale.ROOT).matches("(?s)any\\s.*");
-    long others = connected.size() - (isQuorum ? listed : Math.min(listed, standbys.needed()));
-    if (setting.isBlank() || others == 0 || policy == Policy.MANUAL) {
+    long asynchronous =
+        connected.size() - (isQuorum ? listed : Math.min(listed, standbys.needed()));
+    if (setting.isBlank() || asynchronous == 0 || policy == Policy.MANUAL) {
       return Optional.empty();
     }
     return Optional.of(
@@ -49,6 +50,6 @@ final class MixedStandbys {
                 + " commits do not wait for %d of %d. Promoting an asynchronous one while the old primary still"
                 + " serves nodes can give two leaders. Always stop or isolate the old primary first, or set"
                 + " primacy.election.postgres.recovery = manual, so that every promotion waits for an operator.")
-            .formatted(setting, others, connected.size()));
+            .formatted(setting, asynchronous, connected.size()));
   }
 }

@@ -40,7 +40,7 @@ final class PostgresBackend implements ElectionBackend {
   private final Watchers watchers = new Watchers();
   private final ConnectionSource source;
   private final Optional<SchemaLookup> schemaLookup;
-  private final UnaryOperator<Set<String>> schemas;
+  private final UnaryOperator<Set<String>> schemaResolver;
   private final StoreStatus status = new StoreStatus(PostgresProblems.TITLE);
   private final RequestMonitor requests;
   private final BlockingBackend records;
@@ -49,18 +49,18 @@ final class PostgresBackend implements ElectionBackend {
   /**
    * Creates the backend and starts its threads.
    *
-   * @param schemas derives the application's schemas from a connection's schemas at login
+   * @param schemaResolver derives the application's schemas from a connection's schemas at login
    * @param schemaQuery asks for the schema instead, if the application has another database or
    *     login
    */
   PostgresBackend(
       BackendContext context,
       ConnectionSource source,
-      UnaryOperator<Set<String>> schemas,
+      UnaryOperator<Set<String>> schemaResolver,
       Optional<SchemaLookup.Query> schemaQuery) {
     this.namespace = context.namespace();
     this.source = source;
-    this.schemas = schemas;
+    this.schemaResolver = schemaResolver;
     EventLoop loop = context.environment().newLoop("postgres-calls-" + context.node());
     PostgresThreads threads = new PostgresThreads(context.node(), loop);
     this.schemaLookup =
@@ -71,11 +71,12 @@ final class PostgresBackend implements ElectionBackend {
     PostgresDialect dialect = new PostgresDialect(source, requests);
     // The BlockingBackend watches nothing here, so this interval only controls how often it clears
     // its cache of seen versions.
-    Duration poll = context.lease();
+    Duration pollInterval = context.lease();
     Connector<PostgresConnection> connector =
         new Connector<>(context, source.primary("requests"), dialect, status);
     this.records =
-        BlockingBackend.patient(context, PostgresProblems.TITLE, poll, connector, status::text)
+        BlockingBackend.patient(
+                context, PostgresProblems.TITLE, pollInterval, connector, status::text)
             .recoveredBy(connector.recovery(source.primary("recovery")));
     this.changes =
         new ChangeFeed(context, source, requests, watchers, threads.forPurpose("changes"));
@@ -90,7 +91,7 @@ final class PostgresBackend implements ElectionBackend {
     Optional<BackendException> refusal = status.refusal();
     return refusal.isEmpty()
         ? records.read(key)
-        : ask("read " + key, CompletableFuture.failedFuture(refusal.get()));
+        : withTimeout("read " + key, CompletableFuture.failedFuture(refusal.get()));
   }
 
   @Override
@@ -108,7 +109,7 @@ final class PostgresBackend implements ElectionBackend {
       RecordKey key, Supplier<CompletionStage<WriteOutcome>> write) {
     Optional<BackendException> refusal = status.refusal();
     return refusal.isEmpty()
-        ? write.get().thenApply(this::noted)
+        ? write.get().thenApply(this::notifyFeedIfCommitted)
         : calls.follow(
             "write " + key,
             CompletableFuture.<WriteOutcome>failedFuture(refusal.get()),
@@ -116,7 +117,7 @@ final class PostgresBackend implements ElectionBackend {
             WriteOutcome.Unknown::new);
   }
 
-  private WriteOutcome noted(WriteOutcome outcome) {
+  private WriteOutcome notifyFeedIfCommitted(WriteOutcome outcome) {
     if (outcome instanceof WriteOutcome.Committed) {
       changes.writeCommitted();
     }
@@ -132,7 +133,7 @@ final class PostgresBackend implements ElectionBackend {
 
   @Override
   public CompletionStage<List<String>> warnings(String node) {
-    return ask("read settings", changes.durability());
+    return withTimeout("read settings", changes.checkDurability());
   }
 
   @Override
@@ -140,7 +141,7 @@ final class PostgresBackend implements ElectionBackend {
     Optional<BackendException> refusal = status.refusal();
     return refusal.isEmpty()
         ? records.listRecords(limit)
-        : ask("list the records", CompletableFuture.failedFuture(refusal.get()));
+        : withTimeout("list the records", CompletableFuture.failedFuture(refusal.get()));
   }
 
   @Override
@@ -156,8 +157,8 @@ final class PostgresBackend implements ElectionBackend {
   @Override
   public Set<String> applicationSchemas() {
     return schemaLookup
-        .flatMap(SchemaLookup::answer)
-        .orElseGet(() -> schemas.apply(source.schemasAtLogin()));
+        .flatMap(SchemaLookup::result)
+        .orElseGet(() -> schemaResolver.apply(source.schemasAtLogin()));
   }
 
   @Override
@@ -171,14 +172,14 @@ final class PostgresBackend implements ElectionBackend {
           changes.close();
           // A thread that is still connecting exits after the connection timeout.
           records.close();
-          changes.awaitEnd();
+          changes.awaitTermination();
         });
   }
 
-  private <T> CompletableFuture<T> ask(String request, CompletableFuture<T> answer) {
+  private <T> CompletableFuture<T> withTimeout(String request, CompletableFuture<T> response) {
     return calls.follow(
         request,
-        answer,
+        response,
         Function.identity(),
         failure -> {
           throw failure;

@@ -24,7 +24,7 @@ import org.postgresql.util.PSQLWarning;
 
 /**
  * One connection to the primary. Confined to one thread, except {@link #abort} and {@link
- * #isWaitingFor}.
+ * #hasWaitedLongerThan}.
  *
  * <p>Each statement is one message and one transaction. A client that freezes or loses its network
  * therefore never leaves a lock behind that blocks other nodes' writes. For the same reason, the
@@ -40,22 +40,22 @@ final class PostgresConnection implements SqlConnection {
   private static final String INSUFFICIENT_PRIVILEGE = "42501";
   private static final String UNDEFINED_TABLE = "42P01";
 
-  private final Connection opened; // As the application's driver returned it.
+  private final Connection wrapper; // As the application's driver returned it.
   private final Connection connection; // The unwrapped connection to the server.
   private final String address;
   private final String schema;
 
-  /** The start of {@link #name} that all processes of this node or application share. */
-  private final String group;
+  /** The start of {@link #applicationName} that all processes of this node or application share. */
+  private final String applicationNamePrefix;
 
-  private final String name;
+  private final String applicationName;
 
   /*
    * The OID of the logged-in role. Any role can choose any application_name, so a name identifies
    * a connection only together with the role. Not modified once the connection is shared between
    * threads.
    */
-  private long role;
+  private long roleOid;
 
   private Set<String> schemasAtLogin = Set.of();
   private String channel = ""; // The channel that this connection listens on.
@@ -64,14 +64,19 @@ final class PostgresConnection implements SqlConnection {
   /** The nanoTime at which the running statement was sent, made odd so that 0 can mean none. */
   private volatile long sentAt;
 
-  PostgresConnection(Connection opened, String address, String schema, String group, String name) {
+  PostgresConnection(
+      Connection wrapper,
+      String address,
+      String schema,
+      String applicationNamePrefix,
+      String applicationName) {
     this.address = address;
-    this.opened = opened;
-    this.connection = Login.direct(opened);
+    this.wrapper = wrapper;
+    this.connection = Login.unwrapDriverConnection(wrapper);
     // Quoting allows a schema name that is an SQL keyword, such as "order".
     this.schema = schema.equals("primacy") ? schema : '"' + schema + '"';
-    this.group = group;
-    this.name = name;
+    this.applicationNamePrefix = applicationNamePrefix;
+    this.applicationName = applicationName;
   }
 
   /*
@@ -94,9 +99,10 @@ final class PostgresConnection implements SqlConnection {
             throw new SQLException("default_transaction_read_only is on", READ_ONLY);
           }
           processes.add(row.getInt(1));
-          role = row.getLong(2);
+          roleOid = row.getLong(2);
           schemasAtLogin =
-              ApplicationSchema.possible(row.getString(3), row.getString(4), row.getString(5));
+              ApplicationSchema.possibleSchemas(
+                  row.getString(3), row.getString(4), row.getString(5));
         });
     // A pooler gives the driver a process id that differs from that of the real server process.
     if (!processes.contains(connection.unwrap(PGConnection.class).getBackendPID())) {
@@ -128,7 +134,8 @@ final class PostgresConnection implements SqlConnection {
   }
 
   /**
-   * Returns the schemas that this connection had at login; see {@link ApplicationSchema#possible}.
+   * Returns the schemas that this connection had at login; see {@link
+   * ApplicationSchema#possibleSchemas}.
    */
   Set<String> schemasAtLogin() {
     return schemasAtLogin;
@@ -150,8 +157,8 @@ final class PostgresConnection implements SqlConnection {
   }
 
   /** Sets the network timeout for each statement; zero means no timeout. */
-  void setNetworkTimeout(Duration limit) throws SQLException {
-    connection.setNetworkTimeout(Runnable::run, (int) limit.toMillis());
+  void setNetworkTimeout(Duration timeout) throws SQLException {
+    connection.setNetworkTimeout(Runnable::run, (int) timeout.toMillis());
   }
 
   /* ---- Records ---- */
@@ -199,11 +206,11 @@ final class PostgresConnection implements SqlConnection {
    * the routine that sent it, because its text depends on the server's locale.
    */
   void requireReplicated() throws SQLException {
-    for (SQLWarning each = warning; each != null; each = each.getNextWarning()) {
+    for (SQLWarning current = warning; current != null; current = current.getNextWarning()) {
       String function =
-          each instanceof PSQLWarning sent ? sent.getServerErrorMessage().getRoutine() : null;
+          current instanceof PSQLWarning sent ? sent.getServerErrorMessage().getRoutine() : null;
       if (function == null || function.startsWith("SyncRep")) {
-        throw each;
+        throw current;
       }
     }
   }
@@ -240,10 +247,12 @@ final class PostgresConnection implements SqlConnection {
    * Returns the paths and versions from pending notifications. Waits up to the timeout for the
    * first one.
    */
-  Map<String, Long> notified(Duration limit) throws SQLException {
+  Map<String, Long> awaitNotifications(Duration timeout) throws SQLException {
     Map<String, Long> changes = new HashMap<>();
     PGNotification[] notifications =
-        connection.unwrap(PGConnection.class).getNotifications((int) Math.max(1, limit.toMillis()));
+        connection
+            .unwrap(PGConnection.class)
+            .getNotifications((int) Math.max(1, timeout.toMillis()));
     for (PGNotification notification :
         notifications == null ? new PGNotification[0] : notifications) {
       String[] change = notification.getParameter().split(" ", 2);
@@ -260,7 +269,7 @@ final class PostgresConnection implements SqlConnection {
    * Returns whether the running statement has been waiting for a response for longer than the given
    * time.
    */
-  boolean isWaitingFor(Duration time) {
+  boolean hasWaitedLongerThan(Duration time) {
     long sent = sentAt;
     return sent != 0 && System.nanoTime() - sent > time.toNanos();
   }
@@ -277,8 +286,8 @@ final class PostgresConnection implements SqlConnection {
             + " AND wait_event IS DISTINCT FROM 'ClientRead'"
             + " AND wait_event IS DISTINCT FROM 'ClientWrite'",
         row -> events.add(row.getString(1)),
-        other.role,
-        other.name);
+        other.roleOid,
+        other.applicationName);
     return events.stream().findFirst();
   }
 
@@ -300,9 +309,9 @@ final class PostgresConnection implements SqlConnection {
                 + " OR starts_with(application_name, ?) AND wait_event = 'SyncRep'"
                 + " AND query_start < clock_timestamp() - ? * interval '1 ms')",
             row -> {},
-            role,
-            name,
-            group,
+            roleOid,
+            applicationName,
+            applicationNamePrefix,
             normalWait.toMillis())
         > 0;
   }
@@ -319,9 +328,9 @@ final class PostgresConnection implements SqlConnection {
   @Override
   public void close() {
     abort(); // A graceful close sends a message to the server, which could block.
-    if (opened != connection) {
+    if (wrapper != connection) {
       try {
-        opened.close(); // The wrapping driver may hold resources, such as a container.
+        wrapper.close(); // The wrapping driver may hold resources, such as a container.
       } catch (SQLException e) {
         // Expected, because the underlying connection is already closed.
       }
@@ -340,7 +349,7 @@ final class PostgresConnection implements SqlConnection {
   public int query(String sql, RowReader reader, Object... parameters) throws SQLException {
     try (PreparedStatement statement = connection.prepareStatement(sql.formatted(schema))) {
       for (int i = 0; i < parameters.length; i++) {
-        set(statement, i + 1, parameters[i]);
+        bindParameter(statement, i + 1, parameters[i]);
       }
       sentAt = System.nanoTime() | 1;
       int count = 0;
@@ -356,7 +365,8 @@ final class PostgresConnection implements SqlConnection {
     }
   }
 
-  private void set(PreparedStatement statement, int index, Object value) throws SQLException {
+  private void bindParameter(PreparedStatement statement, int index, Object value)
+      throws SQLException {
     if (value instanceof String[] texts) {
       statement.setArray(index, connection.createArrayOf("text", texts));
     } else if (value instanceof Long[] numbers) {

@@ -12,7 +12,7 @@ record PostgresDialect(ConnectionSource connections, RequestMonitor requests)
 
   @Override
   public RecordSql records(PostgresConnection database) throws SQLException {
-    connections.opened(database);
+    connections.rememberSchemas(database);
     requests.adopt(database);
     return new PostgresRecordSql(database);
   }
@@ -29,6 +29,6 @@ record PostgresDialect(ConnectionSource connections, RequestMonitor requests)
 
   @Override
   public BackendException explain(SQLException failure) {
-    return PostgresProblems.failure(failure);
+    return PostgresProblems.toBackendException(failure);
   }
 }

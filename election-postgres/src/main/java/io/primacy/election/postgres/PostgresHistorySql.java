@@ -34,7 +34,7 @@ final class PostgresHistorySql implements HistorySql, PostgresRecoverySql.Server
 
   private final PostgresConnection database;
   private final boolean isManaged;
-  private @Nullable State last;
+  private @Nullable State lastState;
   private boolean lacksKey; // Whether the table has no primary key yet.
 
   /**
@@ -75,8 +75,8 @@ final class PostgresHistorySql implements HistorySql, PostgresRecoverySql.Server
   @Override
   public Optional<ServerState> find() throws SQLException {
     try {
-      Optional<State> state = state();
-      return state.isEmpty() ? Optional.empty() : Optional.of(read(state.get()));
+      Optional<State> state = queryState();
+      return state.isEmpty() ? Optional.empty() : Optional.of(toServerState(state.get()));
     } catch (SQLException e) {
       if (!UNDEFINED_TABLE.equals(e.getSQLState())) {
         throw e;
@@ -88,28 +88,28 @@ final class PostgresHistorySql implements HistorySql, PostgresRecoverySql.Server
   @Override
   public ServerState create() throws SQLException {
     PostgresTables.create(database);
-    return read(state().orElseThrow(() -> PostgresTables.wrongRowCount(database)));
+    return toServerState(queryState().orElseThrow(() -> PostgresTables.wrongRowCount(database)));
   }
 
   @Override
   public void requireCreator() throws SQLException {
-    PostgresTables.requireOwner(database);
+    PostgresTables.requireCreatableOrEmpty(database);
   }
 
-  private ServerState read(State state) throws SQLException {
+  private ServerState toServerState(State state) throws SQLException {
     ServerState.requireFormat(PostgresProblems.TITLE, state.format);
-    last = state;
+    lastState = state;
     lacksKey = ServerKey.isMissing(database);
-    String owner = state.system == 0 ? "" : name(state.system, state.timeline);
-    String own = name(state.actualSystem, state.actualTimeline);
+    String owner = state.system == 0 ? "" : serverName(state.system, state.timeline);
+    String actualServer = serverName(state.actualSystem, state.actualTimeline);
     boolean isCopy = state.system != state.actualSystem;
     return new ServerState(
         owner,
-        state.system == PostgresRecoverySql.MARK,
+        state.system == PostgresRecoverySql.RECOVERY_MARK,
         !isCopy && state.timeline != state.actualTimeline,
         // A promoted synchronous standby has all commits of the former owner. Versions are raised
         // anyway, in case the promoted standby was not a synchronous one.
-        !isCopy && state.wasReplicated ? List.of(own, owner) : List.of(own),
+        !isCopy && state.wasReplicated ? List.of(actualServer, owner) : List.of(actualServer),
         isCopy
             ? "its tables were copied from another server"
             : "it was promoted or restored, and commits did not wait for a standby before",
@@ -119,7 +119,7 @@ final class PostgresHistorySql implements HistorySql, PostgresRecoverySql.Server
         state.highestVersion);
   }
 
-  private static String name(long system, long timeline) {
+  private static String serverName(long system, long timeline) {
     return "system " + system + " on timeline " + timeline;
   }
 
@@ -130,13 +130,14 @@ final class PostgresHistorySql implements HistorySql, PostgresRecoverySql.Server
   @Override
   public boolean mayHaveChanged(boolean mayWrite) throws SQLException {
     return (lacksKey && mayWrite)
-        || database.query(HAS_CHANGED, row -> {}, PostgresRecoverySql.MARK, last().isReplicated)
+        || database.query(
+                HAS_CHANGED, row -> {}, PostgresRecoverySql.RECOVERY_MARK, lastState().isReplicated)
             > 0;
   }
 
   @Override
   public void claim() throws SQLException {
-    State state = Objects.requireNonNull(last);
+    State state = Objects.requireNonNull(lastState);
     if (lacksKey) {
       lacksKey = !ServerKey.add(database);
     }
@@ -146,7 +147,10 @@ final class PostgresHistorySql implements HistorySql, PostgresRecoverySql.Server
       update(
           "UPDATE %s.server SET system = ?, timeline = ?, replicated = ? WHERE system <> ?"
               + " RETURNING 1",
-          state.actualSystem, state.actualTimeline, state.isReplicated, PostgresRecoverySql.MARK);
+          state.actualSystem,
+          state.actualTimeline,
+          state.isReplicated,
+          PostgresRecoverySql.RECOVERY_MARK);
     }
   }
 
@@ -165,7 +169,7 @@ final class PostgresHistorySql implements HistorySql, PostgresRecoverySql.Server
     }
   }
 
-  private Optional<State> state() throws SQLException {
+  private Optional<State> queryState() throws SQLException {
     // Not every managed service supports the functions that SYSTEM_AND_TIMELINE calls.
     String server = isManaged ? "SELECT 0::bigint, 0::bigint" : SYSTEM_AND_TIMELINE;
     List<State> states = new ArrayList<>();
@@ -211,10 +215,10 @@ final class PostgresHistorySql implements HistorySql, PostgresRecoverySql.Server
 
   @Override
   public String claimedOwner() {
-    State state = last();
+    State state = lastState();
     long system = isManaged ? state.system : state.actualSystem;
     long timeline = isManaged ? state.timeline : state.actualTimeline;
-    return system == 0 ? "" : name(system, timeline);
+    return system == 0 ? "" : serverName(system, timeline);
   }
 
   @Override
@@ -224,17 +228,17 @@ final class PostgresHistorySql implements HistorySql, PostgresRecoverySql.Server
 
   @Override
   public Optional<RaiseSql> raising() {
-    return Optional.of(new PostgresRaiseSql(database, last().system, last().timeline));
+    return Optional.of(new PostgresRaiseSql(database, lastState().system, lastState().timeline));
   }
 
   @Override
-  public PostgresRecoverySql.Owner present() {
-    State state = last();
+  public PostgresRecoverySql.Owner connectedServer() {
+    State state = lastState();
     return new PostgresRecoverySql.Owner(
         state.actualSystem, state.actualTimeline, state.isReplicated);
   }
 
-  private State last() {
-    return Objects.requireNonNull(last);
+  private State lastState() {
+    return Objects.requireNonNull(lastState);
   }
 }

@@ -27,24 +27,25 @@ final class PostgresProblems {
   static final String ONLY_ONE_PRIMARY =
       "List only the primary and its physical standbys in the URL, and stop a former primary.";
 
-  private static final String ANY_OF_TWO =
+  private static final String TWO_STANDBYS_ADVICE =
       "Run two standbys, and set synchronous_standby_names = 'ANY 1 (a, b)' with their names.";
 
-  private static final String STANDBYS =
+  private static final String COUNT_STANDBYS =
       " (SELECT count(*) FROM pg_stat_replication r WHERE state IS DISTINCT FROM 'backup' AND NOT "
-          + FalseStandbys.IS_CONNECTED
+          + FalseStandbys.IS_FALSE_STANDBY
           + ")";
 
   /*
    * For each major version, the last minor version that can confirm commits without a standby just
    * after startup.
    */
-  private static final Map<Integer, Integer> CONFIRM_EARLY = Map.of(14, 17, 15, 12, 16, 8, 17, 4);
+  private static final Map<Integer, Integer> LAST_MINOR_WITH_EARLY_CONFIRM =
+      Map.of(14, 17, 15, 12, 16, 8, 17, 4);
 
   private PostgresProblems() {}
 
   /** Explains why a statement that the server is still executing has not returned. */
-  static String unfinished(String waitEvent) {
+  static String explainUnfinished(String waitEvent) {
     return waitEvent.equals("SyncRep")
         ? WAITS_FOR_STANDBY
         : "PostgreSQL is still executing a statement, which waits for "
@@ -79,7 +80,7 @@ final class PostgresProblems {
   }
 
   /** Like {@link #explain}, but as an exception. It is a refusal if an operator must act first. */
-  static BackendException failure(SQLException e) {
+  static BackendException toBackendException(SQLException e) {
     SQLException cause =
         lacksPassword(e) || (isWrongLogin(e) && !isAddressRejected(e))
             ? new SQLInvalidAuthorizationSpecException(e.getMessage(), e.getSQLState(), e)
@@ -164,45 +165,48 @@ final class PostgresProblems {
    * Finds settings under which a failure can lose or block commits, or under which Primacy's schema
    * hides the application's tables.
    */
-  static List<String> durability(PostgresConnection database, ConnectionSource source)
+  static List<String> durabilityWarnings(PostgresConnection database, ConnectionSource source)
       throws SQLException {
     boolean isManaged = source.isManaged();
-    List<String> found = new ArrayList<>();
+    List<String> warnings = new ArrayList<>();
     ServerSettings server = ServerSettings.read(database);
 
-    severalWritable(database.address(), source.writableBeside(database)).ifPresent(found::add);
+    severalWritableWarning(database.address(), source.otherWritableServers(database))
+        .ifPresent(warnings::add);
     if (server.skipsSync()) {
-      found.add(
+      warnings.add(
           "PostgreSQL runs with fsync or full_page_writes off: if its machine crashes, it"
               + " loses commits, and two nodes can lead. Turn both on.");
     }
     String names = server.standbyNames();
-    String forApplication = server.synchronousCommit();
-    if (forApplication.equals("off") || (forApplication.equals("local") && !names.isBlank())) {
-      found.add(
+    String defaultSyncCommit = server.synchronousCommit();
+    if (defaultSyncCommit.equals("off")
+        || (defaultSyncCommit.equals("local") && !names.isBlank())) {
+      warnings.add(
           "The default of synchronous_commit is "
-              + forApplication
+              + defaultSyncCommit
               + ": a failure of the primary can lose the application's last commits."
               + " Primacy's commits are safe, because it uses its own setting. Set"
               + " synchronous_commit = on.");
     }
     if (!isManaged) {
-      replication(names, server.standbys(), source.failoverAdvice()).ifPresent(found::add);
+      replicationWarning(names, server.standbys(), source.failoverAdvice())
+          .ifPresent(warnings::add);
       MixedStandbys.problem(names, MixedStandbys.connected(database), source.policy())
-          .ifPresent(found::add);
-      version(names, server.version()).ifPresent(found::add);
+          .ifPresent(warnings::add);
+      version(names, server.version()).ifPresent(warnings::add);
     }
     // Standbys do not matter if the storage replicates commits.
     FalseStandbys.problem(isManaged ? "" : names, FalseStandbys.names(database))
-        .ifPresent(found::add);
+        .ifPresent(warnings::add);
     if (ServerKey.isMissing(database)) {
-      found.add(ServerKey.problem(database.schema()));
+      warnings.add(ServerKey.problem(database.schema()));
     }
-    SearchPath.read(database).problem().ifPresent(found::add);
-    return found;
+    SearchPath.read(database).problem().ifPresent(warnings::add);
+    return warnings;
   }
 
-  private static Optional<String> severalWritable(String used, List<String> others) {
+  private static Optional<String> severalWritableWarning(String used, List<String> others) {
     return others.isEmpty()
         ? Optional.empty()
         : Optional.of(
@@ -222,7 +226,7 @@ final class PostgresProblems {
    * @param names the setting synchronous_standby_names
    * @param connected the number of standbys, synchronous or not
    */
-  static Optional<String> replication(String names, int connected, String failoverAdvice) {
+  static Optional<String> replicationWarning(String names, int connected, String failoverAdvice) {
     if (names.isBlank()) {
       return connected == 0
           ? Optional.empty()
@@ -231,7 +235,7 @@ final class PostgresProblems {
                   + " last commits. "
                   + failoverAdvice
                   + " "
-                  + ANY_OF_TWO);
+                  + TWO_STANDBYS_ADVICE);
     }
     StandbyNames standbys = StandbyNames.parse(names);
     int needed = standbys.needed();
@@ -245,7 +249,7 @@ final class PostgresProblems {
                 + usable
                 + " synchronous standbys: if one fails, all writes stop, including the"
                 + " application's, unless a failover manager adjusts synchronous_standby_names. "
-                + ANY_OF_TWO);
+                + TWO_STANDBYS_ADVICE);
   }
 
   /**
@@ -257,12 +261,12 @@ final class PostgresProblems {
   static Optional<String> version(String names, int number) {
     int major = number / 10_000;
     int minor = number % 10_000;
-    int last = CONFIRM_EARLY.getOrDefault(major, -1);
-    return names.isBlank() || minor > last
+    int lastAffectedMinor = LAST_MINOR_WITH_EARLY_CONFIRM.getOrDefault(major, -1);
+    return names.isBlank() || minor > lastAffectedMinor
         ? Optional.empty()
         : Optional.of(
             "PostgreSQL %1$d.%2$d can confirm commits without its synchronous standby shortly after it has started, and a failover can lose them. Update it to %1$d.%3$d or later."
-                .formatted(major, minor, last + 1));
+                .formatted(major, minor, lastAffectedMinor + 1));
   }
 
   private record ServerSettings(
@@ -274,7 +278,7 @@ final class PostgresProblems {
           "SELECT current_setting('fsync') = 'off' OR current_setting('full_page_writes') = 'off',"
               + " (SELECT reset_val FROM pg_settings WHERE name = 'synchronous_commit'),"
               + " current_setting('synchronous_standby_names'),"
-              + STANDBYS
+              + COUNT_STANDBYS
               + ", current_setting('server_version_num')::int",
           row ->
               found.add(

@@ -62,7 +62,7 @@ public final class PostgresProvider implements ElectionProvider, SqlProvider {
           "url",
           "the JDBC URL of the database; name all hosts if it has standbys",
           URL_FORM,
-          PostgresProvider::url);
+          PostgresProvider::parseUrl);
 
   static final Setting<String> USER =
       Setting.text("user", "the role that Primacy uses in the database").optional().verbatim();
@@ -75,7 +75,7 @@ public final class PostgresProvider implements ElectionProvider, SqlProvider {
               "schema",
               "the schema that contains the tables of Primacy",
               "write a name of at most 63 lower-case letters, digits and underscores",
-              PostgresProvider::schema)
+              PostgresProvider::parseSchema)
           .withDefault("primacy");
 
   static final Setting<Durability> DURABILITY =
@@ -83,18 +83,18 @@ public final class PostgresProvider implements ElectionProvider, SqlProvider {
               "durability",
               "managed if the storage below PostgreSQL keeps all commits during a failover",
               "write replication or managed",
-              PostgresProvider::durability)
+              PostgresProvider::parseDurability)
           .withDefault(Durability.REPLICATION);
 
   private final @Nullable ApplicationDatabase application;
-  private final @Nullable Supplier<Optional<DataSource>> elsewhere;
+  private final @Nullable Supplier<Optional<DataSource>> separateDataSource;
   private final LoginSettings logins;
 
   private PostgresProvider(
       @Nullable ApplicationDatabase application,
-      @Nullable Supplier<Optional<DataSource>> elsewhere) {
+      @Nullable Supplier<Optional<DataSource>> separateDataSource) {
     this.application = application;
-    this.elsewhere = elsewhere;
+    this.separateDataSource = separateDataSource;
     this.logins =
         new LoginSettings(
             URL, USER, PASSWORD, Optional.ofNullable(application).map(source -> source::login));
@@ -169,7 +169,7 @@ public final class PostgresProvider implements ElectionProvider, SqlProvider {
     return new PostgresBackend(
         context,
         connections(context, () -> login(settings)),
-        schemas(settings),
+        schemaResolver(settings),
         schemaQuery(settings, context));
   }
 
@@ -179,16 +179,16 @@ public final class PostgresProvider implements ElectionProvider, SqlProvider {
         context, login, settings.get(SCHEMA), settings.get(DURABILITY) == Durability.MANAGED);
   }
 
-  private UnaryOperator<Set<String>> schemas(Settings settings) {
+  private UnaryOperator<Set<String>> schemaResolver(Settings settings) {
     if (application != null) {
-      Optional<Set<String>> ofPool = application.schema().map(Set::of);
-      return atLogin -> ofPool.orElse(atLogin);
+      Optional<Set<String>> poolSchema = application.schema().map(Set::of);
+      return atLogin -> poolSchema.orElse(atLogin);
     }
     // Without a data source, assume that the application uses Primacy's role, unless that role's
     // search path points to Primacy's own schema.
-    boolean isNamed = login(settings).url().contains("currentSchema=");
-    String own = settings.get(SCHEMA);
-    return atLogin -> isNamed || !atLogin.contains(own) ? atLogin : Set.of();
+    boolean urlNamesSchema = login(settings).url().contains("currentSchema=");
+    String primacySchema = settings.get(SCHEMA);
+    return atLogin -> urlNamesSchema || !atLogin.contains(primacySchema) ? atLogin : Set.of();
   }
 
   /*
@@ -199,18 +199,18 @@ public final class PostgresProvider implements ElectionProvider, SqlProvider {
     if (context.clientOnly()) {
       return Optional.empty(); // An operator command belongs to no application.
     }
-    ApplicationDatabase same = application;
-    if (same != null && settings.find(USER).isPresent()) {
-      return Optional.of(() -> Optional.of(same.askForSchemas(context.callTimeout())));
+    ApplicationDatabase sharedDatabase = application;
+    if (sharedDatabase != null && settings.find(USER).isPresent()) {
+      return Optional.of(() -> Optional.of(sharedDatabase.querySchemas(context.callTimeout())));
     }
-    Supplier<Optional<DataSource>> other = elsewhere;
-    return other == null
+    Supplier<Optional<DataSource>> separate = separateDataSource;
+    return separate == null
         ? Optional.empty()
-        : Optional.of(() -> askElsewhere(other.get(), context.callTimeout()));
+        : Optional.of(() -> querySeparateDatabase(separate.get(), context.callTimeout()));
   }
 
-  private static Optional<Set<String>> askElsewhere(Optional<DataSource> source, Duration limit)
-      throws SQLException {
+  private static Optional<Set<String>> querySeparateDatabase(
+      Optional<DataSource> source, Duration timeout) throws SQLException {
     if (source.isEmpty()) {
       return Optional.empty();
     }
@@ -220,7 +220,7 @@ public final class PostgresProvider implements ElectionProvider, SqlProvider {
     } catch (IllegalArgumentException e) {
       return Optional.of(Set.of()); // The application's database is not PostgreSQL.
     }
-    return Optional.of(database.askForSchemas(limit));
+    return Optional.of(database.querySchemas(timeout));
   }
 
   /** Builds the login afresh, because the application may have changed its password. */
@@ -228,7 +228,7 @@ public final class PostgresProvider implements ElectionProvider, SqlProvider {
     return logins.login(settings);
   }
 
-  private static String url(String raw) {
+  private static String parseUrl(String raw) {
     // Check the raw URL: the parsed parameters also include a password from ~/.pgpass, which is
     // allowed.
     if (PASSWORD_PARAMETER.matcher(raw).find()) {
@@ -252,23 +252,23 @@ public final class PostgresProvider implements ElectionProvider, SqlProvider {
                   + " primacy.election.postgres.password, not into the URL");
     }
     // The driver logs any URL that it rejects, so a copy without sslpassword is checked first.
-    String harmless = url.replaceAll("(?i)(password=)[^&]*", "$1");
+    String redactedUrl = url.replaceAll("(?i)(password=)[^&]*", "$1");
     if (WITHOUT_DATABASE.matcher(url).lookingAt()
-        || Driver.parseURL(harmless, new Properties()) == null
+        || Driver.parseURL(redactedUrl, new Properties()) == null
         || Driver.parseURL(url, new Properties()) == null) {
       throw new IllegalArgumentException(URL_FORM);
     }
     return url;
   }
 
-  private static Durability durability(String raw) {
+  private static Durability parseDurability(String raw) {
     return Arrays.stream(Durability.values())
         .filter(value -> value.name().equalsIgnoreCase(raw))
         .findAny()
         .orElseThrow(IllegalArgumentException::new);
   }
 
-  private static String schema(String raw) {
+  private static String parseSchema(String raw) {
     if (!SCHEMA_NAME.matcher(raw).matches()) {
       throw new IllegalArgumentException();
     }

@@ -80,7 +80,7 @@ final class PostgresRecordSql implements RecordSql {
       """;
 
   private final PostgresConnection database;
-  private boolean arePrepared;
+  private boolean statementsPrepared;
 
   PostgresRecordSql(PostgresConnection database) {
     this.database = database;
@@ -90,12 +90,12 @@ final class PostgresRecordSql implements RecordSql {
    * Prepares the statements lazily, because the tables must exist first.
    */
   private void prepareStatements() throws SQLException {
-    if (!arePrepared) {
+    if (!statementsPrepared) {
       String schema = database.schema();
       database.execute(
           STATEMENTS.formatted(
               schema, READ.formatted(schema), PostgresConnection.CHANNEL.formatted(schema)));
-      arePrepared = true;
+      statementsPrepared = true;
     }
   }
 

@@ -22,7 +22,7 @@ final class PostgresRecoverySql implements RecoverySql {
    * The value that replaces the system identifier in the table {@code server} during a recovery. It
    * cannot clash with a real identifier, which starts with a timestamp.
    */
-  static final long MARK = -1;
+  static final long RECOVERY_MARK = -1;
 
   /*
    * The rate at which a recovery converts the server's clock into a version. It allows 100,000
@@ -42,7 +42,7 @@ final class PostgresRecoverySql implements RecoverySql {
         FROM input i WHERE r.path = i.path AND r.version = i.expected RETURNING 1
       """;
 
-  private static final String PROGRESS_CHANGED =
+  private static final String UPDATE_PROGRESS =
       "WITH changed AS (UPDATE %1$s.record SET value = ?, version = version + 1"
           + (" WHERE path = '" + PROGRESS + "' AND version = ? RETURNING 1)");
 
@@ -60,7 +60,7 @@ final class PostgresRecoverySql implements RecoverySql {
   interface ServerTable {
 
     /** Returns the row that names the connected server, as it was last read. */
-    Owner present();
+    Owner connectedServer();
 
     /** Executes a statement that changes the table. */
     void update(String sql, Object... parameters) throws SQLException;
@@ -141,10 +141,10 @@ final class PostgresRecoverySql implements RecoverySql {
       createRow(database, PROGRESS);
     }
     server.update(
-        PROGRESS_CHANGED + " UPDATE %1$s.server SET system = ? FROM changed RETURNING 1",
+        UPDATE_PROGRESS + " UPDATE %1$s.server SET system = ? FROM changed RETURNING 1",
         progress,
         expectedVersion,
-        MARK);
+        RECOVERY_MARK);
   }
 
   /** Creates an empty internal row, such as the one for a recovery's progress, unless it exists. */
@@ -170,17 +170,17 @@ final class PostgresRecoverySql implements RecoverySql {
 
   @Override
   public void finish(long expectedVersion, long floor) throws SQLException {
-    Owner found = server.present();
+    Owner owner = server.connectedServer();
     server.update(
-        PROGRESS_CHANGED
+        UPDATE_PROGRESS
             + RAISE_SEQUENCE
             + " UPDATE %1$s.server SET system = ?, timeline = ?, replicated = ? FROM raised"
             + " RETURNING 1",
         new byte[0],
         expectedVersion,
         floor + 1,
-        found.system(),
-        found.timeline(),
-        found.isReplicated());
+        owner.system(),
+        owner.timeline(),
+        owner.isReplicated());
   }
 }

@@ -33,7 +33,7 @@ final class PostgresServerSql implements ServerSql<PostgresConnection> {
           + PostgresHistorySql.SYSTEM_AND_TIMELINE
           + ") AS a(system, timeline)";
 
-  private final String group;
+  private final String applicationNamePrefix;
   private final String name;
   private final String schema;
   private final boolean isManaged;
@@ -49,8 +49,8 @@ final class PostgresServerSql implements ServerSql<PostgresConnection> {
   PostgresServerSql(
       ConnectionName name, String purpose, String schema, boolean isManaged, Duration callTimeout) {
     // These form the application_name in pg_stat_activity, which is limited to 63 bytes.
-    this.group = name.node() + " " + purpose + " ";
-    this.name = group + name.run();
+    this.applicationNamePrefix = name.node() + " " + purpose + " ";
+    this.name = applicationNamePrefix + name.run();
     this.schema = schema;
     this.isManaged = isManaged;
     this.callTimeout = callTimeout;
@@ -116,7 +116,8 @@ final class PostgresServerSql implements ServerSql<PostgresConnection> {
 
   @Override
   public PostgresConnection connect(JdbcLogin server) throws SQLException {
-    return new PostgresConnection(Login.open(server), address(server), schema, group, name);
+    return new PostgresConnection(
+        Login.open(server), address(server), schema, applicationNamePrefix, name);
   }
 
   @Override
@@ -159,8 +160,11 @@ final class PostgresServerSql implements ServerSql<PostgresConnection> {
     String condition =
         lineage
             .map(
-                own ->
-                    "system = 0 OR system = " + own.system() + " AND timeline = " + own.timeline())
+                actual ->
+                    "system = 0 OR system = "
+                        + actual.system()
+                        + " AND timeline = "
+                        + actual.timeline())
             .orElse("true");
     return database.number("SELECT count(*) FROM %s.server WHERE " + condition) > 0;
   }

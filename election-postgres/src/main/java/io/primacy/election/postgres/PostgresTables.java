@@ -66,7 +66,9 @@ final class PostgresTables {
    */
   private static final String ADD_ROW =
       "INSERT INTO %1$s.server SELECT 1, CASE WHEN is_called OR EXISTS (SELECT FROM %1$s.record)"
-          + (" THEN " + PostgresRecoverySql.MARK + " ELSE 0 END, 0, false FROM %1$s.version")
+          + (" THEN "
+              + PostgresRecoverySql.RECOVERY_MARK
+              + " ELSE 0 END, 0, false FROM %1$s.version")
           + " WHERE NOT EXISTS (SELECT FROM %1$s.server);";
 
   /* Without a primary key, two nodes could each add a row. This lock does not block readers. */
@@ -77,15 +79,17 @@ final class PostgresTables {
   /*
    * These queries work even without the USAGE privilege on the schema.
    */
-  private static final String SCHEMA = " FROM pg_namespace n WHERE nspname = btrim('%1$s', '\"')";
-  private static final String EXIST =
+  private static final String FROM_SCHEMA =
+      " FROM pg_namespace n WHERE nspname = btrim('%1$s', '\"')";
+  private static final String TABLES_EXIST =
       "SELECT (SELECT (count(*) = 3)::int FROM pg_class WHERE relnamespace = n.oid AND relname IN"
           + " ('server', 'record', 'version'))"
-          + SCHEMA;
-  private static final String OWNER = "SELECT quote_ident(pg_get_userbyid(nspowner))" + SCHEMA;
+          + FROM_SCHEMA;
+  private static final String SCHEMA_OWNER =
+      "SELECT quote_ident(pg_get_userbyid(nspowner))" + FROM_SCHEMA;
   private static final String MAY_CREATE =
       "SELECT coalesce((SELECT has_schema_privilege(oid, 'CREATE')"
-          + SCHEMA
+          + FROM_SCHEMA
           + "), has_database_privilege(current_database(), 'CREATE'))::int";
 
   private PostgresTables() {}
@@ -96,19 +100,19 @@ final class PostgresTables {
    * @throws BackendException if the role may not do so
    */
   static void create(PostgresConnection database) throws SQLException {
-    if (database.number(EXIST) > 0) {
+    if (database.number(TABLES_EXIST) > 0) {
       addRow(database);
       return;
     }
     String schema = database.schema();
-    Optional<String> protection = SearchPath.read(database).remedy();
+    Optional<String> searchPathFix = SearchPath.read(database).remedy();
     // A role that owns its schema may still lack the privilege to create schemas, and then even
     // CREATE SCHEMA IF NOT EXISTS fails.
-    String sql = (database.text(OWNER).isEmpty() ? CREATE_SCHEMA : "") + CREATE;
+    String sql = (database.text(SCHEMA_OWNER).isEmpty() ? CREATE_SCHEMA : "") + CREATE;
     try {
-      database.execute(sql.formatted(schema) + protection.orElse(""));
+      database.execute(sql.formatted(schema) + searchPathFix.orElse(""));
     } catch (SQLException e) {
-      if (database.number(EXIST) > 0) {
+      if (database.number(TABLES_EXIST) > 0) {
         return; // Another node was faster.
       }
       if (!INSUFFICIENT_PRIVILEGE.equals(e.getSQLState())) {
@@ -117,10 +121,10 @@ final class PostgresTables {
       throw BackendException.refused(
           "The role cannot create Primacy's tables in PostgreSQL. Ask an administrator to"
               + " run this in the database:\n"
-              + forAdministrator(database, Use.WRITE),
+              + setupSql(database, Use.WRITE),
           e);
     }
-    protection.ifPresent(
+    searchPathFix.ifPresent(
         statement ->
             LOG.log(
                 Level.WARNING,
@@ -141,7 +145,7 @@ final class PostgresTables {
       if (!INSUFFICIENT_PRIVILEGE.equals(e.getSQLState())) {
         throw e;
       }
-      throw BackendException.refused(lacksRow(database), e);
+      throw BackendException.refused(missingRowMessage(database), e);
     }
   }
 
@@ -149,7 +153,7 @@ final class PostgresTables {
     return database.number("SELECT 1 FROM %s." + table + " LIMIT 1") > 0;
   }
 
-  private static String lacksRow(PostgresConnection database) {
+  private static String missingRowMessage(PostgresConnection database) {
     return ("The table %1$s.server in PostgreSQL is empty, as after a dump without data. Start a"
             + " node whose role may insert its row, or ask an administrator to run this in the"
             + " database:\n"
@@ -175,16 +179,16 @@ final class PostgresTables {
    *
    * @throws BackendException otherwise
    */
-  static void requireOwner(PostgresConnection database) throws SQLException {
-    if (database.number(EXIST) > 0) {
+  static void requireCreatableOrEmpty(PostgresConnection database) throws SQLException {
+    if (database.number(TABLES_EXIST) > 0) {
       if (hasRows(database, "record") && !hasRows(database, "server")) {
-        throw BackendException.refused(lacksRow(database));
+        throw BackendException.refused(missingRowMessage(database));
       }
     } else if (database.number(MAY_CREATE) == 0) {
       throw BackendException.refused(
           "PostgreSQL does not contain Primacy's tables yet. Start a node whose role may"
               + " create them, or ask an administrator to run this in the database:\n"
-              + forAdministrator(database, Use.READ));
+              + setupSql(database, Use.READ));
     }
   }
 
@@ -192,13 +196,13 @@ final class PostgresTables {
    * Returns the SQL that an administrator must run. It creates the tables as the schema's owner, so
    * that they belong to that role.
    */
-  private static String forAdministrator(PostgresConnection database, Use use) throws SQLException {
-    String owner = database.text(OWNER);
-    boolean exist = database.number(EXIST) > 0;
+  private static String setupSql(PostgresConnection database, Use use) throws SQLException {
+    String owner = database.text(SCHEMA_OWNER);
+    boolean tablesExist = database.number(TABLES_EXIST) > 0;
     String sql =
-        ((owner.isEmpty() ? CREATE_SCHEMA : "") + (exist ? "" : CREATE) + use.grants)
+        ((owner.isEmpty() ? CREATE_SCHEMA : "") + (tablesExist ? "" : CREATE) + use.grants)
             .formatted(database.schema(), database.user());
-    return (exist || owner.isEmpty()
+    return (tablesExist || owner.isEmpty()
             ? sql.strip()
             : "SET ROLE " + owner + ";\n" + sql + "RESET ROLE;")
         + SearchPath.read(database).remedy().map(remedy -> "\n" + remedy).orElse("")
@@ -211,16 +215,16 @@ final class PostgresTables {
         || String.valueOf(refusal.getMessage()).contains("pg_")) {
       // Grants on the tables would not help: either no privilege is missing, or the missing one is
       // for a built-in function (pg_*).
-      return PostgresProblems.failure(refusal);
+      return PostgresProblems.toBackendException(refusal);
     }
     try {
       return BackendException.refused(
           PostgresProblems.explain(refusal)
               + " Ask an administrator to run this in the database:\n"
-              + forAdministrator(database, use),
+              + setupSql(database, use),
           refusal);
     } catch (SQLException e) {
-      return PostgresProblems.failure(refusal); // The connection is closed.
+      return PostgresProblems.toBackendException(refusal); // The connection is closed.
     }
   }
 }

@@ -14,12 +14,12 @@ record PostgresThreads(String node, EventLoop loop) {
     return task -> {
       Thread thread = new Thread(task, "postgres-" + purpose + "-" + node);
       thread.setDaemon(true);
-      thread.setUncaughtExceptionHandler(this::report);
+      thread.setUncaughtExceptionHandler(this::rethrowOnLoop);
       return thread;
     };
   }
 
-  private void report(Thread thread, Throwable failure) {
+  private void rethrowOnLoop(Thread thread, Throwable failure) {
     loop.execute(
         () -> {
           throw new AssertionError(thread.getName() + " has ended", failure);

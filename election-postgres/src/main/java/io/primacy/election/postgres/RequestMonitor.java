@@ -37,26 +37,26 @@ final class RequestMonitor {
    *
    * @throws BackendException if such a statement is still running after the call timeout
    */
-  void adopt(PostgresConnection fresh) throws SQLException {
+  void adopt(PostgresConnection connection) throws SQLException {
     // If the last connection broke while its commit was waiting for a standby, that commit is still
     // waiting. Wait for it here, so that the server has at most one extra connection. Give up after
     // the call timeout, because the next connection may reach a new primary.
-    long end = System.nanoTime() + callTimeout.toNanos();
-    while (fresh.hasEarlierStatements(callTimeout.dividedBy(2))) {
+    long deadline = System.nanoTime() + callTimeout.toNanos();
+    while (connection.hasEarlierStatements(callTimeout.dividedBy(2))) {
       status.report(PostgresProblems.WAITS_FOR_STANDBY);
-      if (System.nanoTime() - end > 0 || closesBeforeRetry()) {
+      if (System.nanoTime() - deadline > 0 || awaitCloseOrRetryDelay()) {
         throw new BackendException(PostgresProblems.WAITS_FOR_STANDBY);
       }
     }
     // From now on, a statement is given up only if abortIfLost finds that it is lost.
-    fresh.setNetworkTimeout(Duration.ZERO);
-    database = fresh;
+    connection.setNetworkTimeout(Duration.ZERO);
+    database = connection;
     if (closed.getCount() == 0) {
-      fresh.abort();
+      connection.abort();
     }
   }
 
-  private boolean closesBeforeRetry() {
+  private boolean awaitCloseOrRetryDelay() {
     try {
       return closed.await(RETRY_MILLIS, TimeUnit.MILLISECONDS);
     } catch (InterruptedException e) {
@@ -73,22 +73,22 @@ final class RequestMonitor {
    * @param other a connection to the primary
    */
   void abortIfLost(PostgresConnection other) throws SQLException {
-    PostgresConnection mine = database;
-    if (mine == null || !mine.isWaitingFor(callTimeout.dividedBy(2))) {
+    PostgresConnection monitored = database;
+    if (monitored == null || !monitored.hasWaitedLongerThan(callTimeout.dividedBy(2))) {
       return;
     }
-    Optional<String> waitEvent = other.waitEventOf(mine);
+    Optional<String> waitEvent = other.waitEventOf(monitored);
     if (waitEvent.isPresent()) {
-      status.report(PostgresProblems.unfinished(waitEvent.get()));
-    } else if (mine.isWaitingFor(callTimeout)) {
-      mine.abort();
+      status.report(PostgresProblems.explainUnfinished(waitEvent.get()));
+    } else if (monitored.hasWaitedLongerThan(callTimeout)) {
+      monitored.abort();
     }
   }
 
   /** Returns whether the running statement has exceeded the call timeout. */
   boolean isStuck() {
-    PostgresConnection mine = database;
-    return mine != null && mine.isWaitingFor(callTimeout);
+    PostgresConnection monitored = database;
+    return monitored != null && monitored.hasWaitedLongerThan(callTimeout);
   }
 
   /** Closes the current connection and any that is adopted later. */

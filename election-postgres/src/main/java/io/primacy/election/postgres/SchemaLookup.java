@@ -28,13 +28,13 @@ final class SchemaLookup implements AutoCloseable {
 
   private final Query query;
   private final Thread thread;
-  private volatile Optional<Set<String>> answer = Optional.of(Set.of());
-  private volatile boolean needed;
+  private volatile Optional<Set<String>> result = Optional.of(Set.of());
+  private volatile boolean requested;
   private volatile boolean closed;
 
   SchemaLookup(Query query, ThreadFactory threads) {
     this.query = query;
-    this.thread = threads.newThread(this::work);
+    this.thread = threads.newThread(this::runLookup);
     thread.start();
   }
 
@@ -42,25 +42,25 @@ final class SchemaLookup implements AutoCloseable {
    * Returns the result of the {@link Query} without waiting, or an empty set until the query has
    * succeeded. The first call starts the lookup.
    */
-  Optional<Set<String>> answer() {
-    if (!needed) {
-      needed = true;
+  Optional<Set<String>> result() {
+    if (!requested) {
+      requested = true;
       LockSupport.unpark(thread);
     }
-    return answer;
+    return result;
   }
 
-  private void work() {
-    while (!needed && !closed) {
+  private void runLookup() {
+    while (!requested && !closed) {
       LockSupport.park(this);
     }
-    Backoff pause = new Backoff(PostgresProblems::isWrongLogin);
+    Backoff backoff = new Backoff(PostgresProblems::isWrongLogin);
     while (!closed) {
       try {
-        answer = query.run();
+        result = query.run();
         return;
       } catch (SQLException | RuntimeException e) {
-        pause.await(e, false, () -> closed);
+        backoff.await(e, false, () -> closed);
       }
     }
   }

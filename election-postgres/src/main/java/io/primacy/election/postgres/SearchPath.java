@@ -19,7 +19,7 @@ import java.util.stream.Stream;
  */
 final class SearchPath {
 
-  private static final int MAX_NAMES = 5;
+  private static final int MAX_NAMES_IN_MESSAGE = 5;
 
   /*
    * Reads the role's search path at login, because Primacy's connection overrides it. If that path
@@ -60,8 +60,8 @@ final class SearchPath {
 
   private final PostgresConnection database;
   private final List<String> path;
-  private final List<String> inOwnSchema = new ArrayList<>();
-  private final List<Table> elsewhere = new ArrayList<>();
+  private final List<String> tablesInPrimacySchema = new ArrayList<>();
+  private final List<Table> tablesInOtherSchemas = new ArrayList<>();
 
   private SearchPath(PostgresConnection database, List<String> path) {
     this.database = database;
@@ -69,21 +69,21 @@ final class SearchPath {
   }
 
   static SearchPath read(PostgresConnection database) throws SQLException {
-    SearchPath found =
+    SearchPath searchPath =
         new SearchPath(database, ApplicationSchema.elements(database.text(PATH_AT_LOGIN)));
-    if (found.path.contains(ApplicationSchema.USER)) {
+    if (searchPath.path.contains(ApplicationSchema.USER_PLACEHOLDER)) {
       database.query(
           TABLES,
           row -> {
             if (row.getBoolean(3)) {
-              found.inOwnSchema.add(row.getString(2));
+              searchPath.tablesInPrimacySchema.add(row.getString(2));
             } else {
-              found.elsewhere.add(new Table(row.getString(1), row.getString(2)));
+              searchPath.tablesInOtherSchemas.add(new Table(row.getString(1), row.getString(2)));
             }
           },
-          (Object) found.path.toArray(String[]::new));
+          (Object) searchPath.path.toArray(String[]::new));
     }
-    return found;
+    return searchPath;
   }
 
   /**
@@ -92,15 +92,15 @@ final class SearchPath {
    */
   Optional<String> remedy() throws SQLException {
     boolean isAtRisk =
-        path.indexOf(ApplicationSchema.USER) == 0
-            && !elsewhere.isEmpty()
-            && inOwnSchema.stream().allMatch(SearchPath::isOfFence)
+        path.indexOf(ApplicationSchema.USER_PLACEHOLDER) == 0
+            && !tablesInOtherSchemas.isEmpty()
+            && tablesInPrimacySchema.stream().allMatch(SearchPath::isFenceTable)
             && duplicates().isEmpty();
     if (!isAtRisk) {
       return Optional.empty();
     }
     String reordered =
-        Stream.concat(path.stream().skip(1), Stream.of(ApplicationSchema.USER))
+        Stream.concat(path.stream().skip(1), Stream.of(ApplicationSchema.USER_PLACEHOLDER))
             .map(name -> '"' + name.replace("\"", "\"\"") + '"')
             .collect(joining(", "));
     return Optional.of(database.text(ALTER_ROLE) + " SET search_path = " + reordered + ";");
@@ -110,7 +110,7 @@ final class SearchPath {
    * The fence's tables do not prevent reordering, because the fence finds them anywhere in the
    * path.
    */
-  private static boolean isOfFence(String table) {
+  private static boolean isFenceTable(String table) {
     return table.startsWith("primacy_");
   }
 
@@ -125,8 +125,8 @@ final class SearchPath {
           cause
               + "Tables now exist twice, and the application sees the rows of only one: that schema"
               + " has its own version of "
-              + duplicates.stream().limit(MAX_NAMES).collect(joining(", "))
-              + (duplicates.size() > MAX_NAMES ? " and others" : "")
+              + duplicates.stream().limit(MAX_NAMES_IN_MESSAGE).collect(joining(", "))
+              + (duplicates.size() > MAX_NAMES_IN_MESSAGE ? " and others" : "")
               + ". Stop the application, merge each pair, and drop the table in Primacy's schema."
               + " Then run 'primacy doctor' as this role before you start it.");
     }
@@ -136,15 +136,15 @@ final class SearchPath {
                 cause
                     + "It comes first there, so the application's next migration can create empty"
                     + " tables that hide those in "
-                    + elsewhere.get(0).schema()
+                    + tablesInOtherSchemas.get(0).schema()
                     + ". Before the next start, run this in the database: "
                     + sql
                     + Dialect.END_OF_SQL);
   }
 
   private List<String> duplicates() {
-    return elsewhere.stream()
-        .filter(table -> inOwnSchema.contains(table.name()))
+    return tablesInOtherSchemas.stream()
+        .filter(table -> tablesInPrimacySchema.contains(table.name()))
         .map(table -> table.schema() + "." + table.name())
         .toList();
   }

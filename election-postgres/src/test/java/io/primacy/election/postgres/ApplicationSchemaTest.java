@@ -52,7 +52,7 @@ final class ApplicationSchemaTest {
       String searchPath, String user, String current, String expected) {
     assertEquals(
         expected == null ? Set.of() : Set.of(expected.split("/", -1)),
-        ApplicationSchema.possible(searchPath, user, current));
+        ApplicationSchema.possibleSchemas(searchPath, user, current));
   }
 
   @ParameterizedTest

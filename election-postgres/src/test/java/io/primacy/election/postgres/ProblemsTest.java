@@ -42,7 +42,7 @@ final class ProblemsTest {
         "2 (a, \"b\", c) | 3 | "
       })
   void aStandbyThatAllWritesDependOnIsReported(String names, int connected, String expected) {
-    String found = PostgresProblems.replication(names, connected, "").orElse("");
+    String found = PostgresProblems.replicationWarning(names, connected, "").orElse("");
     assertEquals(expected == null, found.isEmpty(), found);
     assertTrue(expected == null || found.contains(expected), found);
     assertTrue(found.isEmpty() || found.contains("ANY 1 (a, b)"), found);
@@ -50,7 +50,7 @@ final class ProblemsTest {
 
   @Test
   void aLostStandbyNeedNotStopTheWritesUnderAFailoverManager() {
-    assertThat(PostgresProblems.replication("south", 1, "").orElseThrow())
+    assertThat(PostgresProblems.replicationWarning("south", 1, "").orElseThrow())
         .contains("all writes stop", "unless a failover manager adjusts");
   }
 
