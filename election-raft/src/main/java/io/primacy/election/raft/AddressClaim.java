@@ -17,7 +17,7 @@ record AddressClaim(String host, long seenAt) {
    * restart. A claim must expire, because the address may have passed to this machine, which often
    * cannot reach itself behind NAT.
    */
-  static final Duration KEPT_FOR = Duration.ofMinutes(5);
+  static final Duration TTL = Duration.ofMinutes(5);
 
   /** Who answers at the address. */
   enum Answer {
@@ -30,14 +30,13 @@ record AddressClaim(String host, long seenAt) {
    * Returns the claim that stands after a probe of {@code host}, or empty if this voter may use the
    * address.
    */
-  static Optional<AddressClaim> after(
-      Optional<AddressClaim> before, String host, Answer answer, long now) {
+  static Optional<AddressClaim> afterProbe(
+      Optional<AddressClaim> previous, String host, Answer answer, long now) {
     return switch (answer) {
       case THIS_PROCESS -> Optional.empty();
       case ANOTHER_PROCESS -> Optional.of(new AddressClaim(host, now));
       case NOBODY ->
-          before.filter(
-              claim -> claim.host.equals(host) && now - claim.seenAt < KEPT_FOR.toNanos());
+          previous.filter(claim -> claim.host.equals(host) && now - claim.seenAt < TTL.toNanos());
     };
   }
 }

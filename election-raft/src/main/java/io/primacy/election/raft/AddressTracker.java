@@ -60,21 +60,21 @@ final class AddressTracker {
    * @throws BackendException if it must not or cannot listen there
    */
   OwnAddress update() throws UnknownHostException {
-    OwnAddress found = stack.ownAddress(current);
-    if (!current.equals(Optional.of(found))) {
-      requireTls(found.listening());
-      listenForClients.accept(found.listening());
-      current = Optional.of(found);
+    OwnAddress resolved = stack.ownAddress(current);
+    if (!current.equals(Optional.of(resolved))) {
+      requireTls(resolved.listening());
+      listenForClients.accept(resolved.listening());
+      current = Optional.of(resolved);
       if (OwnAddress.isMachineName(stack.self().host())) {
         LOG.log(
             Level.INFO,
             "The voter "
                 + stack.self()
                 + " has the address "
-                + found.advertised().getHostAddress());
+                + resolved.advertised().getHostAddress());
       }
     }
-    return found;
+    return resolved;
   }
 
   /**
@@ -89,24 +89,26 @@ final class AddressTracker {
       return;
     }
     String host = address.advertised().getHostAddress();
-    Answer answer = whoAnswersAt(host);
+    Answer answer = probeHost(host);
     long now = time.nanoTime();
-    if (claim.updateAndGet(before -> AddressClaim.after(before, host, answer, now)).isPresent()) {
+    if (claim
+        .updateAndGet(before -> AddressClaim.afterProbe(before, host, answer, now))
+        .isPresent()) {
       throw new UnknownHostException(
           "its address "
               + host
               + " leads to another process, or did in the last "
-              + AddressClaim.KEPT_FOR.toMinutes()
+              + AddressClaim.TTL.toMinutes()
               + " minutes. If another machine has replaced this one, stop this"
               + " voter for good. Otherwise wait for DNS, or correct"
               + " primacy.election.raft.members");
     }
   }
 
-  private Answer whoAnswersAt(String host) throws InterruptedException {
+  private Answer probeHost(String host) throws InterruptedException {
     return probe
         .identify(
-            new ClientEndpoint(host, ClientEndpoint.ofClients(stack.self()).port()),
+            new ClientEndpoint(host, ClientEndpoint.forVoter(stack.self()).port()),
             stack.failureTimeout().dividedBy(2),
             stack.settings().get(RaftSettings.HANDSHAKE_TIMEOUT))
         .map(
@@ -119,30 +121,34 @@ final class AddressTracker {
    * if so. A voter that has a Raft leader moves only from another machine's address to its own, so
    * a wrong DNS answer cannot stop a working cluster.
    */
-  void whenMoved(boolean hasLeader, Runnable leave) {
-    Optional<OwnAddress> used = current;
-    if (used.isEmpty() || !mayLeave(used.get(), hasLeader) || checking.getAndSet(true)) {
+  void leaveIfMoved(boolean hasLeader, Runnable leave) {
+    Optional<OwnAddress> addressInUse = current;
+    if (addressInUse.isEmpty()
+        || !mayLeave(addressInUse.get(), hasLeader)
+        || checking.getAndSet(true)) {
       return;
     }
     try {
-      RaftThreads.daemon("raft-resolve", () -> check(used.get(), hasLeader, leave)).start();
+      RaftThreads.daemon("raft-resolve", () -> check(addressInUse.get(), hasLeader, leave)).start();
     } catch (OutOfMemoryError noThread) {
       checking.set(false); // The next call tries again.
     }
   }
 
-  private boolean mayLeave(OwnAddress used, boolean hasLeader) {
+  private boolean mayLeave(OwnAddress addressInUse, boolean hasLeader) {
     boolean hasName = OwnAddress.isMachineName(stack.self().host());
-    return hasLeader ? hasName && !isLocal(used) : hasName || !listensWhereAdvertised(used);
+    return hasLeader
+        ? hasName && !isLocal(addressInUse)
+        : hasName || !listensWhereAdvertised(addressInUse);
   }
 
-  private void check(OwnAddress used, boolean hasLeader, Runnable leave) {
+  private void check(OwnAddress addressInUse, boolean hasLeader, Runnable leave) {
     try {
-      OwnAddress found = stack.ownAddress(Optional.of(used));
-      if (!found.equals(used) && (!hasLeader || isLocal(found))) {
+      OwnAddress resolved = stack.ownAddress(Optional.of(addressInUse));
+      if (!resolved.equals(addressInUse) && (!hasLeader || isLocal(resolved))) {
         leave.run();
       } else if (!hasLeader) {
-        requireUnclaimed(used);
+        requireUnclaimed(addressInUse);
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();

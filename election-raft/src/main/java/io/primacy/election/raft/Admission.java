@@ -15,21 +15,21 @@ import java.util.concurrent.ConcurrentSkipListSet;
  */
 final class Admission {
 
-  private static final String FILE = "admitted";
+  private static final String MARKER_FILE = "admitted";
   private static final int MAX_REMEMBERED_TERMS = 1000;
 
-  private final Path log;
+  private final Path logDirectory;
   private volatile boolean admitted;
   private volatile boolean storing;
   private final NavigableSet<Long> termsVotedIn = new ConcurrentSkipListSet<>();
 
-  private Admission(Path log) {
-    this.log = log;
-    this.admitted = Files.exists(log.resolve(FILE));
+  private Admission(Path logDirectory) {
+    this.logDirectory = logDirectory;
+    this.admitted = Files.exists(logDirectory.resolve(MARKER_FILE));
   }
 
-  static Admission in(Path log) {
-    return new Admission(log);
+  static Admission load(Path logDirectory) {
+    return new Admission(logDirectory);
   }
 
   boolean isAdmitted() {
@@ -37,7 +37,7 @@ final class Admission {
   }
 
   /** Remembers a vote that was cast before admission, for {@link #isFounderOf}. */
-  void votedIn(long term) {
+  void recordVote(long term) {
     if (!admitted && termsVotedIn.add(term) && termsVotedIn.size() > MAX_REMEMBERED_TERMS) {
       termsVotedIn.pollFirst();
     }
@@ -48,7 +48,7 @@ final class Admission {
    * first entry. Only that exact term counts, because new clusters begin at random terms.
    */
   boolean isFounderOf(ClusterId cluster) {
-    return !admitted && cluster.isOfFounding() && termsVotedIn.contains(cluster.term());
+    return !admitted && cluster.isFirstLogEntry() && termsVotedIn.contains(cluster.term());
   }
 
   /** Stores the admission permanently. Idempotent. */
@@ -58,17 +58,17 @@ final class Admission {
     }
     storing = true;
     try {
-      store();
+      writeMarker();
     } finally {
       storing = false;
     }
     admitted = true;
   }
 
-  private synchronized void store() throws IOException {
+  private synchronized void writeMarker() throws IOException {
     // Only the existence of the file matters. Its content is never read.
     byte[] text = "has had everything there was\n".getBytes(StandardCharsets.UTF_8);
-    DataDirectory.replace(log, FILE, text);
+    DataDirectory.replace(logDirectory, MARKER_FILE, text);
   }
 
   /** Returns whether {@link #admit} is waiting for the disk. */

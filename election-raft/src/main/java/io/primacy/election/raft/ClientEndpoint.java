@@ -18,11 +18,11 @@ record ClientEndpoint(String host, int port) {
    * @throws IllegalArgumentException if the text has another form
    */
   static ClientEndpoint parse(String text) {
-    VoterAddress at = VoterAddress.at("", text);
-    return new ClientEndpoint(at.host(), at.port());
+    VoterAddress parsed = VoterAddress.at("", text);
+    return new ClientEndpoint(parsed.host(), parsed.port());
   }
 
-  static ClientEndpoint ofClients(VoterAddress voter) {
+  static ClientEndpoint forVoter(VoterAddress voter) {
     return new ClientEndpoint(voter.host(), voter.port() + PORT_OFFSET);
   }
 

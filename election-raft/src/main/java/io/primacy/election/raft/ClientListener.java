@@ -55,7 +55,7 @@ final class ClientListener implements AutoCloseable {
   private final Set<ClientConnection> connections = ConcurrentHashMap.newKeySet();
   private final Map<InetAddress, Usage> usage = new HashMap<>(); // Guarded by this.
   private final Usage total = new Usage(); // Guarded by this.
-  private @Nullable ServerSocket listening; // Guarded by this.
+  private @Nullable ServerSocket serverSocket; // Guarded by this.
   private boolean closed; // Guarded by this.
 
   private static final class Usage {
@@ -76,19 +76,20 @@ final class ClientListener implements AutoCloseable {
    * @throws BackendException if the port is in use
    */
   synchronized void listenAt(InetAddress address) {
-    if (closed || (listening != null && address.equals(listening.getInetAddress()))) {
+    if (closed || (serverSocket != null && address.equals(serverSocket.getInetAddress()))) {
       return;
     }
     ServerSocket socket = bind(address);
     try {
-      RaftThreads.daemon("raft-clients", () -> guard.checkAll(socket, socket::accept, this::greet))
+      RaftThreads.daemon(
+              "raft-clients", () -> guard.acceptUntilClosed(socket, socket::accept, this::greet))
           .start();
     } catch (OutOfMemoryError noThread) {
       Util.close(socket); // Frees the port for the voter's next attempt.
       throw noThread;
     }
-    Util.close(listening);
-    listening = socket;
+    Util.close(serverSocket);
+    serverSocket = socket;
   }
 
   private ServerSocket bind(InetAddress address) {
@@ -117,14 +118,14 @@ final class ClientListener implements AutoCloseable {
   public void close() {
     synchronized (this) {
       closed = true;
-      Util.close(listening);
+      Util.close(serverSocket);
     }
     connections.forEach(ClientConnection::close);
   }
 
   /** Performs the handshake with a new client, and returns the task that serves it. */
-  private Runnable greet(Socket socket, Socket connection) throws IOException {
-    ClientConnection client = begin(socket, connection);
+  private Runnable greet(Socket socket, Socket plainSocket) throws IOException {
+    ClientConnection client = openConnection(socket, plainSocket);
     connections.add(client);
     boolean isAccepted = false;
     try {
@@ -152,17 +153,17 @@ final class ClientListener implements AutoCloseable {
    * Counts a new client and creates its connection. Throws if there are too many clients, the
    * certificate names no role, or the connection has ended.
    */
-  private ClientConnection begin(Socket socket, Socket connection) throws IOException {
-    Share share = join(socket.getInetAddress());
+  private ClientConnection openConnection(Socket socket, Socket plainSocket) throws IOException {
+    Share share = registerClient(socket.getInetAddress());
     try {
       return new ClientConnection(
           socket,
-          connection,
+          plainSocket,
           voter,
           share,
           reason -> guard.report(socket, "Refused a write", reason));
     } catch (IOException | RuntimeException e) {
-      share.end();
+      share.releaseAll();
       throw e;
     }
   }
@@ -172,7 +173,7 @@ final class ClientListener implements AutoCloseable {
     client.close();
   }
 
-  private synchronized Share join(InetAddress address) throws IOException {
+  private synchronized Share registerClient(InetAddress address) throws IOException {
     Usage perAddress = usage.computeIfAbsent(address, key -> new Usage());
     if (total.clients >= MAX_CLIENTS || perAddress.clients >= MAX_CLIENTS / 2) {
       throw new IOException(
@@ -201,7 +202,7 @@ final class ClientListener implements AutoCloseable {
     }
 
     @Override
-    public boolean take(int bytes) {
+    public boolean tryReserve(int bytes) {
       synchronized (ClientListener.this) {
         if (ended
             || total.memory + bytes > MAX_MEMORY
@@ -214,7 +215,7 @@ final class ClientListener implements AutoCloseable {
     }
 
     @Override
-    public void give(int bytes) {
+    public void release(int bytes) {
       synchronized (ClientListener.this) {
         if (!ended) {
           add(-bytes);
@@ -223,7 +224,7 @@ final class ClientListener implements AutoCloseable {
     }
 
     @Override
-    public void end() {
+    public void releaseAll() {
       synchronized (ClientListener.this) {
         if (ended) {
           return;
@@ -253,18 +254,18 @@ final class ClientListener implements AutoCloseable {
 
     // The default logging configuration shows this logger's messages.
     private static final Logger AUDIT = System.getLogger("primacy.audit");
-    private static final int MAX_CHANGES = 100;
-    private static final long MINUTE = TimeUnit.MINUTES.toNanos(1);
+    private static final int MAX_CHANGES_PER_MINUTE = 100;
+    private static final long MINUTE_NANOS = TimeUnit.MINUTES.toNanos(1);
 
     private final String client;
     private final LongSupplier nanoTime;
-    private long since; // Guarded by this.
+    private long minuteStartNanos; // Guarded by this.
     private int changes; // In the current minute. Guarded by this.
 
     AuditLog(String client, LongSupplier nanoTime) {
       this.client = client;
       this.nanoTime = nanoTime;
-      this.since = nanoTime.getAsLong();
+      this.minuteStartNanos = nanoTime.getAsLong();
     }
 
     /*
@@ -276,28 +277,28 @@ final class ClientListener implements AutoCloseable {
           && !new String(value, StandardCharsets.UTF_8).contains(" state=closed");
     }
 
-    void changed(String path, long version, byte[] value, boolean mayBeRenewal) {
+    void logChange(String path, long version, byte[] value, boolean mayBeRenewal) {
       if (mayBeRenewal && leavesSessionOpen(path, value)) {
         return;
       }
       String message = client + " changed " + path + " to version " + version;
       synchronized (this) {
         long now = nanoTime.getAsLong();
-        if (now - since >= MINUTE) {
-          int omitted = changes - MAX_CHANGES;
+        if (now - minuteStartNanos >= MINUTE_NANOS) {
+          int omitted = changes - MAX_CHANGES_PER_MINUTE;
           message += omitted > 0 ? " (" + omitted + " earlier changes were not logged)" : "";
-          since = now;
+          minuteStartNanos = now;
           changes = 0;
         }
         changes++;
-        if (changes > MAX_CHANGES + 1) {
+        if (changes > MAX_CHANGES_PER_MINUTE + 1) {
           return;
         }
-        if (changes > MAX_CHANGES) {
+        if (changes > MAX_CHANGES_PER_MINUTE) {
           message =
               client
                   + " made "
-                  + MAX_CHANGES
+                  + MAX_CHANGES_PER_MINUTE
                   + " changes in a minute. The log omits its changes until the minute is over";
         }
       }
@@ -309,7 +310,7 @@ final class ClientListener implements AutoCloseable {
   static final class ClientConnection {
 
     /** A client that is silent for this long is disconnected; a healthy one pings regularly. */
-    private static final int LONGEST_SILENCE_MILLIS = 30_000;
+    private static final int IDLE_TIMEOUT_MILLIS = 30_000;
 
     /** The maximum number of unanswered calls per client. */
     private static final int MAX_CALLS = 2 * RemoteStore.MAX_CALLS;
@@ -318,7 +319,7 @@ final class ClientListener implements AutoCloseable {
     private static final int MEMORY_PER_CALL = 512;
 
     private final ClientService voter;
-    private final Socket connection;
+    private final Socket plainSocket;
     private final Wire wire;
     private final Wire.Memory memory;
     private final Consumer<String> writeRefused;
@@ -334,13 +335,13 @@ final class ClientListener implements AutoCloseable {
      * Wraps an accepted socket.
      *
      * @param socket the socket to read and write, with TLS if that is configured
-     * @param connection the underlying plain socket; the same as {@code socket} without TLS
+     * @param plainSocket the underlying plain socket; the same as {@code socket} without TLS
      * @param memory this client's memory budget, released when the connection closes
      * @param writeRefused receives the reason for each refused write
      */
     ClientConnection(
         Socket socket,
-        Socket connection,
+        Socket plainSocket,
         ClientService voter,
         Wire.Memory memory,
         Consumer<String> writeRefused)
@@ -349,10 +350,10 @@ final class ClientListener implements AutoCloseable {
       this.writeRefused = writeRefused;
       this.audit = new AuditLog(RaftTls.identity(socket), System::nanoTime);
       this.author = RaftTls.subject(socket);
-      this.connection = connection;
+      this.plainSocket = plainSocket;
       this.voter = voter;
       this.memory = memory;
-      this.wire = new Wire(socket, connection, "raft-client-" + connection.getPort(), memory);
+      this.wire = new Wire(socket, plainSocket, "raft-client-" + plainSocket.getPort(), memory);
     }
 
     /** Closes the connection. Can be called on any thread. Idempotent. */
@@ -372,17 +373,17 @@ final class ClientListener implements AutoCloseable {
       if (hello.kind() != Frame.Kind.HELLO || in.readLong() != Frame.MAGIC) {
         throw new IOException("it is not a Primacy client");
       }
-      String asked = in.readUTF();
-      if (!asked.equals(cluster)) {
+      String requestedCluster = in.readUTF();
+      if (!requestedCluster.equals(cluster)) {
         wire.send(
             Frame.encode(
                 Frame.Kind.REFUSED,
                 out -> out.writeUTF("this is a voter of the cluster " + cluster)));
         // Waits until the client closes the connection, so that it receives the reason.
         wire.receive();
-        throw new IOException("it asked for the cluster " + asked);
+        throw new IOException("it asked for the cluster " + requestedCluster);
       }
-      connection.setSoTimeout(LONGEST_SILENCE_MILLIS);
+      plainSocket.setSoTimeout(IDLE_TIMEOUT_MILLIS);
     }
 
     /**
@@ -393,7 +394,7 @@ final class ClientListener implements AutoCloseable {
     void serve() throws IOException {
       Registration state = voter.whenOpen(this::sendState);
       try {
-        while (!connection.isClosed()) {
+        while (!plainSocket.isClosed()) {
           handle(wire.receive());
         }
       } finally {
@@ -408,10 +409,10 @@ final class ClientListener implements AutoCloseable {
       DataInputStream in = frame.content();
       switch (frame.kind()) {
         case PING -> sendState(voter.isOpen());
-        case READ -> read(in.readLong(), path(in), in.readLong());
+        case READ -> read(in.readLong(), readPath(in), in.readLong());
         case WRITE -> {
           RequestId id = new RequestId(in.readLong(), in.readLong());
-          String path = path(in);
+          String path = readPath(in);
           long expected = in.readLong();
           byte[] value = Frame.readBytes(in);
           if (value.length > StoredRecord.MAX_BYTES) {
@@ -420,13 +421,13 @@ final class ClientListener implements AutoCloseable {
           boolean mayBeRenewal = in.available() == 0 || in.readBoolean(); // Older clients omit it.
           write(id, path, expected, value, mayBeRenewal);
         }
-        case WATCH -> watch(path(in));
+        case WATCH -> watch(readPath(in));
         case UNWATCH -> {
-          String path = path(in);
+          String path = readPath(in);
           Registration watch = watches.remove(path);
           if (watch != null) {
             watch.close();
-            memory.give(path.length() + MEMORY_PER_CALL);
+            memory.release(path.length() + MEMORY_PER_CALL);
           }
         }
         default ->
@@ -435,7 +436,7 @@ final class ClientListener implements AutoCloseable {
       }
     }
 
-    private static String path(DataInputStream in) throws IOException {
+    private static String readPath(DataInputStream in) throws IOException {
       String path = in.readUTF();
       if (!Command.isPath(path)) {
         throw new ProtocolException("it asked for a record with an invalid name");
@@ -443,10 +444,10 @@ final class ClientListener implements AutoCloseable {
       return path;
     }
 
-    private void read(long call, String path, long floor) throws IOException {
-      take(path.length() + MEMORY_PER_CALL);
-      CompletableFuture<ReplicatedRecords.Reading> reading = voter.read(path, floor);
-      keep(reading, path.length() + MEMORY_PER_CALL);
+    private void read(long call, String path, long minVersion) throws IOException {
+      reserveMemory(path.length() + MEMORY_PER_CALL);
+      CompletableFuture<ReplicatedRecords.Reading> reading = voter.read(path, minVersion);
+      trackCall(reading, path.length() + MEMORY_PER_CALL);
       reading.thenAccept(
           found ->
               wire.send(
@@ -469,14 +470,14 @@ final class ClientListener implements AutoCloseable {
         sendOutcome(id, null, BackendException.refused(reason));
         return;
       }
-      take(path.length() + value.length + MEMORY_PER_CALL);
+      reserveMemory(path.length() + value.length + MEMORY_PER_CALL);
       CompletableFuture<WriteResult> write =
-          voter.writeForClient(Command.write(id, path, expected, value).by(author));
-      keep(write, path.length() + value.length + MEMORY_PER_CALL);
+          voter.writeForClient(Command.write(id, path, expected, value).withAuthor(author));
+      trackCall(write, path.length() + value.length + MEMORY_PER_CALL);
       write.whenComplete(
           (applied, error) -> {
             if (applied != null && applied.changed()) {
-              audit.changed(path, applied.version(), value, mayBeRenewal);
+              audit.logChange(path, applied.version(), value, mayBeRenewal);
             }
             sendOutcome(id, applied, error);
           });
@@ -511,13 +512,13 @@ final class ClientListener implements AutoCloseable {
 
     private void watch(String path) throws IOException {
       if (!watches.containsKey(path)) {
-        take(path.length() + MEMORY_PER_CALL);
-        watches.put(path, voter.watch(path, version -> hint(path, version)));
+        reserveMemory(path.length() + MEMORY_PER_CALL);
+        watches.put(path, voter.watch(path, version -> sendHint(path, version)));
       }
-      hint(path, Hint.UNKNOWN);
+      sendHint(path, Hint.UNKNOWN);
     }
 
-    private void hint(String path, long version) {
+    private void sendHint(String path, long version) {
       long counter = voter.counter();
       wire.send(
           Frame.encode(
@@ -537,7 +538,7 @@ final class ClientListener implements AutoCloseable {
      * Tracks a call. Clients do not report calls that they have abandoned, so if there are too
      * many, the oldest is cancelled.
      */
-    private void keep(CompletableFuture<?> call, int taken) {
+    private void trackCall(CompletableFuture<?> call, int reservedBytes) {
       long number = nextCallNumber++;
       CompletableFuture<?> eldest = null;
       synchronized (calls) {
@@ -551,7 +552,7 @@ final class ClientListener implements AutoCloseable {
             synchronized (calls) {
               calls.remove(number);
             }
-            memory.give(taken);
+            memory.release(reservedBytes);
           });
       if (eldest != null) {
         eldest.cancel(false);
@@ -559,15 +560,15 @@ final class ClientListener implements AutoCloseable {
     }
 
     private void cancelAll() {
-      List<CompletableFuture<?>> left;
+      List<CompletableFuture<?>> pending;
       synchronized (calls) {
-        left = List.copyOf(calls.values());
+        pending = List.copyOf(calls.values());
       }
-      left.forEach(call -> call.cancel(false));
+      pending.forEach(call -> call.cancel(false));
     }
 
-    private void take(int bytes) throws IOException {
-      if (!memory.take(bytes)) {
+    private void reserveMemory(int bytes) throws IOException {
+      if (!memory.tryReserve(bytes)) {
         throw Wire.Memory.exhausted();
       }
     }

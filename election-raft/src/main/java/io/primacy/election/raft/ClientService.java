@@ -16,7 +16,7 @@ interface ClientService {
    * Reads a record once the {@linkplain #counter highest version} in this voter's replica has
    * reached {@code minVersion}.
    */
-  CompletableFuture<ReplicatedRecords.Reading> read(String path, long floor);
+  CompletableFuture<ReplicatedRecords.Reading> read(String path, long minVersion);
 
   /** Writes a record. Under load, client writes are refused sooner than this process's own. */
   CompletableFuture<WriteResult> writeForClient(Command write);

@@ -21,23 +21,24 @@ import org.jspecify.annotations.Nullable;
  */
 final class ClusterFilter extends Protocol {
 
-  private final Supplier<LogOrigin> own;
-  private final ForeignVoters foreign;
-  private final short electionId;
+  private final Supplier<LogOrigin> localOrigin;
+  private final ForeignVoters foreignVoters;
+  private final short electionProtocolId;
 
   /** The processes that send no {@link LogOrigin} but have passed the term check, by voter name. */
-  private final Map<String, Address> checked = new ConcurrentHashMap<>();
+  private final Map<String, Address> verifiedLegacyVoters = new ConcurrentHashMap<>();
 
-  ClusterFilter(Supplier<LogOrigin> own, ForeignVoters foreign, short electionId) {
+  ClusterFilter(
+      Supplier<LogOrigin> localOrigin, ForeignVoters foreignVoters, short electionProtocolId) {
     setId(LogOrigin.HEADER_ID);
-    this.own = own;
-    this.foreign = foreign;
-    this.electionId = electionId;
+    this.localOrigin = localOrigin;
+    this.foreignVoters = foreignVoters;
+    this.electionProtocolId = electionProtocolId;
   }
 
   @Override
   public @Nullable Object down(Message message) {
-    return down_prot.down(own.get().addTo(message));
+    return down_prot.down(localOrigin.get().addTo(message));
   }
 
   @Override
@@ -59,17 +60,17 @@ final class ClusterFilter extends Protocol {
 
   private boolean passes(Message message) {
     Address sender = message.getSrc();
-    if (sender == null || foreign.heardFrom(sender)) {
+    if (sender == null || foreignVoters.renewIfForeign(sender)) {
       return false;
     }
-    LogOrigin here = own.get();
-    Optional<LogOrigin> there = LogOrigin.of(message);
-    if (there.isEmpty()) {
-      return passesByTerm(message, here);
+    LogOrigin local = localOrigin.get();
+    Optional<LogOrigin> remote = LogOrigin.of(message);
+    if (remote.isEmpty()) {
+      return passesByTerm(message, local);
     }
-    boolean conflicts = here.conflictsWith(there.get());
+    boolean conflicts = local.conflictsWith(remote.get());
     if (conflicts) {
-      foreign.add(sender, there.get());
+      foreignVoters.add(sender, remote.get());
     }
     return !conflicts;
   }
@@ -80,27 +81,31 @@ final class ClusterFilter extends Protocol {
    * from 1 belongs to another cluster. The sender would adopt this cluster's term as soon as it
    * joined, so only its discovery messages pass until it has reported its own term.
    */
-  private boolean passesByTerm(Message message, LogOrigin here) {
+  private boolean passesByTerm(Message message, LogOrigin local) {
     Address sender = message.getSrc();
-    Optional<String> voter = foreign.nameOf(sender);
-    boolean beganAtRandom =
-        here.committedId()
-            .filter(known -> known.isOfFounding() && ClusterId.isRandom(known.term()))
+    Optional<String> voter = foreignVoters.nameOf(sender);
+    boolean beganAtRandomTerm =
+        local
+            .committedId()
+            .filter(known -> known.isFirstLogEntry() && ClusterId.isRandom(known.term()))
             .isPresent();
-    if (!beganAtRandom || voter.isEmpty() || sender.equals(checked.get(voter.get()))) {
+    if (!beganAtRandomTerm
+        || voter.isEmpty()
+        || sender.equals(verifiedLegacyVoters.get(voter.get()))) {
       return true;
     }
-    if (!(message.getHeader(electionId) instanceof LeaderElected answer)) {
+    if (!(message.getHeader(electionProtocolId) instanceof LeaderElected response)) {
       askForTerm(sender);
       return message.getHeaders().values().stream().anyMatch(PingHeader.class::isInstance);
     }
-    boolean fits = answer.currTerm() == 0 || ClusterId.isRandom(answer.currTerm());
-    if (fits) {
-      checked.put(voter.get(), sender);
+    boolean termMatchesCluster =
+        response.currTerm() == 0 || ClusterId.isRandom(response.currTerm());
+    if (termMatchesCluster) {
+      verifiedLegacyVoters.put(voter.get(), sender);
     } else {
-      foreign.add(sender, LogOrigin.EMPTY);
+      foreignVoters.add(sender, LogOrigin.EMPTY);
     }
-    return fits;
+    return termMatchesCluster;
   }
 
   /*
@@ -111,7 +116,7 @@ final class ClusterFilter extends Protocol {
     if (getTransport().getPhysicalAddressFromCache(voter) != null) {
       down(
           new EmptyMessage(voter)
-              .putHeader(electionId, new LeaderElected(null).currTerm(-1))
+              .putHeader(electionProtocolId, new LeaderElected(null).currTerm(-1))
               .setFlag(Message.Flag.OOB));
     }
   }

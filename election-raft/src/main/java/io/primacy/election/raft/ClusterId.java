@@ -27,9 +27,9 @@ record ClusterId(long number, long index, long term) {
   static final int BYTES = 3 * Long.BYTES;
 
   /** The lower bound of random terms. Earlier releases count terms from 1, and never reach it. */
-  private static final long LOWEST_RANDOM_TERM = 1L << 32;
+  private static final long MIN_RANDOM_TERM = 1L << 32;
 
-  private static final long HIGHEST_RANDOM_TERM = 1L << 62;
+  private static final long MAX_RANDOM_TERM = 1L << 62;
   private static final SecureRandom RANDOM = new SecureRandom();
 
   static ClusterId random(long index, long term) {
@@ -42,19 +42,19 @@ record ClusterId(long number, long index, long term) {
    * found a cluster would pass for those of the next attempt, instead of being replaced.
    */
   static long randomTerm() {
-    return RANDOM.nextLong(LOWEST_RANDOM_TERM, HIGHEST_RANDOM_TERM);
+    return RANDOM.nextLong(MIN_RANDOM_TERM, MAX_RANDOM_TERM);
   }
 
   /** Returns whether a term was counted from a {@link #randomTerm}. */
   static boolean isRandom(long term) {
-    return term >= LOWEST_RANDOM_TERM;
+    return term >= MIN_RANDOM_TERM;
   }
 
   /**
    * Returns the id that a log entry writes, if any. The entry's format needs no check, because a
    * log holds only formats that this release reads.
    */
-  static Optional<ClusterId> in(LogEntry entry) {
+  static Optional<ClusterId> fromEntry(LogEntry entry) {
     try {
       Command command = Command.decode(entry.command(), entry.offset(), entry.length());
       return command.path().equals(PATH)
@@ -80,7 +80,7 @@ record ClusterId(long number, long index, long term) {
   }
 
   /** Returns whether the log began with this id, rather than gaining it in an upgrade. */
-  boolean isOfFounding() {
+  boolean isFirstLogEntry() {
     return index == 1;
   }
 

@@ -21,9 +21,9 @@ import org.jgroups.protocols.raft.LogEntry;
 @SuppressWarnings("ArrayRecordComponent") // The value is opaque and never modified.
 record Command(Kind kind, RequestId id, String author, String path, long expected, byte[] value) {
 
-  private static final int FIRST_WITH_AUTHOR = 2;
-  private static final int CHECKSUM = Integer.BYTES;
-  private static final byte[] NOTHING = new byte[0];
+  private static final int FIRST_FORMAT_WITH_AUTHOR = 2;
+  private static final int CHECKSUM_BYTES = Integer.BYTES;
+  private static final byte[] EMPTY_VALUE = new byte[0];
 
   /** The kind of a command, encoded as a letter. */
   enum Kind {
@@ -47,23 +47,23 @@ record Command(Kind kind, RequestId id, String author, String path, long expecte
   }
 
   static Command barrier(RequestId id) {
-    return new Command(Kind.BARRIER, id, "", "", 0, NOTHING);
+    return new Command(Kind.BARRIER, id, "", "", 0, EMPTY_VALUE);
   }
 
   static Command write(RequestId id, String path, long expected, byte[] value) {
     return new Command(Kind.WRITE, id, "", path, expected, value);
   }
 
-  Command by(String writer) {
+  Command withAuthor(String writer) {
     return new Command(kind, id, writer, path, expected, value);
   }
 
   /** Returns the number of encoded bytes. */
   int length() {
-    int texts = bytes(author).length + bytes(path).length + 2 * Short.BYTES;
+    int stringBytes = bytes(author).length + bytes(path).length + 2 * Short.BYTES;
     // The format and the kind take a byte each; the request id and the expected version, three
     // longs.
-    return 2 + 3 * Long.BYTES + texts + value.length + CHECKSUM;
+    return 2 + 3 * Long.BYTES + stringBytes + value.length + CHECKSUM_BYTES;
   }
 
   private static byte[] bytes(String text) {
@@ -72,14 +72,14 @@ record Command(Kind kind, RequestId id, String author, String path, long expecte
 
   /** Encodes this command in a format of at least {@link Formats#UNANNOUNCED}. */
   byte[] encode(int format) {
-    byte[] writer = bytes(author);
-    byte[] place = bytes(path);
+    byte[] authorBytes = bytes(author);
+    byte[] pathBytes = bytes(path);
     int length = length();
     ByteBuffer out = ByteBuffer.allocate(length);
     out.put((byte) format).put((byte) kind.letter).putLong(id.client()).putLong(id.sequence());
-    out.putLong(expected).putShort((short) writer.length).put(writer);
-    out.putShort((short) place.length).put(place).put(value);
-    out.putInt(checksum(out.array(), 0, length - CHECKSUM));
+    out.putLong(expected).putShort((short) authorBytes.length).put(authorBytes);
+    out.putShort((short) pathBytes.length).put(pathBytes).put(value);
+    out.putInt(checksum(out.array(), 0, length - CHECKSUM_BYTES));
     return out.array();
   }
 
@@ -87,7 +87,7 @@ record Command(Kind kind, RequestId id, String author, String path, long expecte
    * Returns a command's format, even if this release does not know it; 1 if the bytes are damaged.
    */
   static int format(byte[] bytes, int offset, int length) {
-    return isWhole(bytes, offset, length) ? bytes[offset] : 1;
+    return hasValidChecksum(bytes, offset, length) ? bytes[offset] : 1;
   }
 
   /** Returns the format of a log entry's command; 1 if it has none. */
@@ -101,10 +101,10 @@ record Command(Kind kind, RequestId id, String author, String path, long expecte
    * @throws IllegalArgumentException if the bytes are damaged
    */
   static Command decode(byte[] bytes, int offset, int length) {
-    if (!isWhole(bytes, offset, length)) {
+    if (!hasValidChecksum(bytes, offset, length)) {
       throw new IllegalArgumentException("A command of " + length + " bytes is damaged");
     }
-    ByteBuffer in = ByteBuffer.wrap(bytes, offset, length - CHECKSUM);
+    ByteBuffer in = ByteBuffer.wrap(bytes, offset, length - CHECKSUM_BYTES);
     try {
       byte format = in.get();
       byte kind = in.get();
@@ -115,8 +115,8 @@ record Command(Kind kind, RequestId id, String author, String path, long expecte
       }
       RequestId id = new RequestId(in.getLong(), in.getLong());
       long expected = in.getLong();
-      String author = format < FIRST_WITH_AUTHOR ? "" : text(in);
-      String path = text(in);
+      String author = format < FIRST_FORMAT_WITH_AUTHOR ? "" : readString(in);
+      String path = readString(in);
       byte[] value = new byte[in.remaining()];
       in.get(value);
       return new Command(write ? Kind.WRITE : Kind.BARRIER, id, author, path, expected, value);
@@ -125,17 +125,17 @@ record Command(Kind kind, RequestId id, String author, String path, long expecte
     }
   }
 
-  private static String text(ByteBuffer in) {
+  private static String readString(ByteBuffer in) {
     byte[] bytes = new byte[Short.toUnsignedInt(in.getShort())];
     in.get(bytes);
     return new String(bytes, StandardCharsets.UTF_8);
   }
 
   /** Returns whether the checksum matches. */
-  static boolean isWhole(byte[] bytes, int offset, int length) {
-    return length > CHECKSUM
-        && ByteBuffer.wrap(bytes, offset, length).getInt(offset + length - CHECKSUM)
-            == checksum(bytes, offset, length - CHECKSUM);
+  static boolean hasValidChecksum(byte[] bytes, int offset, int length) {
+    return length > CHECKSUM_BYTES
+        && ByteBuffer.wrap(bytes, offset, length).getInt(offset + length - CHECKSUM_BYTES)
+            == checksum(bytes, offset, length - CHECKSUM_BYTES);
   }
 
   private static int checksum(byte[] bytes, int offset, int length) {

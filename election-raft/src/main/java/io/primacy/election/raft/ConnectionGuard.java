@@ -36,15 +36,15 @@ final class ConnectionGuard {
   private static final Logger LOG = System.getLogger(ConnectionGuard.class.getName());
   private static final int MAX_CHECKS = 128;
   private static final int MAX_CHECKS_PER_ADDRESS = 32;
-  private static final int PAUSE_MILLIS = 100;
+  private static final int ACCEPT_BACKOFF_MILLIS = 100;
 
   private final List<String> hosts;
   private final Optional<RaftTls> tls;
-  private final Duration limit;
+  private final Duration handshakeTimeout;
   private final EventLoop loop;
   private final Map<String, List<InetAddress>> members = new ConcurrentHashMap<>(); // By host.
-  private final Map<InetAddress, Integer> checks = new HashMap<>(); // Guarded by this.
-  private final Set<Socket> sockets = ConcurrentHashMap.newKeySet();
+  private final Map<InetAddress, Integer> checksPerAddress = new HashMap<>(); // Guarded by this.
+  private final Set<Socket> socketsBeingChecked = ConcurrentHashMap.newKeySet();
   private final CountDownLatch closed = new CountDownLatch(1);
   private final RefusalLog refusals = new RefusalLog();
 
@@ -63,27 +63,30 @@ final class ConnectionGuard {
      * timeout expires.
      *
      * @param socket the socket to read and write, with TLS if that is configured
-     * @param connection the underlying plain socket; the same as {@code socket} without TLS
+     * @param plainSocket the underlying plain socket; the same as {@code socket} without TLS
      * @return the task that runs next on that thread, without a time limit
      * @throws IOException with the reason if the other side is refused
      */
-    Runnable greet(Socket socket, Socket connection) throws IOException;
+    Runnable greet(Socket socket, Socket plainSocket) throws IOException;
   }
 
   /**
    * Creates a guard, and resolves the members' host names.
    *
    * @param tls if present, the TLS configuration that each connection must use
-   * @param limit the timeout for the TLS handshake and the greeting together
+   * @param handshakeTimeout the timeout for the TLS handshake and the greeting together
    * @param loop closes a socket when its timeout expires
    */
   ConnectionGuard(
-      Collection<VoterAddress> members, Optional<RaftTls> tls, Duration limit, EventLoop loop) {
+      Collection<VoterAddress> members,
+      Optional<RaftTls> tls,
+      Duration handshakeTimeout,
+      EventLoop loop) {
     this.hosts = members.stream().map(VoterAddress::host).distinct().toList();
     this.tls = tls;
-    this.limit = limit;
+    this.handshakeTimeout = handshakeTimeout;
     this.loop = loop;
-    findMembers();
+    resolveMembers();
   }
 
   /**
@@ -92,7 +95,7 @@ final class ConnectionGuard {
    * @param source accepts a connection of {@code listening}
    * @return the exception that ended the loop
    */
-  IOException checkAll(ServerSocket listening, Source source, Greeting greeting) {
+  IOException acceptUntilClosed(ServerSocket listening, Source source, Greeting greeting) {
     while (true) {
       try {
         check(source.accept(), greeting);
@@ -101,7 +104,7 @@ final class ConnectionGuard {
         if (listening.isClosed()) {
           return e instanceof IOException ended ? ended : new IOException(e);
         }
-        pauseAfter(e);
+        backOffAfter(e);
       }
     }
   }
@@ -110,10 +113,10 @@ final class ConnectionGuard {
    * Backs off after a failed accept. A process with too many open files, for example, would
    * otherwise fail thousands of times per second.
    */
-  private void pauseAfter(Throwable failure) {
+  private void backOffAfter(Throwable failure) {
     try {
       LOG.log(Level.DEBUG, "A connection was not accepted: " + failure);
-      closed.await(PAUSE_MILLIS, TimeUnit.MILLISECONDS);
+      closed.await(ACCEPT_BACKOFF_MILLIS, TimeUnit.MILLISECONDS);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     } catch (RuntimeException | Error e) {
@@ -124,13 +127,13 @@ final class ConnectionGuard {
   /** Refuses all connections from now on, and closes those that are being checked. */
   void close() {
     closed.countDown();
-    sockets.forEach(ConnectionGuard::close);
+    socketsBeingChecked.forEach(ConnectionGuard::close);
   }
 
   /** Checks a connection that was just accepted. Does not wait. */
   void check(Socket socket, Greeting greeting) {
     InetAddress from = socket.getInetAddress();
-    if (!begin(from)) {
+    if (!tryAcquireSlot(from)) {
       refuse(socket, "too many connections are being checked");
       return;
     }
@@ -143,7 +146,7 @@ final class ConnectionGuard {
       refuse(socket, "no thread can be created");
     } finally {
       if (!started) {
-        end(from);
+        releaseSlot(from);
       }
     }
   }
@@ -153,21 +156,21 @@ final class ConnectionGuard {
    * because members can get new addresses.
    */
   boolean isMember(InetAddress address) {
-    if (isKnown(address) || isOfThisMachine(address)) {
+    if (isKnown(address) || isLocalAddress(address)) {
       return true;
     }
-    findMembers();
+    resolveMembers();
     return isKnown(address);
   }
 
   private boolean isKnown(InetAddress address) {
-    return members.values().stream().anyMatch(ofHost -> ofHost.contains(address));
+    return members.values().stream().anyMatch(addresses -> addresses.contains(address));
   }
 
   private void greet(Socket socket, Greeting greeting) {
     Runnable next;
-    Registration deadline = loop.schedule(limit, () -> close(socket));
-    sockets.add(socket);
+    Registration deadline = loop.schedule(handshakeTimeout, () -> close(socket));
+    socketsBeingChecked.add(socket);
     try {
       if (closed.getCount() == 0) {
         throw new EOFException();
@@ -184,29 +187,29 @@ final class ConnectionGuard {
       return;
     } finally {
       deadline.close();
-      sockets.remove(socket);
-      end(socket.getInetAddress());
+      socketsBeingChecked.remove(socket);
+      releaseSlot(socket.getInetAddress());
     }
     next.run();
   }
 
-  private synchronized boolean begin(InetAddress from) {
-    int total = checks.values().stream().mapToInt(Integer::intValue).sum();
-    int same = checks.getOrDefault(from, 0);
-    if (same >= MAX_CHECKS_PER_ADDRESS || (total >= MAX_CHECKS && !isKnown(from))) {
+  private synchronized boolean tryAcquireSlot(InetAddress from) {
+    int total = checksPerAddress.values().stream().mapToInt(Integer::intValue).sum();
+    int checksFromAddress = checksPerAddress.getOrDefault(from, 0);
+    if (checksFromAddress >= MAX_CHECKS_PER_ADDRESS || (total >= MAX_CHECKS && !isKnown(from))) {
       return false;
     }
-    checks.put(from, same + 1);
+    checksPerAddress.put(from, checksFromAddress + 1);
     return true;
   }
 
-  private synchronized void end(InetAddress from) {
-    checks.computeIfPresent(from, (address, count) -> count == 1 ? null : count - 1);
+  private synchronized void releaseSlot(InetAddress from) {
+    checksPerAddress.computeIfPresent(from, (address, count) -> count == 1 ? null : count - 1);
   }
 
   /** Closes a connection and logs the reason. */
   void refuse(Socket socket, Exception reason) {
-    refuse(socket, RaftTls.reason(reason));
+    refuse(socket, RaftTls.describeFailure(reason));
   }
 
   private void refuse(Socket socket, String reason) {
@@ -223,7 +226,7 @@ final class ConnectionGuard {
    * Resolves the members' host names. A new address replaces the former one, which may have passed
    * to another machine.
    */
-  private void findMembers() {
+  private void resolveMembers() {
     for (String host : hosts) {
       try {
         members.put(host, List.of(InetAddress.getAllByName(host)));
@@ -233,7 +236,7 @@ final class ConnectionGuard {
     }
   }
 
-  private static boolean isOfThisMachine(InetAddress address) {
+  private static boolean isLocalAddress(InetAddress address) {
     try {
       return address.isLoopbackAddress() || NetworkInterface.getByInetAddress(address) != null;
     } catch (SocketException e) {

@@ -8,12 +8,12 @@ final class DamagedLog {
 
   private DamagedLog() {}
 
-  static BackendException exception(Path directory, String how) {
+  static BackendException exception(Path directory, String damage) {
     return new BackendException(
         "The log in "
             + directory
             + " is damaged: "
-            + how
+            + damage
             + ". Nothing was changed. While the other voters are running, start this one with"
             + " an empty directory; it then gets everything from them. See"
             + " docs/stores/raft.md.");

@@ -34,7 +34,7 @@ final class Formats {
    */
   static final int UNANNOUNCED = 2;
 
-  private static final byte[] ANNOUNCEMENT = Util.stringToBytes("format");
+  private static final byte[] ANNOUNCEMENT_KEY = Util.stringToBytes("format");
 
   private Formats() {}
 
@@ -59,7 +59,7 @@ final class Formats {
 
   /** Returns a random JGroups address that announces the given format. */
   static Address announcement(int newest) {
-    return ExtendedUUID.randomUUID().put(ANNOUNCEMENT, new byte[] {(byte) newest});
+    return ExtendedUUID.randomUUID().put(ANNOUNCEMENT_KEY, new byte[] {(byte) newest});
   }
 
   /** Returns the formats that voters announce, by name. */
@@ -74,7 +74,7 @@ final class Formats {
   }
 
   private static byte @Nullable [] announcement(Address voter) {
-    return voter instanceof ExtendedUUID known ? known.get(ANNOUNCEMENT) : null;
+    return voter instanceof ExtendedUUID known ? known.get(ANNOUNCEMENT_KEY) : null;
   }
 
   /**
@@ -93,8 +93,8 @@ final class Formats {
   }
 
   /** Returns the error message for an unknown format, with the remedy. */
-  static String unknown(String what, int format) {
-    return what
+  static String unknownFormatMessage(String description, int format) {
+    return description
         + " has format "
         + format
         + ", which only a newer version of Primacy reads: install that version again. Nothing was"

@@ -29,13 +29,13 @@ final class LateVoters {
   private static final Logger LOG = System.getLogger(LateVoters.class.getName());
 
   private final VoterAddress self;
-  private final Duration limit;
+  private final Duration timeout;
   private final Set<VoterAddress> unconfirmed = ConcurrentHashMap.newKeySet();
 
   LateVoters(VoterAddress self, List<VoterAddress> possiblyLate, Duration callTimeout) {
     this.self = self;
     // A backend must close within the call timeout, and leaving the group needs the last quarter.
-    this.limit = callTimeout.multipliedBy(3).dividedBy(4);
+    this.timeout = callTimeout.multipliedBy(3).dividedBy(4);
     unconfirmed.addAll(possiblyLate);
     unconfirmed.remove(self);
   }
@@ -44,7 +44,7 @@ final class LateVoters {
    * Stops tracking a voter once it is seen up to date. That voter then never delays the shutdown,
    * even if it stops responding.
    */
-  void observed(VoterStatus status) {
+  void recordStatus(VoterStatus status) {
     if (status.state() == VoterStatus.State.UP_TO_DATE) {
       unconfirmed.removeIf(voter -> voter.id().equals(status.name()));
     }
@@ -60,7 +60,7 @@ final class LateVoters {
     try {
       unconfirmed.forEach(voter -> waits.put(voter.id(), admission.apply(voter)));
       CompletableFuture.allOf(waits.values().toArray(CompletableFuture<?>[]::new))
-          .get(limit.toNanos(), TimeUnit.NANOSECONDS);
+          .get(timeout.toNanos(), TimeUnit.NANOSECONDS);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     } catch (ExecutionException | TimeoutException e) {
@@ -68,7 +68,7 @@ final class LateVoters {
       LOG.log(
           Level.WARNING,
           "The voter %s closes, although %s did not catch up within %d ms. If the others find no leader, start %s again."
-              .formatted(self.id(), waits.keySet(), limit.toMillis(), self.id()));
+              .formatted(self.id(), waits.keySet(), timeout.toMillis(), self.id()));
     } finally {
       waits.values().forEach(wait -> wait.complete(false));
     }

@@ -21,26 +21,27 @@ import java.util.regex.Pattern;
  */
 final class Listing {
 
-  private static final String PLACE = "primacy/listing.of.records/";
-  private static final Pattern PAGE = Pattern.compile(Pattern.quote(PLACE) + "(\\d{1,9})");
+  private static final String PAGE_PREFIX = "primacy/listing.of.records/";
+  private static final Pattern PAGE_PATTERN =
+      Pattern.compile(Pattern.quote(PAGE_PREFIX) + "(\\d{1,9})");
 
   private Listing() {}
 
   /** Returns the path of the page that starts at this position. */
-  static String place(int position) {
-    return PLACE + position;
+  static String pagePath(int position) {
+    return PAGE_PREFIX + position;
   }
 
-  static boolean isPlace(String path) {
-    return path.startsWith(PLACE) && PAGE.matcher(path).matches();
+  static boolean isPagePath(String path) {
+    return path.startsWith(PAGE_PREFIX) && PAGE_PATTERN.matcher(path).matches();
   }
 
   /**
    * Returns a page with as many paths as fit into a record, one per line. The page after the last
    * path is empty.
    */
-  static StoredRecord page(String place, Collection<String> paths) {
-    int position = Integer.parseInt(place.substring(PLACE.length()));
+  static StoredRecord page(String pagePath, Collection<String> paths) {
+    int position = Integer.parseInt(pagePath.substring(PAGE_PREFIX.length()));
     ByteArrayOutputStream page = new ByteArrayOutputStream();
     for (Iterator<String> rest = paths.stream().skip(position).iterator(); rest.hasNext(); ) {
       byte[] line = (rest.next() + "\n").getBytes(StandardCharsets.UTF_8);
@@ -56,18 +57,19 @@ final class Listing {
    * Reads pages until the last one, or until more than {@code limit} paths are found. Completes
    * with empty if the voter's release cannot list records.
    *
-   * @param read reads one page within a time limit
+   * @param pageReader reads one page within a time limit
    */
-  static CompletableFuture<Optional<Set<String>>> all(
-      Function<String, CompletableFuture<Optional<StoredRecord>>> read, int limit) {
-    return from(new ArrayList<>(), read, limit);
+  static CompletableFuture<Optional<Set<String>>> readAll(
+      Function<String, CompletableFuture<Optional<StoredRecord>>> pageReader, int limit) {
+    return readRemaining(new ArrayList<>(), pageReader, limit);
   }
 
-  private static CompletableFuture<Optional<Set<String>>> from(
+  private static CompletableFuture<Optional<Set<String>>> readRemaining(
       List<String> found,
-      Function<String, CompletableFuture<Optional<StoredRecord>>> read,
+      Function<String, CompletableFuture<Optional<StoredRecord>>> pageReader,
       int limit) {
-    return read.apply(place(found.size()))
+    return pageReader
+        .apply(pagePath(found.size()))
         .thenCompose(
             page -> {
               if (page.isEmpty()) {
@@ -77,7 +79,7 @@ final class Listing {
                   new String(page.get().value(), StandardCharsets.UTF_8).lines().toList();
               found.addAll(paths);
               if (!paths.isEmpty() && found.size() <= limit) {
-                return from(found, read, limit);
+                return readRemaining(found, pageReader, limit);
               }
               // The cluster id is not a real record. It is removed only after the last page,
               // because voters of all releases count it in their positions.

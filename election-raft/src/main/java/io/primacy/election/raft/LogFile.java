@@ -26,48 +26,48 @@ final class LogFile {
   private static final Logger LOG = System.getLogger(LogFile.class.getName());
 
   static final String ENTRIES = "entries.raft";
-  static final int HEADER = 1 + Integer.BYTES + 2 * Long.BYTES + 1 + Integer.BYTES;
-  private static final int SECTOR = 512;
+  static final int HEADER_BYTES = 1 + Integer.BYTES + 2 * Long.BYTES + 1 + Integer.BYTES;
+  private static final int SECTOR_BYTES = 512;
 
   private final Path directory;
   private final byte[] array;
   private final ByteBuffer bytes;
   private final Metadata metadata;
-  private final int newest;
+  private final int newestFormat;
 
   private long lastIndex;
   private long lastTerm = 1;
 
-  private LogFile(Path directory, byte[] array, Metadata metadata, int newest) {
+  private LogFile(Path directory, byte[] array, Metadata metadata, int newestFormat) {
     this.directory = directory;
     this.array = array;
     this.bytes = ByteBuffer.wrap(array);
     this.metadata = metadata;
-    this.newest = newest;
+    this.newestFormat = newestFormat;
   }
 
   /**
    * Makes a log ready to be opened: checks it, and drops an incomplete entry at its end. Such an
    * entry was never acknowledged, because entries are acknowledged only after they are written.
    *
-   * @param newest the newest {@linkplain Formats format} that this voter reads
+   * @param newestFormat the newest {@linkplain Formats format} that this voter reads
    * @throws BackendException if the log is damaged in another way, or a newer release has written a
    *     part of it; nothing is changed in that case
    */
-  static void recover(Path directory, int newest) {
+  static void recover(Path directory, int newestFormat) {
     Path entries = directory.resolve(ENTRIES);
-    boolean isNew = !Metadata.isIn(directory) && entries.toFile().length() == 0;
-    if (isNew && !Admission.in(directory).isAdmitted()) {
+    boolean isNew = !Metadata.existsIn(directory) && entries.toFile().length() == 0;
+    if (isNew && !Admission.load(directory).isAdmitted()) {
       return;
     }
     try {
-      if (!Files.exists(entries) || !Metadata.isIn(directory)) {
+      if (!Files.exists(entries) || !Metadata.existsIn(directory)) {
         throw DamagedLog.exception(
             directory, ENTRIES + " or " + Metadata.FILE + " is missing or too short");
       }
       Metadata metadata = Metadata.read(directory);
-      requireKnownSnapshot(directory, newest);
-      new LogFile(directory, DataDirectory.read(entries), metadata, newest).recover();
+      requireKnownSnapshot(directory, newestFormat);
+      new LogFile(directory, DataDirectory.read(entries), metadata, newestFormat).recover();
     } catch (IOException e) {
       throw new BackendException(
           "The log in " + directory + " cannot be read: " + e + ". Check the disk.", e);
@@ -76,7 +76,7 @@ final class LogFile {
 
   /** Writes an entry. */
   static void put(ByteBuffer out, long index, LogEntry entry) {
-    out.put((byte) 1).putInt(HEADER + entry.length()).putLong(entry.term()).putLong(index);
+    out.put((byte) 1).putInt(HEADER_BYTES + entry.length()).putLong(entry.term()).putLong(index);
     out.put((byte) (entry.internal() ? 1 : 0)).putInt(entry.length());
     if (entry.length() > 0) {
       out.put(entry.command(), entry.offset(), entry.length());
@@ -86,43 +86,44 @@ final class LogFile {
   /** Reads an entry. */
   static LogEntry entry(ByteBuffer in) {
     long term = in.getLong(1 + Integer.BYTES);
-    boolean internal = in.get(HEADER - Integer.BYTES - 1) == 1;
-    byte[] command = new byte[in.limit() - HEADER];
-    in.position(HEADER).get(command);
+    boolean internal = in.get(HEADER_BYTES - Integer.BYTES - 1) == 1;
+    byte[] command = new byte[in.limit() - HEADER_BYTES];
+    in.position(HEADER_BYTES).get(command);
     return new LogEntry(term, command).internal(internal);
   }
 
   /** Returns whether an entry begins at a position, in a log that was checked. */
-  static boolean beginsAt(ByteBuffer log, int at) {
-    return log.limit() - at >= HEADER && log.get(at) == 1;
+  static boolean beginsAt(ByteBuffer log, int position) {
+    return log.limit() - position >= HEADER_BYTES && log.get(position) == 1;
   }
 
-  static int totalAt(ByteBuffer log, int at) {
-    return log.getInt(at + 1);
+  static int entryLengthAt(ByteBuffer log, int position) {
+    return log.getInt(position + 1);
   }
 
-  static long indexAt(ByteBuffer log, int at) {
-    return log.getLong(at + 1 + Integer.BYTES + Long.BYTES);
+  static long indexAt(ByteBuffer log, int position) {
+    return log.getLong(position + 1 + Integer.BYTES + Long.BYTES);
   }
 
-  private static void requireKnownSnapshot(Path directory, int newest) throws IOException {
+  private static void requireKnownSnapshot(Path directory, int newestFormat) throws IOException {
     byte[] snapshot = SnapshotFile.read(directory);
     if (snapshot != null) {
       int format = SnapshotFile.format(ByteBuffer.wrap(snapshot));
-      if (!Formats.isKnown(format, newest)) {
-        throw new BackendException(Formats.unknown("The snapshot in " + directory, format));
+      if (!Formats.isKnown(format, newestFormat)) {
+        throw new BackendException(
+            Formats.unknownFormatMessage("The snapshot in " + directory, format));
       }
     }
   }
 
   private void recover() throws IOException {
-    int at = 0;
-    while (isWholeAt(at)) {
-      lastIndex = indexAt(bytes, at);
-      LogEntry entry = entry(bytes.slice(at, totalAt(bytes, at)));
-      requireKnown(entry);
-      requirePossible(entry);
-      at += totalAt(bytes, at);
+    int position = 0;
+    while (isIntactAt(position)) {
+      lastIndex = indexAt(bytes, position);
+      LogEntry entry = entry(bytes.slice(position, entryLengthAt(bytes, position)));
+      requireKnownFormat(entry);
+      requirePlausibleHeader(entry);
+      position += entryLengthAt(bytes, position);
     }
     long commitIndex = metadata.commitIndex();
     if (lastIndex < commitIndex) {
@@ -134,36 +135,41 @@ final class LogFile {
               + Plural.of(commitIndex, "was", "were")
               + " committed");
     }
-    if (!isZero(at, bytes.limit())) {
-      requireEndFrom(at);
-      if (metadata.hasChecksum() && !isTornAt(at)) {
+    if (!isZero(position, bytes.limit())) {
+      requireNoIntactEntryAfter(position);
+      if (metadata.hasChecksum() && !isTornAt(position)) {
         throw DamagedLog.exception(
             directory, "entry " + (lastIndex + 1) + " was written completely, but cannot be read");
       }
-      truncate(at);
+      truncate(position);
     }
   }
 
-  private boolean isWholeAt(int at) {
-    if (!beginsAt(bytes, at) || totalAt(bytes, at) > bytes.limit() - at) {
+  private boolean isIntactAt(int position) {
+    if (!beginsAt(bytes, position) || entryLengthAt(bytes, position) > bytes.limit() - position) {
       return false;
     }
-    int length = bytes.getInt(at + HEADER - Integer.BYTES);
-    boolean follows = lastIndex == 0 || indexAt(bytes, at) == lastIndex + 1;
-    boolean header =
-        length >= 0 && totalAt(bytes, at) == HEADER + length && indexAt(bytes, at) > 0 && follows;
-    return header && (length == 0 || Command.isWhole(array, at + HEADER, length));
+    int length = bytes.getInt(position + HEADER_BYTES - Integer.BYTES);
+    boolean indexFollows = lastIndex == 0 || indexAt(bytes, position) == lastIndex + 1;
+    boolean headerValid =
+        length >= 0
+            && entryLengthAt(bytes, position) == HEADER_BYTES + length
+            && indexAt(bytes, position) > 0
+            && indexFollows;
+    return headerValid
+        && (length == 0 || Command.hasValidChecksum(array, position + HEADER_BYTES, length));
   }
 
   /*
    * Rejects an entry in an unknown format. This applies to uncommitted entries too, because this
    * voter may have acknowledged them.
    */
-  private void requireKnown(LogEntry entry) {
+  private void requireKnownFormat(LogEntry entry) {
     int format = Command.format(entry);
-    if (!Formats.isKnown(format, newest)) {
+    if (!Formats.isKnown(format, newestFormat)) {
       throw new BackendException(
-          Formats.unknown("Entry " + lastIndex + " of the log in " + directory, format));
+          Formats.unknownFormatMessage(
+              "Entry " + lastIndex + " of the log in " + directory, format));
     }
   }
 
@@ -172,7 +178,7 @@ final class LogFile {
    * decrease within a log, and never exceed the stored term, which a voter writes first. Internal
    * entries cannot occur, because they change the membership, which is fixed.
    */
-  private void requirePossible(LogEntry entry) {
+  private void requirePlausibleHeader(LogEntry entry) {
     if (entry.term() < lastTerm || (metadata.hasChecksum() && entry.term() > metadata.term())) {
       throw DamagedLog.exception(
           directory, "entry " + lastIndex + " has the impossible term " + entry.term());
@@ -191,16 +197,16 @@ final class LogFile {
    * Checks that no intact entry follows the unreadable one. Only then is it a torn write at the
    * end of the log rather than corruption.
    */
-  private void requireEndFrom(int at) {
-    for (int next = at + 1; next < bytes.limit() - HEADER; next++) {
-      int length = bytes.getInt(next + HEADER - Integer.BYTES);
-      boolean looksLikeOne =
+  private void requireNoIntactEntryAfter(int position) {
+    for (int next = position + 1; next < bytes.limit() - HEADER_BYTES; next++) {
+      int length = bytes.getInt(next + HEADER_BYTES - Integer.BYTES);
+      boolean looksLikeEntry =
           bytes.get(next) == 1
               && length > 0
-              && totalAt(bytes, next) == HEADER + length
+              && entryLengthAt(bytes, next) == HEADER_BYTES + length
               && indexAt(bytes, next) > lastIndex + 1
-              && totalAt(bytes, next) <= bytes.limit() - next;
-      if (looksLikeOne && Command.isWhole(array, next + HEADER, length)) {
+              && entryLengthAt(bytes, next) <= bytes.limit() - next;
+      if (looksLikeEntry && Command.hasValidChecksum(array, next + HEADER_BYTES, length)) {
         throw DamagedLog.exception(
             directory,
             "entry "
@@ -217,27 +223,27 @@ final class LogFile {
    * an interrupted write leaves a short file, zeros up to the end, or a sector of zeros. Any other
    * unreadable entry may have been acknowledged before it was damaged.
    */
-  private boolean isTornAt(int at) {
-    if (bytes.limit() - at <= HEADER) {
+  private boolean isTornAt(int position) {
+    if (bytes.limit() - position <= HEADER_BYTES) {
       return true;
     }
-    int length = bytes.getInt(at + HEADER - Integer.BYTES);
-    boolean hasLength = length > 0 && totalAt(bytes, at) == HEADER + length;
+    int length = bytes.getInt(position + HEADER_BYTES - Integer.BYTES);
+    boolean hasLength = length > 0 && entryLengthAt(bytes, position) == HEADER_BYTES + length;
     // If the length is unusable, only the command's first byte is checked, which is never zero in a
     // complete entry.
-    long end = (long) at + HEADER + (hasLength ? length : 1);
+    long end = (long) position + HEADER_BYTES + (hasLength ? length : 1);
     if (end > bytes.limit() || isZero((int) end - 1, bytes.limit())) {
       return true;
     }
-    for (int sector = at - at % SECTOR; sector < end; sector += SECTOR) {
-      if (isZero(Math.max(at, sector), Math.min(sector + SECTOR, bytes.limit()))) {
+    for (int sector = position - position % SECTOR_BYTES; sector < end; sector += SECTOR_BYTES) {
+      if (isZero(Math.max(position, sector), Math.min(sector + SECTOR_BYTES, bytes.limit()))) {
         return true;
       }
     }
     return false;
   }
 
-  private void truncate(int at) throws IOException {
+  private void truncate(int position) throws IOException {
     LOG.log(
         Level.WARNING,
         "The log in "
@@ -247,7 +253,7 @@ final class LogFile {
             + ", which was being written when the process ended. It is dropped.");
     try (FileChannel file =
         FileChannel.open(directory.resolve(ENTRIES), StandardOpenOption.WRITE)) {
-      file.truncate(at);
+      file.truncate(position);
       file.force(true);
     }
   }

@@ -40,7 +40,7 @@ record LogOrigin(Optional<ClusterId> id, long committed) {
    * its cluster, so even an id that it has not committed must be compatible with this log.
    */
   boolean mayFollow(LogOrigin leader) {
-    return leader.id.map(its -> !rulesOut(its)).orElse(committedId().isEmpty());
+    return leader.id.map(leaderId -> !rulesOut(leaderId)).orElse(committedId().isEmpty());
   }
 
   /*
@@ -48,7 +48,7 @@ record LogOrigin(Optional<ClusterId> id, long committed) {
    * gain it at an index that is already committed.
    */
   private boolean rulesOut(ClusterId other) {
-    return committedId().map(own -> !own.equals(other)).orElse(committed >= other.index());
+    return committedId().map(localId -> !localId.equals(other)).orElse(committed >= other.index());
   }
 
   /** Returns the origin of a message's sender; empty if it runs an earlier release. */

@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class MergeOrder extends Protocol {
 
-  private volatile Map<Address, View> reported = Map.of();
+  private volatile Map<Address, View> viewsBeforeMerge = Map.of();
 
   private MergeOrder() {}
 
@@ -33,13 +33,13 @@ final class MergeOrder extends Protocol {
    * Installs the merge policy in {@code membership}, and returns a protocol that must be placed
    * below {@code membership} in the stack.
    */
-  static MergeOrder of(GMS membership) {
+  static MergeOrder installIn(GMS membership) {
     MergeOrder order = new MergeOrder();
     membership.setMembershipChangePolicy(
         new GMS.DefaultMembershipPolicy() {
           @Override
           public List<Address> getNewMembership(Collection<Collection<Address>> groups) {
-            return new ArrayList<>(merge(groups, order.reported, membership.getAddress()));
+            return new ArrayList<>(merge(groups, order.viewsBeforeMerge, membership.getAddress()));
           }
         });
     return order;
@@ -52,7 +52,7 @@ final class MergeOrder extends Protocol {
   @Override
   public @Nullable Object up(Event event) {
     if (event.getType() == Event.MERGE) {
-      reported = Map.copyOf(event.<Map<Address, View>>getArg());
+      viewsBeforeMerge = Map.copyOf(event.<Map<Address, View>>getArg());
     }
     return up_prot.up(event);
   }
@@ -70,7 +70,8 @@ final class MergeOrder extends Protocol {
     List<Address> all = groups.stream().flatMap(Collection::stream).toList();
     return groups.stream()
         .sorted(
-            Comparator.comparing((Collection<Address> group) -> !bridges(group, views, all))
+            Comparator.comparing(
+                    (Collection<Address> group) -> !startsWithBridge(group, views, all))
                 .thenComparing(group -> hasLostMembers(group, views))
                 .thenComparing(group -> -group.size())
                 .thenComparing(group -> group.contains(self)))
@@ -83,9 +84,9 @@ final class MergeOrder extends Protocol {
    * Returns whether the group's first member is a bridge: it reaches both this voter and a
    * coordinator that this voter cannot reach.
    */
-  private static boolean bridges(
-      Collection<Address> group, Map<Address, View> views, List<Address> reached) {
-    return viewOf(group, views).filter(view -> !reached.contains(view.getCoord())).isPresent();
+  private static boolean startsWithBridge(
+      Collection<Address> group, Map<Address, View> views, List<Address> reachable) {
+    return viewOf(group, views).filter(view -> !reachable.contains(view.getCoord())).isPresent();
   }
 
   /*

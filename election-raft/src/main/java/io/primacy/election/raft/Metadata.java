@@ -34,9 +34,9 @@ record Metadata(long commitIndex, long term, @Nullable Address vote, boolean has
    * temporary downgrade removes the marker as it should. Their own files of this name have
    * different content.
    */
-  private static final String MARK = "entries.raft.tmp";
+  private static final String CHECKSUM_MARKER = "entries.raft.tmp";
 
-  private static final byte[] MARK_TEXT =
+  private static final byte[] CHECKSUM_MARKER_TEXT =
       "metadata.raft has a checksum\n".getBytes(StandardCharsets.UTF_8);
 
   private static final int SIZE = 512;
@@ -48,12 +48,12 @@ record Metadata(long commitIndex, long term, @Nullable Address vote, boolean has
    */
   private static final int SIZE_WITH_NEW_FORMAT = SIZE + 1;
 
-  private static final int CHECKSUM_AT = SIZE - Integer.BYTES;
-  private static final int SHORTEST = 2 * Long.BYTES;
+  private static final int CHECKSUM_OFFSET = SIZE - Integer.BYTES;
+  private static final int MIN_SIZE = 2 * Long.BYTES;
 
   /** Returns whether the file exists and has content. */
-  static boolean isIn(Path log) {
-    return log.resolve(FILE).toFile().length() >= SHORTEST;
+  static boolean existsIn(Path logDirectory) {
+    return logDirectory.resolve(FILE).toFile().length() >= MIN_SIZE;
   }
 
   /**
@@ -61,15 +61,18 @@ record Metadata(long commitIndex, long term, @Nullable Address vote, boolean has
    *
    * @throws io.primacy.election.spi.BackendException if it is damaged
    */
-  static Metadata read(Path log) throws IOException {
-    byte[] bytes = isIn(log) ? DataDirectory.read(log.resolve(FILE)) : new byte[0];
-    Path mark = log.resolve(MARK);
-    boolean hasChecksum = Files.exists(mark) && Arrays.equals(DataDirectory.read(mark), MARK_TEXT);
+  static Metadata read(Path logDirectory) throws IOException {
+    byte[] bytes =
+        existsIn(logDirectory) ? DataDirectory.read(logDirectory.resolve(FILE)) : new byte[0];
+    Path mark = logDirectory.resolve(CHECKSUM_MARKER);
+    boolean hasChecksum =
+        Files.exists(mark) && Arrays.equals(DataDirectory.read(mark), CHECKSUM_MARKER_TEXT);
     if (hasChecksum
         && ((bytes.length != SIZE && bytes.length != SIZE_WITH_NEW_FORMAT)
-            || ByteBuffer.wrap(bytes).getInt(CHECKSUM_AT) != checksum(bytes, 0, CHECKSUM_AT))) {
+            || ByteBuffer.wrap(bytes).getInt(CHECKSUM_OFFSET)
+                != checksum(bytes, 0, CHECKSUM_OFFSET))) {
       throw DamagedLog.exception(
-          log,
+          logDirectory,
           FILE
               + " has a wrong checksum, so this voter does not know whom it voted for and must not"
               + " vote");
@@ -88,7 +91,7 @@ record Metadata(long commitIndex, long term, @Nullable Address vote, boolean has
     ByteBuffer out = ByteBuffer.allocate(SIZE);
     out.putLong(commitIndex).putLong(term);
     out.putInt(encoded.position()).put(encoded.buffer(), 0, encoded.position());
-    out.putInt(CHECKSUM_AT, checksum(out.array(), 0, CHECKSUM_AT));
+    out.putInt(CHECKSUM_OFFSET, checksum(out.array(), 0, CHECKSUM_OFFSET));
     file.seek(0);
     file.write(out.array());
   }
@@ -104,8 +107,8 @@ record Metadata(long commitIndex, long term, @Nullable Address vote, boolean has
   }
 
   /** Records on disk that the file has a checksum from now on. */
-  static void markChecksum(Path log) throws IOException {
-    DataDirectory.replace(log, MARK, MARK_TEXT);
+  static void markChecksum(Path logDirectory) throws IOException {
+    DataDirectory.replace(logDirectory, CHECKSUM_MARKER, CHECKSUM_MARKER_TEXT);
   }
 
   static int checksum(byte[] bytes, int offset, int length) {

@@ -23,7 +23,7 @@ final class NoDuplicates extends NO_DUPES {
 
   private static final Logger LOG = System.getLogger(NoDuplicates.class.getName());
 
-  private volatile @Nullable Address reported;
+  private volatile @Nullable Address lastReportedDuplicate;
 
   /*
    * Removes lone duplicates from a merge. A duplicate that started during a network partition
@@ -38,39 +38,40 @@ final class NoDuplicates extends NO_DUPES {
     }
     Map<Address, View> views = new HashMap<>(event.<Map<Address, View>>getArg());
     List<View> groups = views.values().stream().filter(group -> group.size() > 1).toList();
-    for (View alone : List.copyOf(views.values())) {
-      if (alone.size() == 1
-          && alone.getCoord() instanceof ExtendedUUID process
+    for (View candidateView : List.copyOf(views.values())) {
+      if (candidateView.size() == 1
+          && candidateView.getCoord() instanceof ExtendedUUID process
           && groups.stream()
               .anyMatch(group -> !group.containsMember(process) && contains(group, process))) {
         views.remove(process);
-        report(process);
+        logDuplicateOnce(process);
       }
     }
     // With fewer than two views, nothing is left to merge.
     return views.size() < 2 ? null : super.up(new Event(Event.MERGE, views));
   }
 
-  private void report(Address second) {
-    if (!second.equals(reported)) {
-      reported = second;
+  private void logDuplicateOnce(Address duplicate) {
+    if (!duplicate.equals(lastReportedDuplicate)) {
+      lastReportedDuplicate = duplicate;
       LOG.log(
           Level.WARNING,
           "The process at "
-              + getTransport().getPhysicalAddressFromCache(second)
+              + getTransport().getPhysicalAddressFromCache(duplicate)
               + " cannot join, because another process is "
-              + Utils.extractRaftId(second)
+              + Utils.extractRaftId(duplicate)
               + " already. If it is a voter that was replaced, stop it for good");
     }
   }
 
   @Override
   protected boolean handleGmsHeader(GMS.GmsHeader header, Address sender) {
-    boolean join =
+    boolean isJoinRequest =
         header.getType() == GMS.GmsHeader.JOIN_REQ
             || header.getType() == GMS.GmsHeader.JOIN_REQ_WITH_STATE_TRANSFER;
-    View now = view;
-    return (join && (now == null || now.containsMember(header.getMember())))
+    View currentView = view;
+    return (isJoinRequest
+            && (currentView == null || currentView.containsMember(header.getMember())))
         || super.handleGmsHeader(header, sender);
   }
 }

@@ -52,17 +52,17 @@ import org.jspecify.annotations.Nullable;
 public final class ParallelTcp extends TCP {
 
   private static final int MAX_BYTES_WAITING = 4 * 1024 * 1024; // For each voter.
-  private static final int LONGEST_MESSAGE = 1024 * 1024; // Longer ones are sent in fragments.
+  private static final int MAX_MESSAGE_BYTES = 1024 * 1024; // Longer ones are sent in fragments.
   private static final long IDLE_SECONDS = 10;
 
   private final Map<Address, Outbox> outboxes = new ConcurrentHashMap<>(); // One for each member.
   private volatile @Nullable ExecutorService senders;
-  private volatile Consumer<Throwable> threadFailed = error -> {};
+  private volatile Consumer<Throwable> threadFailureListener = error -> {};
   private volatile @Nullable ConnectionGuard guard;
-  private volatile Optional<RaftTls> keys = Optional.empty();
+  private volatile Optional<RaftTls> raftTls = Optional.empty();
 
   public ParallelTcp() {
-    setMaxLength(LONGEST_MESSAGE);
+    setMaxLength(MAX_MESSAGE_BYTES);
     enableSuspectEvents(true);
   }
 
@@ -70,19 +70,19 @@ public final class ParallelTcp extends TCP {
    * Sets the listener for JGroups threads that end with an error. Some of them, such as the one
    * that accepts connections, are never replaced. Must be called before the channel connects.
    */
-  void whenThreadFails(Consumer<Throwable> listener) {
-    threadFailed = listener;
+  void setThreadFailureListener(Consumer<Throwable> listener) {
+    threadFailureListener = listener;
   }
 
   /**
    * Checks each connection before JGroups gets it, and accepts only members. Must be called before
    * the channel connects.
    *
-   * @param shown the same TLS configuration as the guard's
+   * @param tlsConfig the same TLS configuration as the guard's
    */
-  void guardWith(ConnectionGuard connections, Optional<RaftTls> shown) {
-    keys = shown;
-    guard = connections;
+  void guardWith(ConnectionGuard connectionGuard, Optional<RaftTls> tlsConfig) {
+    raftTls = tlsConfig;
+    guard = connectionGuard;
   }
 
   @Override
@@ -107,10 +107,10 @@ public final class ParallelTcp extends TCP {
   @Override
   public void stop() {
     super.stop();
-    ExecutorService ending = senders;
+    ExecutorService executor = senders;
     senders = null;
-    if (ending != null) {
-      ending.shutdownNow();
+    if (executor != null) {
+      executor.shutdownNow();
     }
     outboxes.values().forEach(Outbox::stop);
   }
@@ -118,18 +118,18 @@ public final class ParallelTcp extends TCP {
   /** Queues a message and returns at once. The protocols above retransmit lost messages. */
   @Override
   public void send(Address to, byte[] data, int offset, int length) {
-    ExecutorService now = senders;
-    if (now != null) {
+    ExecutorService executor = senders;
+    if (executor != null) {
       outboxes
           .computeIfAbsent(to, Outbox::new)
-          .add(Arrays.copyOfRange(data, offset, offset + length), now);
+          .add(Arrays.copyOfRange(data, offset, offset + length), executor);
     }
   }
 
   @Override
   public SocketFactory getSocketFactory() {
-    ConnectionGuard checking = guard;
-    return checking == null ? super.getSocketFactory() : new GuardedSockets(checking);
+    ConnectionGuard connectionGuard = guard;
+    return connectionGuard == null ? super.getSocketFactory() : new GuardedSockets(connectionGuard);
   }
 
   /**
@@ -237,8 +237,8 @@ public final class ParallelTcp extends TCP {
    * Accepts a voter's connection. If both sides connect at the same time, the connection from the
    * higher address wins, as in JGroups.
    */
-  private Runnable greet(Socket socket, ConnectionGuard checking) throws IOException {
-    if (!(socket instanceof SSLSocket) && !checking.isMember(socket.getInetAddress())) {
+  private Runnable greet(Socket socket, ConnectionGuard connectionGuard) throws IOException {
+    if (!(socket instanceof SSLSocket) && !connectionGuard.isMember(socket.getInetAddress())) {
       throw new IOException(
           "it is not from a member's address, and without TLS there is no other way to"
               + " identify it");
@@ -254,7 +254,7 @@ public final class ParallelTcp extends TCP {
       }
       Address from = connection.peerAddress();
       if (!server.hasConnection(from) || server.localAddress().compareTo(from) < 0) {
-        use(connection, server);
+        register(connection, server);
       } else {
         connection.close();
       }
@@ -271,7 +271,7 @@ public final class ParallelTcp extends TCP {
    * closes its connections only once, so a late one would stay open, and the peer would then
    * refuse connections from the restarted voter at this address.
    */
-  private static void use(TcpConnection connection, TcpServer server) {
+  private static void register(TcpConnection connection, TcpServer server) {
     server.replaceConnection(connection.peerAddress(), connection);
     connection.start();
     if (!server.running()) {
@@ -285,15 +285,15 @@ public final class ParallelTcp extends TCP {
    */
   private final class GuardedSockets extends DefaultSocketFactory {
 
-    private final ConnectionGuard checking;
+    private final ConnectionGuard connectionGuard;
 
-    GuardedSockets(ConnectionGuard checking) {
-      this.checking = checking;
+    GuardedSockets(ConnectionGuard connectionGuard) {
+      this.connectionGuard = connectionGuard;
     }
 
     @Override
     public Socket createSocket(String service) throws IOException {
-      return keys.isPresent() ? keys.get().newSocket() : new Socket();
+      return raftTls.isPresent() ? raftTls.get().newSocket() : new Socket();
     }
 
     @Override
@@ -302,7 +302,8 @@ public final class ParallelTcp extends TCP {
         /** Never returns a socket, because the guard's threads hand the connections to JGroups. */
         @Override
         public Socket accept() throws IOException {
-          throw checking.checkAll(this, super::accept, (socket, below) -> greet(socket, checking));
+          throw connectionGuard.acceptUntilClosed(
+              this, super::accept, (socket, plainSocket) -> greet(socket, connectionGuard));
         }
       };
     }
@@ -326,7 +327,7 @@ public final class ParallelTcp extends TCP {
     }
 
     private Thread observed(Thread thread) {
-      thread.setUncaughtExceptionHandler((ended, error) -> threadFailed.accept(error));
+      thread.setUncaughtExceptionHandler((ended, error) -> threadFailureListener.accept(error));
       return thread;
     }
   }
@@ -336,7 +337,7 @@ public final class ParallelTcp extends TCP {
 
     private final Address to;
     private final Queue<byte[]> waiting = new ArrayDeque<>(); // Guarded by this.
-    private int bytes; // Guarded by this.
+    private int queuedBytes; // Guarded by this.
     private boolean sending; // Guarded by this.
     private volatile @Nullable Opening opening;
 
@@ -347,23 +348,23 @@ public final class ParallelTcp extends TCP {
     void add(byte[] message, ExecutorService threads) {
       synchronized (this) {
         // A full queue drops the message, which the protocols above retransmit.
-        if (bytes > 0 && bytes + message.length > MAX_BYTES_WAITING) {
+        if (queuedBytes > 0 && queuedBytes + message.length > MAX_BYTES_WAITING) {
           return;
         }
         waiting.add(message);
-        bytes += message.length;
+        queuedBytes += message.length;
         if (sending) {
           return;
         }
         sending = true;
       }
-      boolean begun = false;
+      boolean started = false;
       try {
         threads.execute(this);
-        begun = true;
+        started = true;
       } finally {
-        if (!begun) { // No thread was created; the next message tries again.
-          abandon();
+        if (!started) { // No thread was created; the next message tries again.
+          discardQueue();
         }
       }
     }
@@ -380,7 +381,7 @@ public final class ParallelTcp extends TCP {
         log.trace("%s: cannot send to %s: %s", local_addr, to, e);
       } finally {
         if (!sent) { // Drop the queued messages; they are as stale as the failed one.
-          abandon();
+          discardQueue();
         }
       }
     }
@@ -395,14 +396,14 @@ public final class ParallelTcp extends TCP {
 
     private synchronized byte @Nullable [] next() {
       byte[] next = waiting.poll();
-      bytes -= next == null ? 0 : next.length;
+      queuedBytes -= next == null ? 0 : next.length;
       sending = next != null;
       return next;
     }
 
-    private synchronized void abandon() {
+    private synchronized void discardQueue() {
       waiting.clear();
-      bytes = 0;
+      queuedBytes = 0;
       sending = false;
     }
 
@@ -424,20 +425,20 @@ public final class ParallelTcp extends TCP {
 
     /* The same rule as in greet() decides which connection stays. */
     private void connect(TcpServer server) throws Exception {
-      Opening mine = new Opening(to, server);
-      opening = mine;
+      Opening outgoing = new Opening(to, server);
+      opening = outgoing;
       try {
         if (senders == null) {
           throw new IllegalStateException("stopped");
         }
-        mine.open(getPeerAddrReadTimeout());
+        outgoing.open(getPeerAddrReadTimeout());
         if (server.connectionEstablishedTo(to) && server.localAddress().compareTo(to) < 0) {
-          mine.close();
+          outgoing.close();
         } else {
-          use(mine, server);
+          register(outgoing, server);
         }
       } catch (Exception e) {
-        mine.close();
+        outgoing.close();
         throw e;
       } finally {
         opening = null;

@@ -49,33 +49,33 @@ final class RaftGroup {
   private static final int MAX_OBSERVATIONS = 3;
 
   private final Stack stack;
-  private final AddressTracker ownAddress;
-  private final ForeignVoters foreign;
+  private final AddressTracker addressTracker;
+  private final ForeignVoters foreignVoters;
   private final String cluster;
-  private final LogApplier machine;
+  private final LogApplier applier;
   private final DurableLog log;
   private final Admission admission;
   private final ConnectionGuard guard;
   private final Optional<RaftTls> tls;
-  private final UnaryOperator<List<Protocol>> tap;
+  private final UnaryOperator<List<Protocol>> stackCustomizer;
   private final Runnable leaderMayHaveChanged;
   private final CountDownLatch closed = new CountDownLatch(1);
-  private final Thread joining;
+  private final Thread joinThread;
 
   private long lastTask; // Used by tick() only.
   private int observations; // How often that task was seen again. Used by tick() only.
   private volatile boolean stuck;
   private volatile @Nullable Joined joined;
   private volatile boolean failed;
-  private volatile Executor errors = Runnable::run;
-  private volatile String obstacle = "it is joining the others";
+  private volatile Executor fatalErrorExecutor = Runnable::run;
+  private volatile String unavailableReason = "it is joining the others";
 
   /** The Raft leader among the voters, as opposed to the leader of an application's election. */
   record Leader(Address address, long term) {}
 
   /** A connected channel, and the latch that tells the joining thread to leave it. */
   private record Joined(
-      JChannel channel, SafeRaft raft, SafeElection election, CountDownLatch over) {}
+      JChannel channel, SafeRaft raft, SafeElection election, CountDownLatch leaveSignal) {}
 
   /**
    * Creates the group, which does not connect before {@link #start}.
@@ -84,27 +84,28 @@ final class RaftGroup {
    */
   RaftGroup(
       Stack stack,
-      AddressTracker ownAddress,
+      AddressTracker addressTracker,
       String cluster,
-      LogApplier machine,
+      LogApplier applier,
       DurableLog log,
       Admission admission,
       ConnectionGuard guard,
       Optional<RaftTls> tls,
-      UnaryOperator<List<Protocol>> tap,
+      UnaryOperator<List<Protocol>> stackCustomizer,
       Runnable leaderMayHaveChanged) {
     this.stack = stack;
-    this.ownAddress = ownAddress;
-    this.foreign = new ForeignVoters(stack.self().id(), stack.names(), machine.records()::origin);
+    this.addressTracker = addressTracker;
+    this.foreignVoters =
+        new ForeignVoters(stack.self().id(), stack.names(), applier.records()::origin);
     this.cluster = cluster;
-    this.machine = machine;
+    this.applier = applier;
     this.log = log;
     this.admission = admission;
     this.guard = guard;
     this.tls = tls;
-    this.tap = tap;
+    this.stackCustomizer = stackCustomizer;
     this.leaderMayHaveChanged = leaderMayHaveChanged;
-    this.joining = RaftThreads.daemon("raft-join-" + stack.self().id(), this::keepJoined);
+    this.joinThread = RaftThreads.daemon("raft-join-" + stack.self().id(), this::keepJoined);
   }
 
   /**
@@ -114,34 +115,34 @@ final class RaftGroup {
    *     elections
    */
   void start(Executor loop) {
-    errors = loop;
-    joining.start();
+    fatalErrorExecutor = loop;
+    joinThread.start();
   }
 
   Optional<Leader> leader() {
-    Joined now = joined;
-    if (now == null || now.raft().hasFailed()) {
+    Joined current = joined;
+    if (current == null || current.raft().hasFailed()) {
       return Optional.empty();
     }
-    Address address = now.raft().leader();
+    Address address = current.raft().leader();
     return address == null
         ? Optional.empty()
-        : Optional.of(new Leader(address, now.raft().currentTerm()));
+        : Optional.of(new Leader(address, current.raft().currentTerm()));
   }
 
   /** Sends a command to the leader. Returns false if it was certainly not sent. Can block. */
   boolean submit(Command command) {
-    Joined now = joined;
+    Joined current = joined;
     Optional<Leader> leader = leader();
-    if (now == null || leader.isEmpty()) {
+    if (current == null || leader.isEmpty()) {
       return false;
     }
     try {
-      byte[] encoded = command.encode(format(now.channel().getView()));
-      if (leader.get().address().equals(now.channel().getAddress())) {
-        append(now.raft(), encoded);
+      byte[] encoded = command.encode(format(current.channel().getView()));
+      if (leader.get().address().equals(current.channel().getAddress())) {
+        append(current.raft(), encoded);
       } else {
-        now.channel().send(new BytesMessage(leader.get().address(), encoded));
+        current.channel().send(new BytesMessage(leader.get().address(), encoded));
       }
       return true;
     } catch (Exception e) {
@@ -153,7 +154,7 @@ final class RaftGroup {
   /* Returns the format of a command that is sent or appended now. */
   private int format(View connected) {
     return Formats.next(
-        machine.records().format(), stack.names(), Formats.announced(connected.getMembers()));
+        applier.records().format(), stack.names(), Formats.announced(connected.getMembers()));
   }
 
   /**
@@ -161,23 +162,23 @@ final class RaftGroup {
    * each failure timeout. Can block.
    */
   void tick() {
-    Joined now = joined;
-    if (now == null || !now.channel().isConnected() || failed) {
+    Joined current = joined;
+    if (current == null || !current.channel().isConnected() || failed) {
       stuck = false;
       return;
     }
     // Count observations instead of measuring time, because the whole process may have been paused.
-    long task = task(now.raft());
+    long task = currentDiskTask(current.raft());
     observations = task != 0 && task == lastTask ? observations + 1 : 0;
     lastTask = task;
     stuck = observations >= MAX_OBSERVATIONS;
-    if (now.raft().hasFailed()) {
-      joinAgain("it could not apply an entry of the log", null, now.over());
-    } else if (stuck && now.election().isNeeded()) {
-      joinAgain(hungDisk(), null, now.over());
+    if (current.raft().hasFailed()) {
+      joinAgain("it could not apply an entry of the log", null, current.leaveSignal());
+    } else if (stuck && current.election().isNeededByOthers()) {
+      joinAgain(hungDiskMessage(), null, current.leaveSignal());
     } else {
-      now.election().tick();
-      ownAddress.whenMoved(leader().isPresent(), now.over()::countDown);
+      current.election().tick();
+      addressTracker.leaveIfMoved(leader().isPresent(), current.leaveSignal()::countDown);
       if (observations == MAX_OBSERVATIONS) {
         LOG.log(Level.WARNING, "No reads are answered at the moment: " + describeVoters());
       }
@@ -188,15 +189,15 @@ final class RaftGroup {
    * Returns an id for the disk operation in progress, or 0 if there is none. Terms, votes and the
    * admission are not stored by the task thread of JGroups-raft, so they get negative numbers.
    */
-  private long task(SafeRaft raft) {
+  private long currentDiskTask(SafeRaft raft) {
     if (admission.isBeingStored()) {
       return Long.MIN_VALUE;
     }
-    long ofRunner = raft.task();
-    return ofRunner != 0 ? ofRunner : -log.currentWrite();
+    long runnerTask = raft.currentTaskId();
+    return runnerTask != 0 ? runnerTask : -log.currentWrite();
   }
 
-  private String hungDisk() {
+  private String hungDiskMessage() {
     return "the disk with its log is not responding (" + log.directory() + ")";
   }
 
@@ -211,36 +212,36 @@ final class RaftGroup {
    * Leaves the other voters, because the log cannot be continued. If this voter stayed as the
    * leader, the others would wait for it.
    */
-  synchronized void fail(String why) {
+  synchronized void fail(String reason) {
     if (failed || isClosed()) {
       return;
     }
-    obstacle = why;
+    unavailableReason = reason;
     failed = true;
-    Joined now = joined;
-    if (now != null) {
-      now.raft().fail();
+    Joined current = joined;
+    if (current != null) {
+      current.raft().fail();
       leaderMayHaveChanged.run();
-      now.over().countDown();
+      current.leaveSignal().countDown();
     }
     // Log last, because the log file may be on the same disk and fail or block.
-    LOG.log(Level.ERROR, "The voter " + stack.self().id() + " cannot serve: " + obstacle);
+    LOG.log(Level.ERROR, "The voter " + stack.self().id() + " cannot serve: " + unavailableReason);
   }
 
   /** Describes why this voter is not serving, or which voters it sees. */
   String describeVoters() {
-    Joined now = joined;
-    View view = now == null ? null : now.channel().getView();
+    Joined current = joined;
+    View view = current == null ? null : current.channel().getView();
     String self = "the voter " + stack.self().id();
-    if (now == null || now.raft().hasFailed() || view == null) {
-      return self + " cannot serve: " + obstacle;
+    if (current == null || current.raft().hasFailed() || view == null) {
+      return self + " cannot serve: " + unavailableReason;
     }
     List<String> connected = connected();
-    Optional<String> outnumbered = foreign.obstacle(connected);
+    Optional<String> outnumbered = foreignVoters.unavailableReason(connected);
     if (outnumbered.isPresent()) {
       return self + " cannot serve: " + outnumbered.get();
     }
-    List<String> ignored = foreign.names(connected);
+    List<String> ignored = foreignVoters.names(connected);
     return self
         + " sees "
         + connected
@@ -248,12 +249,12 @@ final class RaftGroup {
         + stack.members()
         + " and "
         + (leader().isPresent() ? "a leader" : "no leader")
-        + (stuck ? "; " + hungDisk() : "")
+        + (stuck ? "; " + hungDiskMessage() : "")
         + (ignored.isEmpty() ? "" : "; the logs of " + ignored + " belong to another cluster")
         + (admission.isAdmitted()
             ? ""
             : "; its log is new, so its vote counts only if the logs of most voters are new")
-        + (now.election().mayFollow()
+        + (current.election().mayFollow()
             ? ""
             : ", and it follows no leader until it has heard from more voters");
   }
@@ -313,17 +314,17 @@ final class RaftGroup {
 
   void close() {
     closed.countDown();
-    joining.interrupt();
+    joinThread.interrupt();
     try {
-      joining.join();
+      joinThread.join();
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
   }
 
   @Nullable JChannel channel() {
-    Joined now = joined;
-    return now == null ? null : now.channel();
+    Joined current = joined;
+    return current == null ? null : current.channel();
   }
 
   private static void append(SafeRaft raft, byte[] command) {
@@ -344,66 +345,69 @@ final class RaftGroup {
     while (!isClosed() && !failed) {
       Inbox inbox = new Inbox();
       try {
-        Joined now = join(inbox);
+        Joined current = join(inbox);
         if (!logged.isEmpty()) {
           LOG.log(Level.INFO, "The voter " + stack.self().id() + " has joined the others");
         }
         logged.clear();
         if (failed) {
-          inbox.over.countDown(); // The log has failed while joining.
+          inbox.leaveSignal.countDown(); // The log has failed while joining.
         }
-        inbox.over.await();
-        leave(now);
-        awaitEnd(now.raft());
+        inbox.leaveSignal.await();
+        leave(current);
+        awaitEnd(current.raft());
       } catch (InterruptedException e) {
         // Closing; the loop ends.
       } catch (LinkageError e) {
         giveUp(e);
       } catch (Exception | Error e) { // Even an OutOfMemoryError can be temporary.
         if (!failed) {
-          obstacle = reason(e);
+          unavailableReason = describeJoinFailure(e);
         }
         if (!isClosed() && logged.add(e.getClass())) {
           LOG.log(
-              Level.WARNING, "The voter " + stack.self().id() + ": " + obstacle + "; trying again");
+              Level.WARNING,
+              "The voter " + stack.self().id() + ": " + unavailableReason + "; trying again");
         }
-        pause();
+        backOff();
       }
     }
     leave(joined);
   }
 
   private Joined join(Inbox inbox) throws Exception {
-    OwnAddress address = ownAddress.update();
-    ownAddress.requireUnclaimed(address);
-    if (!machine.isComplete()) {
-      log.replayInto(machine);
-      machine.markComplete();
+    OwnAddress address = addressTracker.update();
+    addressTracker.requireUnclaimed(address);
+    if (!applier.isComplete()) {
+      log.replayInto(applier);
+      applier.markComplete();
     }
-    SafeRaft raft = new SafeRaft(machine, log, leaderMayHaveChanged);
+    SafeRaft raft = new SafeRaft(applier, log, leaderMayHaveChanged);
     SafeElection election =
         new SafeElection(raft, admission, stack.failureTimeout().multipliedBy(2));
     inbox.raft = raft;
     List<Protocol> protocols = new ArrayList<>(stack.protocols(raft, election, address));
     // Position 1 is directly above the transport.
-    protocols.add(1, new ClusterFilter(machine.records()::origin, foreign, election.getId()));
-    JChannel channel = new JChannel(tap.apply(protocols));
+    protocols.add(1, new ClusterFilter(applier.records()::origin, foreignVoters, election.getId()));
+    JChannel channel = new JChannel(stackCustomizer.apply(protocols));
     try {
       channel.name(stack.self().id());
       channel.setDiscardOwnMessages(true);
       channel.setReceiver(inbox);
       if (channel.getProtocolStack().getTransport() instanceof ParallelTcp transport) {
         // Without one of its threads, a channel may still send, but never receive again.
-        transport.whenThreadFails(
-            error -> joinAgain("a thread of JGroups has ended (" + error + ")", error, inbox.over));
+        transport.setThreadFailureListener(
+            error ->
+                joinAgain(
+                    "a thread of JGroups has ended (" + error + ")", error, inbox.leaveSignal));
         transport.guardWith(guard, tls);
       }
-      Joined now = new Joined(channel, raft, election, inbox.over);
-      joined = now;
-      channel.addAddressGenerator(() -> Formats.announcement(machine.records().newest()));
+      Joined current = new Joined(channel, raft, election, inbox.leaveSignal);
+      joined = current;
+      channel.addAddressGenerator(() -> Formats.announcement(applier.records().newestFormat()));
       channel.connect(cluster + CLUSTER_SUFFIX);
       leaderMayHaveChanged.run();
-      return now;
+      return current;
     } catch (Exception | Error e) {
       joined = null;
       channel.close();
@@ -414,20 +418,20 @@ final class RaftGroup {
 
   private void giveUp(LinkageError error) {
     LinkageError explained = JgroupsVersion.explain(error);
-    errors.execute(
+    fatalErrorExecutor.execute(
         () -> {
           throw explained;
         });
     fail(explained.toString());
   }
 
-  private void joinAgain(String why, @Nullable Throwable error, CountDownLatch over) {
+  private void joinAgain(String reason, @Nullable Throwable error, CountDownLatch leaveSignal) {
     if (error instanceof LinkageError linkage) {
       giveUp(linkage);
-    } else if (over.getCount() > 0 && !isClosed()) {
-      obstacle = why + ", so it has left the others and joins them again";
-      over.countDown();
-      LOG.log(Level.ERROR, "The voter " + stack.self().id() + ": " + obstacle, error);
+    } else if (leaveSignal.getCount() > 0 && !isClosed()) {
+      unavailableReason = reason + ", so it has left the others and joins them again";
+      leaveSignal.countDown();
+      LOG.log(Level.ERROR, "The voter " + stack.self().id() + ": " + unavailableReason, error);
     }
   }
 
@@ -435,20 +439,20 @@ final class RaftGroup {
    * Waits for the old channel's task to finish, because two channels must not write to the log at
    * the same time.
    */
-  private void awaitEnd(SafeRaft left) {
-    left.fail();
-    while (task(left) != 0 && !isClosed()) {
-      pause();
+  private void awaitEnd(SafeRaft oldRaft) {
+    oldRaft.fail();
+    while (currentDiskTask(oldRaft) != 0 && !isClosed()) {
+      backOff();
     }
     if (!isClosed()) {
-      left.failBetweenVotes();
+      oldRaft.failBetweenVotes();
     }
   }
 
-  private void leave(@Nullable Joined now) {
+  private void leave(@Nullable Joined current) {
     joined = null;
-    if (now != null) {
-      now.channel().close();
+    if (current != null) {
+      current.channel().close();
     }
     leaderMayHaveChanged.run();
   }
@@ -457,7 +461,7 @@ final class RaftGroup {
     return closed.getCount() == 0;
   }
 
-  private void pause() {
+  private void backOff() {
     try {
       closed.await(Math.max(20, stack.failureTimeout().toMillis() / 8), TimeUnit.MILLISECONDS);
     } catch (InterruptedException e) {
@@ -465,7 +469,7 @@ final class RaftGroup {
     }
   }
 
-  private String reason(Throwable error) {
+  private String describeJoinFailure(Throwable error) {
     if (error instanceof UnknownHostException || error instanceof BackendException) {
       return String.valueOf(error.getMessage());
     }
@@ -489,30 +493,30 @@ final class RaftGroup {
   /** Receives messages and views from the other voters. */
   private final class Inbox implements Receiver {
 
-    private final CountDownLatch over = new CountDownLatch(1);
+    private final CountDownLatch leaveSignal = new CountDownLatch(1);
     private volatile @Nullable SafeRaft raft;
 
     @Override
     public void receive(Message message) {
-      SafeRaft to = raft;
-      Joined now = joined;
+      SafeRaft localRaft = raft;
+      Joined current = joined;
       if (!message.hasArray()) {
         return; // Voters send commands only.
       }
       byte[] command = new byte[message.getLength()];
       System.arraycopy(message.getArray(), message.getOffset(), command, 0, command.length);
-      if (to == null
-          || now == null
-          || !to.isLeader()
-          || !Command.isWhole(command, 0, command.length)) {
+      if (localRaft == null
+          || current == null
+          || !localRaft.isLeader()
+          || !Command.hasValidChecksum(command, 0, command.length)) {
         return;
       }
-      if (Command.format(command, 0, command.length) > format(now.channel().getView())) {
+      if (Command.format(command, 0, command.length) > format(current.channel().getView())) {
         LOG.log(Level.DEBUG, "A command has a format that not all voters read; it is sent again");
         return;
       }
       try {
-        append(to, command);
+        append(localRaft, command);
       } catch (IllegalStateException e) {
         LOG.log(Level.DEBUG, "Dropped a command, because this voter is no longer the leader");
       }
@@ -520,12 +524,12 @@ final class RaftGroup {
 
     @Override
     public void viewAccepted(View view) {
-      long selves =
+      long membersWithLocalId =
           view.getMembers().stream()
               .filter(address -> Utils.extractRaftId(address).equals(stack.self().id()))
               .count();
-      if (selves > 1) {
-        obstacle = "another process is " + stack.self().id() + " already";
+      if (membersWithLocalId > 1) {
+        unavailableReason = "another process is " + stack.self().id() + " already";
         LOG.log(
             Level.ERROR,
             "The voter "
@@ -533,7 +537,7 @@ final class RaftGroup {
                 + " runs twice: "
                 + view
                 + ". Stop one of the two; this one leaves and tries to join again.");
-        over.countDown();
+        leaveSignal.countDown();
       }
       leaderMayHaveChanged.run();
     }

@@ -37,14 +37,14 @@ final class RaftSettings {
 
   static final Setting<Integer> SNAPSHOT_AFTER =
       Setting.integer("snapshot-after", "the bytes of log after which a snapshot is taken")
-          .checked(RaftSettings::requireSensibleSize)
+          .checked(RaftSettings::checkSnapshotAfter)
           .withDefault(1024 * 1024);
 
   static final Setting<Integer> STORAGE_LIMIT =
       Setting.integer(
               "storage-limit",
               "the bytes that all records may take together; each counts as 1024 at least")
-          .checked(RaftSettings::requireSensibleLimit)
+          .checked(RaftSettings::checkStorageLimit)
           .withDefault(16 * 1024 * 1024);
 
   static final Setting<Duration> FAILURE_TIMEOUT =
@@ -82,8 +82,8 @@ final class RaftSettings {
           TlsFiles.TRUSTSTORE_PASSWORD,
           VoterSettings.INSECURE);
 
-  private static final int SMALLEST_SNAPSHOT = 1024;
-  private static final int SMALLEST_LIMIT = 1024 * 1024;
+  private static final int MIN_SNAPSHOT_AFTER_BYTES = 1024;
+  private static final int MIN_STORAGE_LIMIT_BYTES = 1024 * 1024;
 
   private RaftSettings() {}
 
@@ -92,7 +92,7 @@ final class RaftSettings {
    *
    * @throws BackendException if the settings contradict each other
    */
-  static Optional<VoterAddress> self(BackendContext context) {
+  static Optional<VoterAddress> localVoter(BackendContext context) {
     Optional<VoterAddress> self = VoterSettings.self(context, "raft", LOG_DIR);
     if (self.isEmpty() && endpoints(context.settings()).isEmpty()) {
       throw new BackendException(
@@ -120,7 +120,7 @@ final class RaftSettings {
         .orElseGet(
             () ->
                 settings.find(MEMBERS).orElse(List.of()).stream()
-                    .map(ClientEndpoint::ofClients)
+                    .map(ClientEndpoint::forVoter)
                     .toList());
   }
 
@@ -130,11 +130,11 @@ final class RaftSettings {
    */
   static Set<String> servers(Settings settings) {
     List<VoterAddress> members = settings.find(MEMBERS).orElse(List.of());
-    Stream<String> named =
+    Stream<String> addresses =
         members.isEmpty()
             ? endpoints(settings).stream().map(ClientEndpoint::toString)
             : members.stream().map(VoterAddress::where);
-    return named.collect(Collectors.toCollection(TreeSet::new));
+    return addresses.collect(Collectors.toCollection(TreeSet::new));
   }
 
   static Duration failureTimeout(Settings settings, Duration lease) {
@@ -155,7 +155,7 @@ final class RaftSettings {
 
   private static void requireSeparatePorts(List<VoterAddress> members) {
     for (VoterAddress voter : members) {
-      ClientEndpoint clients = ClientEndpoint.ofClients(voter);
+      ClientEndpoint clients = ClientEndpoint.forVoter(voter);
       for (VoterAddress other : members) {
         if (other.host().equalsIgnoreCase(clients.host()) && other.port() == clients.port()) {
           throw new IllegalArgumentException(
@@ -171,15 +171,15 @@ final class RaftSettings {
     }
   }
 
-  private static void requireSensibleSize(int bytes) {
-    if (bytes < SMALLEST_SNAPSHOT) {
-      throw new IllegalArgumentException("write at least " + SMALLEST_SNAPSHOT);
+  private static void checkSnapshotAfter(int bytes) {
+    if (bytes < MIN_SNAPSHOT_AFTER_BYTES) {
+      throw new IllegalArgumentException("write at least " + MIN_SNAPSHOT_AFTER_BYTES);
     }
   }
 
-  private static void requireSensibleLimit(int bytes) {
-    if (bytes < SMALLEST_LIMIT) {
-      throw new IllegalArgumentException("write at least " + SMALLEST_LIMIT);
+  private static void checkStorageLimit(int bytes) {
+    if (bytes < MIN_STORAGE_LIMIT_BYTES) {
+      throw new IllegalArgumentException("write at least " + MIN_STORAGE_LIMIT_BYTES);
     }
   }
 }

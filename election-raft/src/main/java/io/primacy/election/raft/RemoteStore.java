@@ -47,7 +47,7 @@ final class RemoteStore implements RecordStore {
   static final int MAX_CALLS = 1024;
 
   private final Watchers watchers = new Watchers();
-  private final AtomicLong floor = new AtomicLong();
+  private final AtomicLong highestSeenVersion = new AtomicLong();
   private final EventLoop loop;
   private final VoterConnector connector;
   private final BackendContext context;
@@ -57,15 +57,15 @@ final class RemoteStore implements RecordStore {
   private final Object lock = new Object();
   private final Map<Long, Read> reads = new LinkedHashMap<>(); // Guarded by lock.
   private final Map<RequestId, Write> writes = new LinkedHashMap<>(); // Guarded by lock.
-  private long calls; // Guarded by lock.
+  private long lastCallId; // Guarded by lock.
   private @Nullable Wire wire; // Guarded by lock.
 
-  private record Read(String path, CompletableFuture<ReplicatedRecords.Reading> answer) {}
+  private record Read(String path, CompletableFuture<ReplicatedRecords.Reading> result) {}
 
   private static final class Write {
     private final byte[] frame;
     private final String path;
-    private final CompletableFuture<WriteResult> answer = new CompletableFuture<>();
+    private final CompletableFuture<WriteResult> result = new CompletableFuture<>();
     private boolean sent;
 
     Write(String path, byte[] frame) {
@@ -80,7 +80,8 @@ final class RemoteStore implements RecordStore {
     this.probe =
         new VoterProbe(context.settings().get(VoterSettings.CLUSTER), this::clusterId, tls, loop);
     this.survey =
-        new VoterSurvey(context.settings().find(RaftSettings.MEMBERS).orElse(List.of()), this::ask);
+        new VoterSurvey(
+            context.settings().find(RaftSettings.MEMBERS).orElse(List.of()), this::probeVoter);
     this.connector =
         new VoterConnector(
             RaftSettings.endpoints(context.settings()),
@@ -88,7 +89,7 @@ final class RemoteStore implements RecordStore {
             tls,
             context.environment().time(),
             loop,
-            keepAlive(context.lease()),
+            pingInterval(context.lease()),
             context.lease(),
             this);
   }
@@ -101,22 +102,22 @@ final class RemoteStore implements RecordStore {
 
   @Override
   public CompletableFuture<ReplicatedRecords.Reading> read(String path) {
-    CompletableFuture<ReplicatedRecords.Reading> answer = new CompletableFuture<>();
-    Read read = new Read(path, answer);
-    long call;
+    CompletableFuture<ReplicatedRecords.Reading> result = new CompletableFuture<>();
+    Read read = new Read(path, result);
+    long callId;
     synchronized (lock) {
-      call = ++calls;
+      callId = ++lastCallId;
       if (reads.size() >= MAX_CALLS) {
-        answer.completeExceptionally(tooMany());
-        return answer;
+        result.completeExceptionally(tooManyCalls());
+        return result;
       }
-      reads.put(call, read);
+      reads.put(callId, read);
       if (wire != null) {
-        send(wire, call, read);
+        send(wire, callId, read);
       }
     }
-    answer.whenComplete((value, error) -> forget(call));
-    return answer;
+    result.whenComplete((value, error) -> forget(callId));
+    return result;
   }
 
   @Override
@@ -148,8 +149,8 @@ final class RemoteStore implements RecordStore {
     Write write = new Write(path, frame);
     synchronized (lock) {
       if (writes.size() >= MAX_CALLS) {
-        write.answer.completeExceptionally(tooMany());
-        return write.answer;
+        write.result.completeExceptionally(tooManyCalls());
+        return write.result;
       }
       writes.put(id, write);
       if (wire != null) {
@@ -157,8 +158,8 @@ final class RemoteStore implements RecordStore {
         wire.send(frame);
       }
     }
-    write.answer.whenComplete((applied, error) -> forget(id));
-    return write.answer;
+    write.result.whenComplete((applied, error) -> forget(id));
+    return write.result;
   }
 
   @Override
@@ -188,8 +189,8 @@ final class RemoteStore implements RecordStore {
   @Override
   public CompletableFuture<List<VoterStatus>> voters() {
     CompletableFuture<ReplicatedRecords.Reading> report =
-        read(context.clientOnly() ? VoterReport.FRESH : VoterReport.RECENT);
-    Registration timer = loop.schedule(tenthsOfACall(6), () -> report.cancel(false));
+        read(context.clientOnly() ? VoterReport.FRESH_PATH : VoterReport.RECENT_PATH);
+    Registration timer = loop.schedule(tenthsOfCallTimeout(6), () -> report.cancel(false));
     return report
         .thenApply(reading -> reading.record().flatMap(VoterReport::decode))
         .exceptionally(unanswered -> Optional.empty())
@@ -202,21 +203,22 @@ final class RemoteStore implements RecordStore {
             });
   }
 
-  private CompletableFuture<VoterStatus> ask(VoterAddress voter) {
-    ClientEndpoint at = ClientEndpoint.ofClients(voter);
+  private CompletableFuture<VoterStatus> probeVoter(VoterAddress voter) {
+    ClientEndpoint endpoint = ClientEndpoint.forVoter(voter);
     // A client that is configured with other addresses may have no route to this one, so a failed
     // probe does not show that the voter is down.
-    boolean isForThisClient = RaftSettings.endpoints(context.settings()).contains(at);
+    boolean isConfiguredEndpoint = RaftSettings.endpoints(context.settings()).contains(endpoint);
     return probe
-        .ask(voter.id(), at, floor.get(), tenthsOfACall(3))
-        .thenApply(answer -> isForThisClient ? answer : VoterSurvey.withDoubt(answer));
+        .probeStatus(voter.id(), endpoint, highestSeenVersion.get(), tenthsOfCallTimeout(3))
+        .thenApply(
+            result -> isConfiguredEndpoint ? result : VoterSurvey.unreachableAsUnknown(result));
   }
 
   private String clusterId() {
     return connector.clusterId;
   }
 
-  private Duration tenthsOfACall(int tenths) {
+  private Duration tenthsOfCallTimeout(int tenths) {
     return context.callTimeout().multipliedBy(tenths).dividedBy(10);
   }
 
@@ -227,13 +229,13 @@ final class RemoteStore implements RecordStore {
 
   @Override
   public void close() {
-    List<CompletableFuture<?>> left = new ArrayList<>();
+    List<CompletableFuture<?>> pending = new ArrayList<>();
     synchronized (lock) {
-      writes.values().forEach(write -> left.add(write.answer));
-      reads.values().forEach(read -> left.add(read.answer));
+      writes.values().forEach(write -> pending.add(write.result));
+      reads.values().forEach(read -> pending.add(read.result));
     }
     watchers.clear();
-    left.forEach(answer -> answer.cancel(false));
+    pending.forEach(result -> result.cancel(false));
     connector.close();
     loop.close();
   }
@@ -241,27 +243,27 @@ final class RemoteStore implements RecordStore {
   /**
    * Sends the watches, pending reads and unsent writes over a new connection to a serving voter.
    */
-  void connected(Wire to) {
+  void onConnected(Wire voterWire) {
     synchronized (lock) {
-      wire = to;
+      wire = voterWire;
       for (String path : watchers.paths()) {
-        to.send(Frame.encode(Frame.Kind.WATCH, out -> out.writeUTF(path)));
+        voterWire.send(Frame.encode(Frame.Kind.WATCH, out -> out.writeUTF(path)));
       }
-      reads.forEach((call, read) -> send(to, call, read));
+      reads.forEach((callId, read) -> send(voterWire, callId, read));
       for (Write write : writes.values()) {
         if (!write.sent) {
           write.sent = true;
-          to.send(write.frame);
+          voterWire.send(write.frame);
         }
       }
     }
   }
 
   /** Fails the writes that were sent on a lost connection, because their answers are lost too. */
-  void disconnected(Wire from) {
+  void onDisconnected(Wire lostWire) {
     List<Write> lost = new ArrayList<>();
     synchronized (lock) {
-      if (wire != from) {
+      if (wire != lostWire) {
         return;
       }
       wire = null;
@@ -269,61 +271,62 @@ final class RemoteStore implements RecordStore {
     }
     BackendException cause =
         new BackendException("the connection to the voter ended. Read the record back.");
-    lost.forEach(write -> write.answer.completeExceptionally(cause));
+    lost.forEach(write -> write.result.completeExceptionally(cause));
   }
 
-  void received(Frame frame) throws IOException {
+  void handleFrame(Frame frame) throws IOException {
     var in = frame.content();
     switch (frame.kind()) {
       case READING -> {
-        long call = in.readLong();
-        raiseFloor(in.readLong());
-        complete(call, new ReplicatedRecords.Reading(Frame.readRecord(in), floor.get()));
+        long callId = in.readLong();
+        recordSeenVersion(in.readLong());
+        complete(
+            callId, new ReplicatedRecords.Reading(Frame.readRecord(in), highestSeenVersion.get()));
       }
       case APPLIED -> {
         RequestId id = new RequestId(in.readLong(), in.readLong());
         long version = in.readLong();
         long counter = in.readLong();
-        raiseFloor(counter);
+        recordSeenVersion(counter);
         Write write;
         synchronized (lock) {
           write = writes.get(id);
         }
         if (write != null) {
-          write.answer.complete(
+          write.result.complete(
               new WriteResult(id, write.path, version, Frame.readRecord(in), counter));
         }
       }
       case FAILED -> {
         RequestId id = new RequestId(in.readLong(), in.readLong());
-        String why = in.readUTF();
+        String message = in.readUTF();
         boolean refused = in.available() > 0 && in.readBoolean(); // Absent in earlier releases.
         BackendException reason =
-            refused ? BackendException.refused(why) : new BackendException(why);
+            refused ? BackendException.refused(message) : new BackendException(message);
         Write write;
         synchronized (lock) {
           write = writes.get(id);
         }
         if (write != null) {
-          write.answer.completeExceptionally(reason);
+          write.result.completeExceptionally(reason);
         }
       }
       case HINT -> {
         String path = in.readUTF();
-        raiseFloor(in.readLong());
+        recordSeenVersion(in.readLong());
         watchers.hint(path, in.readLong());
       }
       default -> throw new IOException("A voter must not send " + frame.kind());
     }
   }
 
-  private void complete(long call, ReplicatedRecords.Reading reading) {
+  private void complete(long callId, ReplicatedRecords.Reading reading) {
     Read read;
     synchronized (lock) {
-      read = reads.get(call);
+      read = reads.get(callId);
     }
     if (read != null) {
-      read.answer.complete(reading);
+      read.result.complete(reading);
     }
   }
 
@@ -331,17 +334,17 @@ final class RemoteStore implements RecordStore {
    * Sends a read with the highest version seen so far. That is recent enough, because any version
    * that this client sees later is seen after the read began.
    */
-  private void send(Wire to, long call, Read read) {
-    to.send(Frame.read(call, read.path, floor.get()));
+  private void send(Wire voterWire, long callId, Read read) {
+    voterWire.send(Frame.read(callId, read.path, highestSeenVersion.get()));
   }
 
-  private void raiseFloor(long counter) {
-    floor.accumulateAndGet(counter, Math::max);
+  private void recordSeenVersion(long counter) {
+    highestSeenVersion.accumulateAndGet(counter, Math::max);
   }
 
-  private void forget(long call) {
+  private void forget(long callId) {
     synchronized (lock) {
-      reads.remove(call);
+      reads.remove(callId);
     }
   }
 
@@ -351,11 +354,11 @@ final class RemoteStore implements RecordStore {
     }
   }
 
-  private static BackendException tooMany() {
+  private static BackendException tooManyCalls() {
     return new BackendException("there are " + MAX_CALLS + " calls under way. Make fewer.");
   }
 
-  private static Duration keepAlive(Duration lease) {
+  private static Duration pingInterval(Duration lease) {
     return VoterSettings.within(lease.dividedBy(16), Duration.ofMillis(100), Duration.ofSeconds(1));
   }
 
@@ -384,14 +387,14 @@ final class RemoteStore implements RecordStore {
 
     private volatile @Nullable Wire wire;
     private volatile long lastMessageAt;
-    private volatile long openSince;
+    private volatile long lastServingAt;
 
     /** The id of the first cluster that served this client; empty until then. */
     private volatile String clusterId = "";
 
     private long leaseEnd; // When this node's lease ends at the latest. Confined to the thread.
-    private volatile boolean greeted; // The voter refuses a client that sends PING before HELLO.
-    private final Map<ClientEndpoint, String> notes =
+    private volatile boolean helloSent; // The voter refuses a client that sends PING before HELLO.
+    private final Map<ClientEndpoint, String> lastResults =
         Collections.synchronizedMap(new LinkedHashMap<>());
 
     /**
@@ -432,7 +435,7 @@ final class RemoteStore implements RecordStore {
       for (ClientEndpoint endpoint : endpoints) {
         sameResult
             .computeIfAbsent(
-                notes.getOrDefault(endpoint, "not asked yet"), note -> new ArrayList<>())
+                lastResults.getOrDefault(endpoint, "not asked yet"), note -> new ArrayList<>())
             .add(endpoint.toString());
       }
       String seen =
@@ -460,25 +463,28 @@ final class RemoteStore implements RecordStore {
         try {
           runConnection(endpoint);
         } catch (IOException e) {
-          note(endpoint, tls.map(used -> used.whyRefused(e)).orElseGet(() -> RaftTls.reason(e)));
+          recordResult(
+              endpoint,
+              tls.map(used -> used.describeConnectFailure(e))
+                  .orElseGet(() -> RaftTls.describeFailure(e)));
           // A retry cannot help. Rethrowing the error on the event loop ends the node's elections.
         } catch (LinkageError e) {
-          note(endpoint, e.toString());
+          recordResult(endpoint, e.toString());
           loop.execute(
               () -> {
                 throw e;
               });
           return;
         } catch (RuntimeException | Error e) { // Even an OutOfMemoryError can be temporary.
-          note(endpoint, e.toString());
+          recordResult(endpoint, e.toString());
         }
-        boolean round = (next + 1) % endpoints.size() == 0;
-        if (round && !logged && closed.getCount() > 0) {
+        boolean roundComplete = (next + 1) % endpoints.size() == 0;
+        if (roundComplete && !logged && closed.getCount() > 0) {
           logged = true;
           LOG.log(Level.DEBUG, describeVoters());
         }
-        if (round) {
-          pause();
+        if (roundComplete) {
+          backOff();
         }
       }
     }
@@ -486,26 +492,26 @@ final class RemoteStore implements RecordStore {
     private void runConnection(ClientEndpoint endpoint) throws IOException {
       int timeout = (int) Math.max(50, TimeUnit.NANOSECONDS.toMillis(silenceTimeoutNanos()));
       try (Socket connection = endpoint.connect(timeout)) {
-        Socket socket = tls.isPresent() ? tls.get().over(connection) : connection;
-        Wire to = new Wire(socket, connection, "raft-dial", Wire.Memory.UNLIMITED);
+        Socket socket = tls.isPresent() ? tls.get().wrap(connection) : connection;
+        Wire voterWire = new Wire(socket, connection, "raft-dial", Wire.Memory.UNLIMITED);
         lastMessageAt = time.nanoTime();
-        openSince = 0;
-        greeted = false;
-        wire = to;
+        lastServingAt = 0;
+        helloSent = false;
+        wire = voterWire;
         if (closed.getCount() == 0) {
-          to.close();
+          voterWire.close();
         }
-        to.start();
+        voterWire.start();
         try {
           RaftTls.connect(socket);
           RaftTls.requireVoter(socket);
-          to.send(Frame.hello(cluster));
-          greeted = true;
-          listen(endpoint, to);
+          voterWire.send(Frame.hello(cluster));
+          helloSent = true;
+          listen(endpoint, voterWire);
         } finally {
           wire = null;
-          to.close();
-          store.disconnected(to);
+          voterWire.close();
+          store.onDisconnected(voterWire);
         }
       }
     }
@@ -514,22 +520,22 @@ final class RemoteStore implements RecordStore {
      * Handles a voter's frames. Gives up on a voter that is not serving reads: immediately if it
      * never did, and otherwise after a grace period.
      */
-    private void listen(ClientEndpoint endpoint, Wire to) throws IOException {
+    private void listen(ClientEndpoint endpoint, Wire voterWire) throws IOException {
       boolean connected = false;
       while (closed.getCount() > 0) {
-        Frame frame = to.receive();
+        Frame frame = voterWire.receive();
         lastMessageAt = time.nanoTime();
         if (frame.kind() == Frame.Kind.REFUSED) {
-          note(endpoint, "refuses, " + frame.content().readUTF());
+          recordResult(endpoint, "refuses, " + frame.content().readUTF());
           return;
         }
         if (frame.kind() != Frame.Kind.STATE) {
-          store.received(frame);
+          store.handleFrame(frame);
           continue;
         }
         VoterState state = VoterState.decode(frame);
-        if (state.open() && !staysInCluster(state.clusterId())) {
-          note(
+        if (state.open() && !acceptClusterId(state.clusterId())) {
+          recordResult(
               endpoint,
               "serves another cluster (id "
                   + state.clusterId()
@@ -539,15 +545,15 @@ final class RemoteStore implements RecordStore {
           return;
         }
         if (state.open()) {
-          openSince = lastMessageAt;
+          lastServingAt = lastMessageAt;
           leaseEnd = lastMessageAt + lease.toNanos();
-          note(endpoint, "serves");
+          recordResult(endpoint, "serves");
           if (!connected) {
             connected = true;
-            store.connected(to);
+            store.onConnected(voterWire);
           }
-        } else if (!connected || lastMessageAt - openSince > silenceTimeoutNanos()) {
-          note(endpoint, state.detail());
+        } else if (!connected || lastMessageAt - lastServingAt > silenceTimeoutNanos()) {
+          recordResult(endpoint, state.detail());
           return;
         }
       }
@@ -557,7 +563,7 @@ final class RemoteStore implements RecordStore {
      * Remembers the first cluster id, and returns false for any other. The versions that this
      * client has seen would match unrelated writes in another cluster.
      */
-    private boolean staysInCluster(String offered) {
+    private boolean acceptClusterId(String offered) {
       if (clusterId.isEmpty()) {
         clusterId = offered;
       }
@@ -570,25 +576,25 @@ final class RemoteStore implements RecordStore {
         // The next tick is scheduled first, so that an error below cannot stop the ticks.
         loop.schedule(interval, this::tick);
       }
-      Wire now = wire;
-      if (now != null) {
+      Wire currentWire = wire;
+      if (currentWire != null) {
         if (time.nanoTime() - lastMessageAt > silenceTimeoutNanos()) {
-          now.close();
-        } else if (greeted) {
-          now.send(Frame.encode(Frame.Kind.PING, out -> {}));
+          currentWire.close();
+        } else if (helloSent) {
+          currentWire.send(Frame.encode(Frame.Kind.PING, out -> {}));
         }
       }
     }
 
-    private void note(ClientEndpoint endpoint, String what) {
-      notes.put(endpoint, what + JvmProxy.describe("socket://" + endpoint));
+    private void recordResult(ClientEndpoint endpoint, String description) {
+      lastResults.put(endpoint, description + JvmProxy.describe("socket://" + endpoint));
     }
 
     private long silenceTimeoutNanos() {
       return interval.toNanos() * MAX_SILENT_INTERVALS;
     }
 
-    private void pause() {
+    private void backOff() {
       long now = time.nanoTime();
       Duration length = pause.begin(now, leaseEnd - now > 0);
       try {

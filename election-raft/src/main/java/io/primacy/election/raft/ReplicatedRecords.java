@@ -27,24 +27,24 @@ import java.util.regex.Pattern;
  */
 final class ReplicatedRecords {
 
-  private static final int FIRST_WITH_AUTHORS = 2;
+  private static final int FIRST_FORMAT_WITH_AUTHORS = 2;
 
   /** Longer paths do not fit into a snapshot. Valid ones have less than 400 characters. */
-  private static final int LONGEST_PATH = 1000;
+  private static final int MAX_PATH_LENGTH = 1000;
 
   /** The limit of {@link DataOutput#writeUTF}, in bytes. */
-  private static final int LONGEST_TEXT = 65_535;
+  private static final int MAX_UTF_BYTES = 65_535;
 
   /**
    * The minimum size charged for a record, so that it can still grow when there is no room for new
    * records.
    */
-  private static final int SMALLEST_SIZE = 1024;
+  private static final int MIN_CHARGED_BYTES = 1024;
 
-  private final int newest;
+  private final int newestFormat;
 
   private Map<String, StoredRecord> records = new LinkedHashMap<>(); // Guarded by this.
-  private RecentWrites answers = new RecentWrites(); // Guarded by this.
+  private RecentWrites recentWrites = new RecentWrites(); // Guarded by this.
   private Authors authors = new Authors(); // Guarded by this.
   private long size; // Guarded by this.
   private long counter; // Guarded by this.
@@ -55,10 +55,10 @@ final class ReplicatedRecords {
   /**
    * Creates an empty state.
    *
-   * @param newest the newest {@linkplain Formats format} that this voter reads
+   * @param newestFormat the newest {@linkplain Formats format} that this voter reads
    */
-  ReplicatedRecords(int newest) {
-    this.newest = newest;
+  ReplicatedRecords(int newestFormat) {
+    this.newestFormat = newestFormat;
   }
 
   /**
@@ -89,8 +89,8 @@ final class ReplicatedRecords {
   }
 
   /** Returns the newest format that this voter reads. */
-  int newest() {
-    return newest;
+  int newestFormat() {
+    return newestFormat;
   }
 
   /**
@@ -102,7 +102,7 @@ final class ReplicatedRecords {
   }
 
   /** Notes the format of a command that is applied next. */
-  synchronized void use(int next) {
+  synchronized void markFormatInUse(int next) {
     format = Math.max(format, next);
   }
 
@@ -126,19 +126,19 @@ final class ReplicatedRecords {
   }
 
   synchronized Reading read(String path) {
-    if (Listing.isPlace(path)) {
+    if (Listing.isPagePath(path)) {
       return new Reading(Optional.of(Listing.page(path, records.keySet())), counter);
     }
     return new Reading(
-        Authors.isPlace(path)
+        Authors.isVirtualPath(path)
             ? authors.read(path, counter)
             : Optional.ofNullable(records.get(path)),
         counter);
   }
 
   /** Applies the entry at an index of the log. */
-  synchronized WriteResult apply(long at, Command command) {
-    index = at;
+  synchronized WriteResult apply(long logIndex, Command command) {
+    index = logIndex;
     WriteResult result = execute(command);
     publishOrigin();
     return result;
@@ -148,34 +148,35 @@ final class ReplicatedRecords {
     if (command.kind() == Command.Kind.BARRIER) {
       return new WriteResult(command.id(), "", 0, Optional.empty(), counter);
     }
-    OptionalLong known = answers.find(command.id());
+    OptionalLong known = recentWrites.find(command.id());
     if (known.isPresent()) {
-      return applied(command.id(), command.path(), known.getAsLong());
+      return toResult(command.id(), command.path(), known.getAsLong());
     }
     StoredRecord found = records.get(command.path());
     long version = 0;
-    if (command.path().length() <= LONGEST_PATH
+    if (command.path().length() <= MAX_PATH_LENGTH
         && command.expected() == (found == null ? 0 : found.version())) {
       version = ++counter;
       size += growth(command.path(), command.value());
-      authors.note(command.path(), command.author(), Optional.ofNullable(found), command.value());
+      authors.recordNewLines(
+          command.path(), command.author(), Optional.ofNullable(found), command.value());
       records.put(command.path(), new StoredRecord(version, command.value()));
     }
-    answers.add(command.id(), version);
-    return applied(command.id(), command.path(), version);
+    recentWrites.add(command.id(), version);
+    return toResult(command.id(), command.path(), version);
   }
 
   /** Skips the entry at an index of the log. */
-  synchronized void skip(long at) {
-    index = at;
+  synchronized void skip(long logIndex) {
+    index = logIndex;
   }
 
   /** Returns the result of a write, if it is still stored. */
-  synchronized Optional<WriteResult> answer(RequestId id, String path) {
-    OptionalLong version = answers.find(id);
+  synchronized Optional<WriteResult> findResult(RequestId id, String path) {
+    OptionalLong version = recentWrites.find(id);
     return version.isEmpty()
         ? Optional.empty()
-        : Optional.of(applied(id, path, version.getAsLong()));
+        : Optional.of(toResult(id, path, version.getAsLong()));
   }
 
   synchronized void writeTo(DataOutput out) throws IOException {
@@ -189,14 +190,14 @@ final class ReplicatedRecords {
       out.writeInt(entry.getValue().value().length);
       out.write(entry.getValue().value());
     }
-    answers.writeTo(out);
+    recentWrites.writeTo(out);
     authors.writeTo(out);
   }
 
   /** Removes everything. */
   synchronized void clear() {
     records = new LinkedHashMap<>();
-    answers = new RecentWrites();
+    recentWrites = new RecentWrites();
     authors = new Authors();
     size = 0;
     counter = 0;
@@ -208,8 +209,8 @@ final class ReplicatedRecords {
   /** Replaces the whole state by a snapshot. Changes nothing if the snapshot cannot be read. */
   void readFrom(DataInput in) throws IOException {
     int newFormat = in.readInt();
-    if (!Formats.isKnown(newFormat, newest)) {
-      throw new IOException(Formats.unknown("A snapshot", newFormat));
+    if (!Formats.isKnown(newFormat, newestFormat)) {
+      throw new IOException(Formats.unknownFormatMessage("A snapshot", newFormat));
     }
     long newIndex = in.readLong();
     long newCounter = in.readLong();
@@ -227,12 +228,13 @@ final class ReplicatedRecords {
       }
       newSize += size(path, value);
     }
-    RecentWrites newAnswers = RecentWrites.readFrom(in);
-    Authors newAuthors = newFormat < FIRST_WITH_AUTHORS ? new Authors() : Authors.readFrom(in);
+    RecentWrites newRecentWrites = RecentWrites.readFrom(in);
+    Authors newAuthors =
+        newFormat < FIRST_FORMAT_WITH_AUTHORS ? new Authors() : Authors.readFrom(in);
     synchronized (this) {
       records = newRecords;
       size = newSize;
-      answers = newAnswers;
+      recentWrites = newRecentWrites;
       authors = newAuthors;
       counter = newCounter;
       index = newIndex;
@@ -249,7 +251,7 @@ final class ReplicatedRecords {
     String text = in.readUTF();
     // This is the length in modified UTF-8, the encoding of writeUTF.
     int length = text.chars().map(c -> c > 0x7ff ? 3 : c > 0x7f || c == 0 ? 2 : 1).sum();
-    if (length > LONGEST_TEXT) {
+    if (length > MAX_UTF_BYTES) {
       throw new IOException("A snapshot has a text of " + length + " bytes");
     }
     return text;
@@ -278,10 +280,10 @@ final class ReplicatedRecords {
     if (path.equals(ClusterId.PATH)) {
       return 0; // The storage limit is for the records of users.
     }
-    return (long) path.length() + Math.max(SMALLEST_SIZE, value.length);
+    return (long) path.length() + Math.max(MIN_CHARGED_BYTES, value.length);
   }
 
-  private synchronized WriteResult applied(RequestId id, String path, long version) {
+  private synchronized WriteResult toResult(RequestId id, String path, long version) {
     Optional<StoredRecord> current =
         version == 0 ? Optional.ofNullable(records.get(path)) : Optional.empty();
     return new WriteResult(id, path, version, current, counter);
@@ -305,20 +307,20 @@ final class ReplicatedRecords {
      * remembered.
      */
     OptionalLong find(RequestId id) {
-      Map<Long, Long> ofClient = clients.get(id.client());
-      Long version = ofClient == null ? null : ofClient.get(id.sequence());
+      Map<Long, Long> versionsBySequence = clients.get(id.client());
+      Long version = versionsBySequence == null ? null : versionsBySequence.get(id.sequence());
       return version == null ? OptionalLong.empty() : OptionalLong.of(version);
     }
 
     void add(RequestId id, long version) {
-      LinkedHashMap<Long, Long> ofClient = clients.remove(id.client());
-      if (ofClient == null) {
-        ofClient = new LinkedHashMap<>();
+      LinkedHashMap<Long, Long> versionsBySequence = clients.remove(id.client());
+      if (versionsBySequence == null) {
+        versionsBySequence = new LinkedHashMap<>();
       }
-      ofClient.put(id.sequence(), version);
-      forgetFirst(ofClient, MAX_PER_CLIENT);
-      clients.put(id.client(), ofClient);
-      forgetFirst(clients, MAX_CLIENTS);
+      versionsBySequence.put(id.sequence(), version);
+      evictEldest(versionsBySequence, MAX_PER_CLIENT);
+      clients.put(id.client(), versionsBySequence);
+      evictEldest(clients, MAX_CLIENTS);
     }
 
     void writeTo(DataOutput out) throws IOException {
@@ -334,18 +336,18 @@ final class ReplicatedRecords {
     }
 
     static RecentWrites readFrom(DataInput in) throws IOException {
-      RecentWrites answers = new RecentWrites();
+      RecentWrites recentWrites = new RecentWrites();
       for (int left = in.readInt(); left > 0; left--) {
         long client = in.readLong();
         for (int more = in.readInt(); more > 0; more--) {
-          answers.add(new RequestId(client, in.readLong()), in.readLong());
+          recentWrites.add(new RequestId(client, in.readLong()), in.readLong());
         }
       }
-      return answers;
+      return recentWrites;
     }
 
-    private static <K, V> void forgetFirst(Map<K, V> map, int most) {
-      if (map.size() > most) {
+    private static <K, V> void evictEldest(Map<K, V> map, int maxSize) {
+      if (map.size() > maxSize) {
         map.remove(map.keySet().iterator().next());
       }
     }
@@ -364,38 +366,38 @@ final class ReplicatedRecords {
     private static final int MAX_PER_RECORD = 100;
 
     /** The longest line that is kept, in characters. Lines with operator input have under 2000. */
-    private static final int LONGEST = 4000;
+    private static final int MAX_LINE_LENGTH = 4000;
 
     /** Marks the path of a virtual record, which is read to find out who wrote another record. */
-    private static final String PLACE = "/authors.";
+    private static final String VIRTUAL_PATH_MARKER = "/authors.";
 
     /*
      * Matches the key "by", or any key with an escaped character, which might decode to "by".
      */
-    private static final Pattern NAMES_SOMEBODY = Pattern.compile(" (?:by|[^ =%]*+%[^ =]*+)=");
+    private static final Pattern ACTOR_KEY = Pattern.compile(" (?:by|[^ =%]*+%[^ =]*+)=");
 
     private final Set<Written> lines = new LinkedHashSet<>(); // Oldest first.
 
     private record Written(String path, String author, String line) {}
 
     /** Returns the path of the virtual record that lists a record's authors. */
-    static String place(String path) {
-      return path.replaceFirst("/", PLACE);
+    static String virtualPath(String path) {
+      return path.replaceFirst("/", VIRTUAL_PATH_MARKER);
     }
 
-    static boolean isPlace(String path) {
-      return path.contains(PLACE);
+    static boolean isVirtualPath(String path) {
+      return path.contains(VIRTUAL_PATH_MARKER);
     }
 
     /** Notes the author of those lines that a record did not have before. */
-    void note(String path, String author, Optional<StoredRecord> before, byte[] after) {
+    void recordNewLines(String path, String author, Optional<StoredRecord> before, byte[] after) {
       if (author.isEmpty()) {
         return;
       }
       Set<String> known = before.map(record -> lines(record.value())).orElse(Set.of());
       for (String line : lines(after)) {
-        if (!known.contains(line) && NAMES_SOMEBODY.matcher(line).find()) {
-          add(new Written(path, author, line.length() > LONGEST ? "" : line));
+        if (!known.contains(line) && ACTOR_KEY.matcher(line).find()) {
+          add(new Written(path, author, line.length() > MAX_LINE_LENGTH ? "" : line));
         }
       }
     }
@@ -404,9 +406,10 @@ final class ReplicatedRecords {
       if (!lines.add(written)) {
         return;
       }
-      long same = lines.stream().filter(each -> each.path().equals(written.path())).count();
+      long linesInRecord =
+          lines.stream().filter(each -> each.path().equals(written.path())).count();
       Iterator<Written> eldest = lines.iterator();
-      if (same > MAX_PER_RECORD) {
+      if (linesInRecord > MAX_PER_RECORD) {
         while (!eldest.next().path().equals(written.path())) {
           // Skips the lines of other records.
         }
@@ -420,8 +423,8 @@ final class ReplicatedRecords {
     /**
      * Returns the virtual record with a record's authors, in the form that {@link #decode} reads.
      */
-    Optional<StoredRecord> read(String place, long version) {
-      String path = place.replaceFirst(Pattern.quote(PLACE), "/");
+    Optional<StoredRecord> read(String virtualPath, long version) {
+      String path = virtualPath.replaceFirst(Pattern.quote(VIRTUAL_PATH_MARKER), "/");
       StringBuilder text = new StringBuilder();
       for (Written written : lines) {
         if (written.path().equals(path)) {

@@ -39,26 +39,28 @@ final class SafeElection extends ELECTION2 {
   private static final Logger LOG = System.getLogger(SafeElection.class.getName());
 
   /** The longest vote timeout, as a multiple of the first round's timeout. */
-  private static final int LONGEST_ROUND = 16;
+  private static final int MAX_VOTE_TIMEOUT_FACTOR = 16;
 
   /** Bounds how often two rival coordinators can overtake each other without a pause. */
   static final int MAX_ABANDONED_ROUNDS = 10;
 
-  private final SafeRaft safe;
+  private final SafeRaft safeRaft;
   private final Admission admission;
-  private final TermSurvey terms = new TermSurvey();
+  private final TermSurvey termSurvey = new TermSurvey();
   private final Duration leaderlessTimeout;
-  private final Map<Address, VoteResponse> newcomers = new HashMap<>(); // Guarded by the vote lock.
-  private final Object views = new Object(); // Held while a new view is handled.
+  private final Map<Address, VoteResponse> unadmittedVotes =
+      new HashMap<>(); // Guarded by the vote lock.
+  private final Object viewLock = new Object(); // Held while a new view is handled.
 
-  private volatile boolean over;
+  private volatile boolean stopRequested;
   private volatile boolean hasKnownLeader;
   private int abandonedRounds; // Guarded by the vote lock.
   // The last round that had a late vote or was abandoned. Guarded by the vote lock.
   private long lateTerm;
   private volatile long firstVoteTimeout;
-  private long newcomersTerm; // Guarded by the vote lock.
-  private volatile long leaderAt = System.nanoTime(); // The last time when the voters had a leader.
+  private long unadmittedVotesTerm; // Guarded by the vote lock.
+  private volatile long lastLeaderNanos =
+      System.nanoTime(); // The last time when the voters had a leader.
 
   /**
    * Creates the election protocol for one channel.
@@ -66,9 +68,9 @@ final class SafeElection extends ELECTION2 {
    * @param leaderlessTimeout how long the voters may be without a leader before the election is
    *     repeated
    */
-  SafeElection(SafeRaft safe, Admission admission, Duration leaderlessTimeout) {
+  SafeElection(SafeRaft safeRaft, Admission admission, Duration leaderlessTimeout) {
     setId(ELECTION_ID);
-    this.safe = safe;
+    this.safeRaft = safeRaft;
     this.admission = admission;
     this.leaderlessTimeout = leaderlessTimeout;
   }
@@ -89,20 +91,24 @@ final class SafeElection extends ELECTION2 {
    */
   void tick() {
     askForTerms();
-    View now = view;
-    Address leader = safe.leader();
+    View currentView = view;
+    Address leader = safeRaft.leader();
     long time = System.nanoTime();
     if (leader != null) {
       hasKnownLeader = true;
     }
-    if (now == null || !isViewCoordinator() || !isMajorityAvailable() || safe.hasFailed()) {
-      leaderAt = time;
+    if (currentView == null
+        || !isViewCoordinator()
+        || !isMajorityAvailable()
+        || safeRaft.hasFailed()) {
+      lastLeaderNanos = time;
     } else if (leader != null) {
-      leaderAt = time;
+      lastLeaderNanos = time;
       voteTimeout(firstVoteTimeout);
-      sendLeaderElectedMessage(leader, safe.currentTerm());
-    } else if (time - leaderAt > leaderlessTimeout.toNanos() && !safe.hasDuplicates(now)) {
-      leaderAt = time;
+      sendLeaderElectedMessage(leader, safeRaft.currentTerm());
+    } else if (time - lastLeaderNanos > leaderlessTimeout.toNanos()
+        && !safeRaft.hasDuplicates(currentView)) {
+      lastLeaderNanos = time;
       startVotingThread();
     }
   }
@@ -112,8 +118,10 @@ final class SafeElection extends ELECTION2 {
    * coordinator of elections. A voter that knows no leader may have been elected without hearing of
    * it.
    */
-  boolean isNeeded() {
-    return safe.isLeader() || safe.leader() == null || (view != null && isViewCoordinator());
+  boolean isNeededByOthers() {
+    return safeRaft.isLeader()
+        || safeRaft.leader() == null
+        || (view != null && isViewCoordinator());
   }
 
   /*
@@ -122,7 +130,7 @@ final class SafeElection extends ELECTION2 {
    */
   @Override
   protected void sendLeaderElectedMessage(Address leader, long term) {
-    LeaderElected known = safe.termAndLeader();
+    LeaderElected known = safeRaft.termAndLeader();
     if (known.leader() != null && known.leader().equals(leader) && known.currTerm() == term) {
       super.sendLeaderElectedMessage(leader, term);
     }
@@ -135,14 +143,15 @@ final class SafeElection extends ELECTION2 {
    */
   @Override
   public @Nullable Object down(Message message) {
-    RaftHeader header = message.getHeader(safe.getId());
+    RaftHeader header = message.getHeader(safeRaft.getId());
     if (!SafeRaft.isFromLeader(header)) {
       return super.down(message);
     }
     // The destination is null for a broadcast, which voters without the previous entries reject.
     Address to = message.getDest();
-    boolean mayBeSent = safe.leadsIn(header.currTerm()) && (to == null || safe.maySendTo(to));
-    return mayBeSent ? super.down(safe.originAsLeader().addTo(message)) : null;
+    boolean mayBeSent =
+        safeRaft.leadsIn(header.currTerm()) && (to == null || safeRaft.maySendTo(to));
+    return mayBeSent ? super.down(safeRaft.originAsLeader().addTo(message)) : null;
   }
 
   @Override
@@ -165,17 +174,18 @@ final class SafeElection extends ELECTION2 {
    * can be dropped, because a leader resends what is not acknowledged.
    */
   private boolean isFromUnconfirmedLeader(Message message) {
-    RaftHeader header = message.getHeader(safe.getId());
+    RaftHeader header = message.getHeader(safeRaft.getId());
     if (!SafeRaft.isFromLeader(header) || mayFollow()) {
       return false;
     }
-    terms.heardLeader(header.currTerm(), LogOrigin.of(message).orElse(LogOrigin.EMPTY).committed());
+    termSurvey.recordLeaderMessage(
+        header.currTerm(), LogOrigin.of(message).orElse(LogOrigin.EMPTY).committed());
     return !mayFollow();
   }
 
   /** Returns false while this voter cannot tell the current leader from a deposed one. */
   boolean mayFollow() {
-    return admission.isAdmitted() || terms.isComplete(safe.members().size());
+    return admission.isAdmitted() || termSurvey.isComplete(safeRaft.members().size());
   }
 
   /*
@@ -183,12 +193,12 @@ final class SafeElection extends ELECTION2 {
    * earlier term with their current term.
    */
   private void askForTerms() {
-    View now = view;
-    if (now == null || mayFollow()) {
+    View currentView = view;
+    if (currentView == null || mayFollow()) {
       return;
     }
-    for (Address other : now) {
-      if (!other.equals(local_addr) && terms.awaits(Utils.extractRaftId(other))) {
+    for (Address other : currentView) {
+      if (!other.equals(local_addr) && termSurvey.awaitsResponseFrom(Utils.extractRaftId(other))) {
         down_prot.down(new EmptyMessage(other).putHeader(id, new LeaderElected(null).currTerm(-1)));
       }
     }
@@ -198,14 +208,14 @@ final class SafeElection extends ELECTION2 {
    * Records a response to the TermSurvey. A broadcast does not count, because it may have been sent
    * before this voter lost its log.
    */
-  private void noteAnswer(Message message, RaftHeader header) {
+  private void recordSurveyResponse(Message message, RaftHeader header) {
     if (header instanceof LeaderElected
         && header.currTerm() >= 0
         && message.getDest() != null
         && !mayFollow()) {
       String voter = Utils.extractRaftId(message.getSrc());
-      if (safe.members().contains(voter) && !voter.equals(safe.raftId())) {
-        terms.answeredBy(voter);
+      if (safeRaft.members().contains(voter) && !voter.equals(safeRaft.raftId())) {
+        termSurvey.recordResponse(voter);
       }
     }
   }
@@ -223,7 +233,7 @@ final class SafeElection extends ELECTION2 {
       LOG.log(
           Level.WARNING,
           "The voter %s cannot begin an election, because no thread can be created; trying again"
-              .formatted(safe.raftId()));
+              .formatted(safeRaft.raftId()));
       return this;
     }
   }
@@ -240,7 +250,7 @@ final class SafeElection extends ELECTION2 {
 
   @Override
   public void stop() {
-    over = true;
+    stopRequested = true;
     super.stop();
   }
 
@@ -251,7 +261,7 @@ final class SafeElection extends ELECTION2 {
    */
   @Override
   protected void runVotingProcess() {
-    if (over || !isViewCoordinator()) {
+    if (stopRequested || !isViewCoordinator()) {
       Thread.currentThread().interrupt();
     }
     super.runVotingProcess();
@@ -264,14 +274,14 @@ final class SafeElection extends ELECTION2 {
    */
   @Override
   protected void handleView(View next) {
-    synchronized (views) {
-      if (SafeRaft.isOld(next, view)) {
+    synchronized (viewLock) {
+      if (SafeRaft.isStaleView(next, view)) {
         return;
       }
-      if (safe.hasDuplicates(next)) {
+      if (safeRaft.hasDuplicates(next)) {
         view = next;
         stopVotingThread();
-        safe.setLeaderAndTerm(null);
+        safeRaft.setLeaderAndTerm(null);
       } else {
         super.handleView(next);
       }
@@ -281,16 +291,16 @@ final class SafeElection extends ELECTION2 {
 
   @Override
   protected void handleMessage(Message message, RaftHeader header) {
-    if (!safe.hasFailed()) {
+    if (!safeRaft.hasFailed()) {
       boolean abandonsRound;
-      synchronized (safe.voteLock()) {
-        if (safe.hasFailed()) {
+      synchronized (safeRaft.voteLock()) {
+        if (safeRaft.hasFailed()) {
           // Raft failed while this thread waited for the lock, for example behind a hung disk. The
           // next channel may already be using the log.
           return;
         }
         if (header instanceof VoteResponse vote) {
-          count(message.getSrc(), vote);
+          countVote(message.getSrc(), vote);
         } else if (hasStaleTerm(header)
             || isForDecidedElection(header)
             || hasVotedForAnother(message.getSrc(), header)) {
@@ -299,7 +309,7 @@ final class SafeElection extends ELECTION2 {
           adoptTerm(header);
           super.handleMessage(message, header);
         }
-        noteAnswer(message, header);
+        recordSurveyResponse(message, header);
         abandonsRound = isRefusalOfRound(message, header) && mayAbandonRound();
         if (abandonsRound) {
           abandonedRounds++;
@@ -309,7 +319,7 @@ final class SafeElection extends ELECTION2 {
       }
       if (abandonsRound) {
         // The votes must not be reset while determineLeader() compares the logs.
-        synchronized (views) {
+        synchronized (viewLock) {
           getVotes().reset();
         }
       }
@@ -319,8 +329,8 @@ final class SafeElection extends ELECTION2 {
   private boolean isRefusalOfRound(Message message, RaftHeader header) {
     return header instanceof LeaderElected answer
         && answer.leader() == null
-        && answer.currTerm() == safe.currentTerm()
-        && safe.leader() == null
+        && answer.currTerm() == safeRaft.currentTerm()
+        && safeRaft.leader() == null
         && !local_addr.equals(message.getSrc())
         && !getVotes().hasAllResponses();
   }
@@ -337,23 +347,23 @@ final class SafeElection extends ELECTION2 {
   }
 
   private boolean hasVotedForAnother(Address candidate, RaftHeader header) {
-    Address chosen = safe.votedFor();
+    Address chosen = safeRaft.votedFor();
     return header instanceof VoteRequest
-        && header.currTerm() == safe.currentTerm()
+        && header.currTerm() == safeRaft.currentTerm()
         && chosen != null
         && !chosen.equals(candidate);
   }
 
   private boolean hasStaleTerm(RaftHeader header) {
     return (header instanceof LeaderElected || header instanceof VoteRequest)
-        && header.currTerm() < safe.currentTerm();
+        && header.currTerm() < safeRaft.currentTerm();
   }
 
   /* §5.2: an entry proves that its term has a leader, even if this voter has lost its vote. */
   private boolean isForDecidedElection(RaftHeader header) {
     return header instanceof VoteRequest
-        && header.currTerm() == safe.currentTerm() // A later term must not wait for the disk.
-        && header.currTerm() == safe.termAt(safe.lastAppended());
+        && header.currTerm() == safeRaft.currentTerm() // A later term must not wait for the disk.
+        && header.currTerm() == safeRaft.termAt(safeRaft.lastAppended());
   }
 
   /*
@@ -361,8 +371,8 @@ final class SafeElection extends ELECTION2 {
    * voter whose term rose in an inconclusive election ignores all others, and if they consider it
    * their leader, the cluster never has a leader again (§5.1).
    */
-  private void sendCurrentTerm(Address who) {
-    down_prot.down(new EmptyMessage(who).putHeader(id, safe.termAndLeader()));
+  private void sendCurrentTerm(Address recipient) {
+    down_prot.down(new EmptyMessage(recipient).putHeader(id, safeRaft.termAndLeader()));
   }
 
   /*
@@ -370,15 +380,15 @@ final class SafeElection extends ELECTION2 {
    * view. No other voter can lead in that term, so a new election need not wait (§5.1).
    */
   private void adoptTerm(RaftHeader header) {
-    if (header instanceof LeaderElected && safe.currentTerm(header.currTerm()) > 0) {
-      leaderAt = System.nanoTime() - leaderlessTimeout.toNanos();
+    if (header instanceof LeaderElected && safeRaft.currentTerm(header.currTerm()) > 0) {
+      lastLeaderNanos = System.nanoTime() - leaderlessTimeout.toNanos();
     }
   }
 
   @Override
   protected void sendVoteResponse(Address to, long term, long lastTerm, long lastIndex) {
-    admission.votedIn(term);
-    terms.votedIn(term);
+    admission.recordVote(term);
+    termSurvey.recordVote(term);
     super.sendVoteResponse(to, admission.isAdmitted() ? term : -term, lastTerm, lastIndex);
   }
 
@@ -387,9 +397,9 @@ final class SafeElection extends ELECTION2 {
    * rounds, but their voters may have voted again since. A leader needs a majority within one term
    * (§5.2).
    */
-  private void count(Address voter, VoteResponse vote) {
+  private void countVote(Address voter, VoteResponse vote) {
     long term = Math.abs(vote.currTerm());
-    if (term != safe.currentTerm()) {
+    if (term != safeRaft.currentTerm()) {
       waitLongerForVotes(term);
       return;
     }
@@ -397,13 +407,13 @@ final class SafeElection extends ELECTION2 {
       getVotes().add(voter, vote);
       return;
     }
-    if (term != newcomersTerm) {
-      newcomersTerm = term;
-      newcomers.clear();
+    if (term != unadmittedVotesTerm) {
+      unadmittedVotesTerm = term;
+      unadmittedVotes.clear();
     }
-    newcomers.put(voter, vote);
-    if (newcomers.size() >= safe.majority()) {
-      newcomers.forEach(getVotes()::add);
+    unadmittedVotes.put(voter, vote);
+    if (unadmittedVotes.size() >= safeRaft.majority()) {
+      unadmittedVotes.forEach(getVotes()::add);
     }
   }
 
@@ -411,10 +421,10 @@ final class SafeElection extends ELECTION2 {
   @Override
   protected @Nullable Address determineLeader() {
     int withoutLog;
-    synchronized (safe.voteLock()) {
-      withoutLog = newcomersTerm == safe.currentTerm() ? newcomers.size() : 0;
+    synchronized (safeRaft.voteLock()) {
+      withoutLog = unadmittedVotesTerm == safeRaft.currentTerm() ? unadmittedVotes.size() : 0;
     }
-    if (withoutLog >= safe.majority() && getVotes().numberOfValidResponses() > withoutLog) {
+    if (withoutLog >= safeRaft.majority() && getVotes().numberOfValidResponses() > withoutLog) {
       LOG.log(
           Level.WARNING,
           "Most voters have started with empty directories, and the cluster continues with the log that"
@@ -423,9 +433,9 @@ final class SafeElection extends ELECTION2 {
     }
     // The library compares only the logs of voters that are still in the view. Unless those are a
     // majority by themselves, the best of them may lack committed entries (§5.4.1).
-    synchronized (views) {
+    synchronized (viewLock) {
       long present = getVotes().getValidResults().stream().filter(view::containsMember).count();
-      return present >= safe.majority() ? super.determineLeader() : null;
+      return present >= safeRaft.majority() ? super.determineLeader() : null;
     }
   }
 
@@ -434,9 +444,9 @@ final class SafeElection extends ELECTION2 {
    * its disk is slower than a round, rounds of that length would never elect a leader (§5.6).
    */
   private void waitLongerForVotes(long term) {
-    if (term > lateTerm && safe.leader() == null) {
+    if (term > lateTerm && safeRaft.leader() == null) {
       lateTerm = term;
-      voteTimeout(Math.min(voteTimeout() * 2, firstVoteTimeout * LONGEST_ROUND));
+      voteTimeout(Math.min(voteTimeout() * 2, firstVoteTimeout * MAX_VOTE_TIMEOUT_FACTOR));
     }
   }
 }

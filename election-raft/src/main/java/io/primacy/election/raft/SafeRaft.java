@@ -59,41 +59,42 @@ final class SafeRaft extends RAFT {
   private static final long CATCH_UP_EVERY_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
   /** The maximum backoff before entries are resent to a follower that acknowledges nothing. */
-  private static final long LONGEST_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(2);
+  private static final long MAX_BACKOFF_NANOS = TimeUnit.SECONDS.toNanos(2);
 
-  private final LogApplier machine;
-  private final DurableLog disk;
+  private final LogApplier applier;
+  private final DurableLog durableLog;
   private final Runnable leaderMayHaveChanged;
   private final Object voteLock = new Object();
-  private final Object views = new Object(); // Held while a new view is handled.
+  private final Object viewLock = new Object(); // Held while a new view is handled.
 
   private long requestTerm; // Guarded by voteLock.
   private long resentAt; // Used by the library's runner only.
   private long caughtUpAt; // Used by the library's runner only.
   private final Map<Address, Stall> stalls = new HashMap<>(); // Used by the library's runner only.
   private final Map<Address, Transfer> transfers = new HashMap<>(); // Used by the runner only.
-  private @Nullable CommitTable stallsIn; // Used by the library's runner only.
-  private volatile Optional<ClusterId> proposed = Optional.empty(); // Sent, but not appended yet.
+  private @Nullable CommitTable trackedCommitTable; // Used by the library's runner only.
+  private volatile Optional<ClusterId> proposedClusterId =
+      Optional.empty(); // Sent, but not appended yet.
   private volatile boolean failed;
-  private long tasks; // Used by the library's runner only.
-  private volatile long task; // The number of the runner's current task; 0 if it has none.
+  private long taskCount; // Used by the library's runner only.
+  private volatile long currentTaskId; // The number of the runner's current task; 0 if it has none.
 
   /** A follower that has acknowledged nothing since entries were last resent to it. */
   private static final class Stall {
-    private final long match;
-    private final long next;
+    private final long matchIndex;
+    private final long nextIndex;
     private long since;
-    private long pause;
+    private long backoffNanos;
 
-    Stall(CommitTable.Entry state, long since, long pause) {
-      this.match = state.matchIndex();
-      this.next = state.nextIndex();
+    Stall(CommitTable.Entry state, long since, long backoffNanos) {
+      this.matchIndex = state.matchIndex();
+      this.nextIndex = state.nextIndex();
       this.since = since;
-      this.pause = pause;
+      this.backoffNanos = backoffNanos;
     }
 
-    boolean isOver(CommitTable.Entry state) {
-      return match != state.matchIndex() || next != state.nextIndex();
+    boolean hasProgressed(CommitTable.Entry state) {
+      return matchIndex != state.matchIndex() || nextIndex != state.nextIndex();
     }
   }
 
@@ -103,16 +104,16 @@ final class SafeRaft extends RAFT {
    * @param log an open log whose committed entries were already replayed into {@code applier}
    * @param leaderMayHaveChanged called often, on the library's threads
    */
-  SafeRaft(LogApplier machine, DurableLog log, Runnable leaderMayHaveChanged) {
+  SafeRaft(LogApplier applier, DurableLog log, Runnable leaderMayHaveChanged) {
     setId(RAFT_ID);
-    this.machine = machine;
+    this.applier = applier;
     this.leaderMayHaveChanged = leaderMayHaveChanged;
     this.log_impl = log;
-    this.disk = log;
+    this.durableLog = log;
     this.impl = new SafeFollower(this);
     this.dynamic_view_changes = false;
     stateMachineLoaded(true);
-    stateMachine(machine);
+    stateMachine(applier);
     logUseFsync(true);
     maxLogCacheSize(0);
   }
@@ -142,19 +143,19 @@ final class SafeRaft extends RAFT {
    * Returns the number of the task that the library's runner is executing; 0 if there is none.
    * After {@link #fail}, the runner begins no further task.
    */
-  long task() {
-    return task;
+  long currentTaskId() {
+    return currentTaskId;
   }
 
-  private void work(Runnable next) {
-    tasks++;
-    task = tasks;
+  private void runTask(Runnable next) {
+    taskCount++;
+    currentTaskId = taskCount;
     try {
       if (!failed) {
         next.run();
       }
     } finally {
-      task = 0;
+      currentTaskId = 0;
     }
   }
 
@@ -175,13 +176,13 @@ final class SafeRaft extends RAFT {
 
   /** Returns whether a leader may send entries or a snapshot to a voter. */
   boolean maySendTo(Address voter) {
-    return Formats.mayReceive(voter, machine.records().format());
+    return Formats.mayReceive(voter, applier.records().format());
   }
 
   /** Returns the origin of this log for a leader's messages, which includes an uncommitted id. */
   LogOrigin originAsLeader() {
-    LogOrigin applied = machine.records().origin();
-    Optional<ClusterId> found = applied.id().or(() -> proposed);
+    LogOrigin applied = applier.records().origin();
+    Optional<ClusterId> found = applied.id().or(() -> proposedClusterId);
     for (long index = commit_index + 1; found.isEmpty() && index <= last_appended; index++) {
       found = clusterIdAt(index);
     }
@@ -189,7 +190,7 @@ final class SafeRaft extends RAFT {
   }
 
   private Optional<ClusterId> clusterIdAt(long index) {
-    return Optional.ofNullable(log_impl.get(index)).flatMap(ClusterId::in);
+    return Optional.ofNullable(log_impl.get(index)).flatMap(ClusterId::fromEntry);
   }
 
   boolean hasDuplicates(View in) {
@@ -201,15 +202,15 @@ final class SafeRaft extends RAFT {
    * that thread is delayed, for example by a connection to a hung peer, its view arrives after the
    * next one.
    */
-  static boolean isOld(View next, @Nullable View now) {
-    return now != null && next.getViewId().compareToIDs(now.getViewId()) < 0;
+  static boolean isStaleView(View next, @Nullable View current) {
+    return current != null && next.getViewId().compareToIDs(current.getViewId()) < 0;
   }
 
   /* Ignores stale views, because a leader sends nothing to voters that are not in its view. */
   @Override
   public void handleView(View next) {
-    synchronized (views) {
-      if (!isOld(next, view)) {
+    synchronized (viewLock) {
+      if (!isStaleView(next, view)) {
         super.handleView(next);
       }
     }
@@ -234,13 +235,13 @@ final class SafeRaft extends RAFT {
   @Override
   protected RAFT commitLogTo(long index, boolean serializeResponse) {
     // §5.4.2, Figure 8: an entry of an earlier term can be replaced even if a majority has it.
-    boolean byCounting = impl() instanceof Leader;
-    if (failed || (byCounting && termAt(Math.min(index, last_appended)) != currentTerm())) {
+    boolean commitsAsLeader = impl() instanceof Leader;
+    if (failed || (commitsAsLeader && termAt(Math.min(index, last_appended)) != currentTerm())) {
       return this;
     }
     long before = commit_index;
     super.commitLogTo(index, serializeResponse);
-    if (byCounting && commit_index > before) {
+    if (commitsAsLeader && commit_index > before) {
       broadcastCommitIndex();
     }
     return this;
@@ -269,14 +270,14 @@ final class SafeRaft extends RAFT {
    */
   @Override
   protected void applyCommit(long index, boolean serializeResponse) throws Exception {
-    if (machine.records().origin().id().isEmpty() && clusterIdAt(index).isPresent()) {
+    if (applier.records().origin().id().isEmpty() && clusterIdAt(index).isPresent()) {
       // The commit of the cluster id is synced, so that a voter never forgets which cluster it has
       // served.
-      disk.commitAndSync(index);
+      durableLog.commitAndSync(index);
     }
-    machine.nextIs(index);
+    applier.setNextIndex(index);
     super.applyCommit(index, serializeResponse);
-    if (!machine.isComplete()) {
+    if (!applier.isComplete()) {
       fail();
       leaderMayHaveChanged.run();
       throw new IllegalStateException("Entry " + index + " was not applied completely");
@@ -309,7 +310,7 @@ final class SafeRaft extends RAFT {
   @Override
   protected void process(List<Request> requests) {
     super.process(requests.stream().filter(request -> !isCommand(request)).toList());
-    work(
+    runTask(
         () -> {
           appendCommands(requests.stream().filter(SafeRaft::isCommand).toList());
           resendIfDue();
@@ -330,7 +331,7 @@ final class SafeRaft extends RAFT {
       super.process(commands.isEmpty() ? commands : withClusterId(commands));
       done = true;
     } finally {
-      proposed = Optional.empty();
+      proposedClusterId = Optional.empty();
       if (!done && leads && last_appended == before && isLeader() && !failed) {
         createNewTerm();
       }
@@ -343,8 +344,8 @@ final class SafeRaft extends RAFT {
       return commands;
     }
     ClusterId next = ClusterId.random(last_appended + 1, currentTerm());
-    proposed = Optional.of(next);
-    byte[] write = next.command().encode(machine.records().format());
+    proposedClusterId = Optional.of(next);
+    byte[] write = next.command().encode(applier.records().format());
     List<Request> all = new ArrayList<>(commands);
     all.add(
         0,
@@ -393,30 +394,31 @@ final class SafeRaft extends RAFT {
    */
   @Override
   protected void sendAppendEntriesMessage(Address follower, CommitTable.Entry state) {
-    if (stallsIn != commit_table) { // A new commit table means that a new leadership has begun.
+    if (trackedCommitTable
+        != commit_table) { // A new commit table means that a new leadership has begun.
       stalls.clear();
       transfers.clear();
-      stallsIn = commit_table;
+      trackedCommitTable = commit_table;
     }
     long now = System.nanoTime();
     Transfer transfer = transfers.get(follower);
-    if (transfer != null && transfer.isUnderWay(state, now)) {
+    if (transfer != null && transfer.isInFlight(state, now)) {
       return;
     }
     boolean isSnapshot = needsSnapshot(state);
     Stall stall = stalls.get(follower);
-    if (stall == null || stall.isOver(state)) {
-      long pause =
-          isSnapshot ? LONGEST_PAUSE_NANOS : TimeUnit.MILLISECONDS.toNanos(resend_interval);
-      stalls.put(follower, new Stall(state, now, pause));
+    if (stall == null || stall.hasProgressed(state)) {
+      long backoffNanos =
+          isSnapshot ? MAX_BACKOFF_NANOS : TimeUnit.MILLISECONDS.toNanos(resend_interval);
+      stalls.put(follower, new Stall(state, now, backoffNanos));
       if (stall != null && !isSnapshot) {
         return; // The follower is making progress, and the next entries are in flight.
       }
-    } else if (now - stall.since < stall.pause) {
+    } else if (now - stall.since < stall.backoffNanos) {
       return;
     } else {
       stall.since = now;
-      stall.pause = Math.min(2 * stall.pause, LONGEST_PAUSE_NANOS);
+      stall.backoffNanos = Math.min(2 * stall.backoffNanos, MAX_BACKOFF_NANOS);
     }
     if (isSnapshot) {
       sendSnapshot(follower, state);
@@ -448,7 +450,7 @@ final class SafeRaft extends RAFT {
     super.resend(follower, common != null && common.length() > 0 ? from - 1 : from, to);
     if (state != null) {
       transfers.put(
-          follower, new Transfer(state, from, to, disk.sizeOf(from, to), System.nanoTime()));
+          follower, new Transfer(state, from, to, durableLog.sizeOf(from, to), System.nanoTime()));
     }
   }
 
@@ -456,7 +458,8 @@ final class SafeRaft extends RAFT {
     try {
       sendSnapshotTo(follower);
       transfers.put(
-          follower, new Transfer(state, 0, commit_index, disk.snapshotSize(), System.nanoTime()));
+          follower,
+          new Transfer(state, 0, commit_index, durableLog.snapshotSize(), System.nanoTime()));
     } catch (Exception e) {
       log.error("%s: cannot send a snapshot to %s: %s", local_addr, follower, e);
     }
@@ -473,7 +476,7 @@ final class SafeRaft extends RAFT {
       caughtUpAt = now;
       state.sendSingleMessage(false);
       Stall stall = stalls.get(follower);
-      if (stall != null && stall.next != state.nextIndex()) {
+      if (stall != null && stall.nextIndex != state.nextIndex()) {
         // The follower needs different entries from the ones that were sent.
         stalls.remove(follower);
       }
@@ -484,13 +487,13 @@ final class SafeRaft extends RAFT {
   @Override
   public void handleUpRequest(Message message, RaftHeader header) {
     synchronized (voteLock) {
-      work(() -> handle(message, header));
+      runTask(() -> handle(message, header));
     }
   }
 
   private void handle(Message message, RaftHeader header) {
-    LogOrigin own = machine.records().origin();
-    if (isFromLeader(header) && !LogOrigin.of(message).map(own::mayFollow).orElse(true)) {
+    LogOrigin localOrigin = applier.records().origin();
+    if (isFromLeader(header) && !LogOrigin.of(message).map(localOrigin::mayFollow).orElse(true)) {
       return;
     }
     requestTerm = header.currTerm();
@@ -541,50 +544,54 @@ final class SafeRaft extends RAFT {
   /** A follower as the Raft paper describes it (§5.3, Figure 2). All callers hold the vote lock. */
   static final class SafeFollower extends Follower {
 
-    private final SafeRaft safe;
+    private final SafeRaft safeRaft;
 
-    /** The last entry that is known to be the same as the leader's in {@link #comparedInTerm}. */
-    private long comparedTo;
+    /** The last entry that is known to be the same as the leader's in {@link #verifiedInTerm}. */
+    private long verifiedIndex;
 
-    private long comparedInTerm = -1;
+    private long verifiedInTerm = -1;
 
     SafeFollower(SafeRaft raft) {
       super(raft);
-      this.safe = raft;
+      this.safeRaft = raft;
     }
 
     @Override
     public AppendResult handleAppendEntriesRequest(
         LogEntries entries,
         Address leader,
-        long previous,
+        long previousIndex,
         long previousTerm,
         long entryTerm,
         long leaderCommit) {
       follow(leader);
-      boolean fits = true;
+      boolean accepted = true;
       if (entries != null && entries.size() > 0) {
-        fits = compareAndAppend(previous, previousTerm, List.of(entries.toArray()));
+        accepted = compareAndAppend(previousIndex, previousTerm, List.of(entries.toArray()));
       }
-      safe.commitLogTo(Math.min(leaderCommit, comparedTo), false);
+      safeRaft.commitLogTo(Math.min(leaderCommit, verifiedIndex), false);
       // If an entry is missing, the leader continues after the last compared entry.
       return new AppendResult(
-          fits ? AppendResult.Result.OK : AppendResult.Result.FAIL_ENTRY_NOT_FOUND, comparedTo);
+          accepted ? AppendResult.Result.OK : AppendResult.Result.FAIL_ENTRY_NOT_FOUND,
+          verifiedIndex);
     }
 
     @Override
-    public void handleInstallSnapshotRequest(Message message, Address leader, long end, long term) {
+    public void handleInstallSnapshotRequest(
+        Message message, Address leader, long snapshotIndex, long term) {
       follow(leader);
       boolean known =
-          end <= safe.commitIndex() || (end <= safe.lastAppended() && safe.termAt(end) == term);
+          snapshotIndex <= safeRaft.commitIndex()
+              || (snapshotIndex <= safeRaft.lastAppended()
+                  && safeRaft.termAt(snapshotIndex) == term);
       if (known) {
         // Later entries may have been acknowledged, so they must not be dropped (§7).
-        comparedTo = Math.max(comparedTo, end);
-        safe.commitLogTo(end, false);
-        safe.acknowledge(leader, comparedTo);
+        verifiedIndex = Math.max(verifiedIndex, snapshotIndex);
+        safeRaft.commitLogTo(snapshotIndex, false);
+        safeRaft.acknowledge(leader, verifiedIndex);
       } else {
-        super.handleInstallSnapshotRequest(message, leader, end, term);
-        comparedTo = Math.max(comparedTo, safe.commitIndex());
+        super.handleInstallSnapshotRequest(message, leader, snapshotIndex, term);
+        verifiedIndex = Math.max(verifiedIndex, safeRaft.commitIndex());
       }
     }
 
@@ -593,38 +600,41 @@ final class SafeRaft extends RAFT {
      * all voters, so they need no comparison.
      */
     private void follow(Address leader) {
-      safe.leader(leader);
-      if (comparedInTerm != safe.requestTerm()) {
-        comparedInTerm = safe.requestTerm();
-        comparedTo = safe.commitIndex();
+      safeRaft.leader(leader);
+      if (verifiedInTerm != safeRaft.requestTerm()) {
+        verifiedInTerm = safeRaft.requestTerm();
+        verifiedIndex = safeRaft.commitIndex();
       }
     }
 
-    private boolean compareAndAppend(long previous, long previousTerm, List<LogEntry> entries) {
+    private boolean compareAndAppend(
+        long previousIndex, long previousTerm, List<LogEntry> entries) {
       boolean hasPrevious =
-          previous <= comparedTo
-              || (previous <= safe.lastAppended() && safe.termAt(previous) == previousTerm);
+          previousIndex <= verifiedIndex
+              || (previousIndex <= safeRaft.lastAppended()
+                  && safeRaft.termAt(previousIndex) == previousTerm);
       if (!hasPrevious) {
         return false;
       }
-      int same = 0;
-      while (same < entries.size() && isSame(previous + 1 + same, entries.get(same))) {
-        same++;
+      int matching = 0;
+      while (matching < entries.size()
+          && isSame(previousIndex + 1 + matching, entries.get(matching))) {
+        matching++;
       }
-      if (same < entries.size()) {
-        long from = previous + 1 + same;
+      if (matching < entries.size()) {
+        long from = previousIndex + 1 + matching;
         LogEntries rest = new LogEntries();
-        entries.subList(same, entries.size()).forEach(rest::add);
-        safe.replaceFrom(from, rest);
+        entries.subList(matching, entries.size()).forEach(rest::add);
+        safeRaft.replaceFrom(from, rest);
       }
-      comparedTo = Math.max(comparedTo, previous + entries.size());
+      verifiedIndex = Math.max(verifiedIndex, previousIndex + entries.size());
       return true;
     }
 
     private boolean isSame(long index, LogEntry entry) {
-      safe.disk.requireSameIfCommitted(index, entry);
-      return index <= comparedTo
-          || (index <= safe.lastAppended() && safe.termAt(index) == entry.term());
+      safeRaft.durableLog.requireSameIfCommitted(index, entry);
+      return index <= verifiedIndex
+          || (index <= safeRaft.lastAppended() && safeRaft.termAt(index) == entry.term());
     }
   }
 }

@@ -60,12 +60,12 @@ record Stack(
   List<Protocol> protocols(RAFT raft, BaseElection election, OwnAddress address) {
     raft.raftId(self.id()).members(names());
     raft.resendInterval(RESEND_MILLIS).maxLogSize(settings.get(RaftSettings.SNAPSHOT_AFTER));
-    election.voteTimeout(Math.max(200, millis(0.5)));
-    Optional<String> own = settings.find(RaftSettings.CONFIG_FILE);
+    election.voteTimeout(Math.max(200, timeoutMillis(0.5)));
+    Optional<String> configFile = settings.find(RaftSettings.CONFIG_FILE);
     return Suspicions.addTo(
-        own.isPresent()
-            ? StackFile.read(own.get()).protocols(raft, election)
-            : typed(raft, election, address));
+        configFile.isPresent()
+            ? StackFile.read(configFile.get()).protocols(raft, election)
+            : defaultProtocols(raft, election, address));
   }
 
   /** Returns the names of all voters. */
@@ -79,16 +79,18 @@ record Stack(
         self, members, settings.find(VoterSettings.BIND), previous, OwnAddress.Network.SYSTEM);
   }
 
-  private List<Protocol> typed(RAFT raft, BaseElection election, OwnAddress address) {
+  private List<Protocol> defaultProtocols(RAFT raft, BaseElection election, OwnAddress address) {
     List<Protocol> protocols = new ArrayList<>();
     protocols.add(transport(address));
     protocols.add(
         new MemberDiscovery(members.stream().filter(voter -> !voter.equals(self)).toList())
             .setValue("async_discovery", true));
     protocols.add(
-        new MERGE3().setValue("min_interval", millis(0.5)).setValue("max_interval", millis(1)));
-    protocols.add(new FD_ALL3().setTimeout(millis(1)).setInterval(millis(0.25)));
-    protocols.add(new VerifyByPort().setTimeout(millis(0.25)));
+        new MERGE3()
+            .setValue("min_interval", timeoutMillis(0.5))
+            .setValue("max_interval", timeoutMillis(1)));
+    protocols.add(new FD_ALL3().setTimeout(timeoutMillis(1)).setInterval(timeoutMillis(0.25)));
+    protocols.add(new VerifyByPort().setTimeout(timeoutMillis(0.25)));
     protocols.add(new NAKACK2().useMcastXmit(false).setXmitInterval(RESEND_MILLIS));
     protocols.add(new UNICAST3().setXmitInterval(RESEND_MILLIS));
     protocols.add(new STABLE());
@@ -96,12 +98,12 @@ record Stack(
     GMS membership =
         new GMS()
             .printLocalAddress(false)
-            .setJoinTimeout(millis(0.5))
-            .setLeaveTimeout(millis(0.25))
-            .setMergeTimeout(millis(1))
-            .setViewAckCollectionTimeout(millis(0.5))
+            .setJoinTimeout(timeoutMillis(0.5))
+            .setLeaveTimeout(timeoutMillis(0.25))
+            .setMergeTimeout(timeoutMillis(1))
+            .setViewAckCollectionTimeout(timeoutMillis(0.5))
             .setMaxJoinAttempts(3);
-    protocols.add(MergeOrder.of(membership));
+    protocols.add(MergeOrder.installIn(membership));
     protocols.add(membership);
     protocols.add(new PlainMessages());
     protocols.add(election);
@@ -117,14 +119,14 @@ record Stack(
     if (!address.listening().equals(address.advertised())) {
       tcp.setExternalAddr(address.advertised());
     }
-    tcp.setValue("sock_conn_timeout", (int) millis(0.5));
+    tcp.setValue("sock_conn_timeout", (int) timeoutMillis(0.5));
     tcp.setValue("tcp_nodelay", true);
     return tcp;
   }
 
   /** Returns a fraction of the failure timeout, in milliseconds. */
-  private long millis(double share) {
-    return Math.max(1, Math.round(failureTimeout.toMillis() * share));
+  private long timeoutMillis(double fraction) {
+    return Math.max(1, Math.round(failureTimeout.toMillis() * fraction));
   }
 
   /**
@@ -141,11 +143,11 @@ record Stack(
     private static final String RAFT_NAME = "raft.RAFT";
 
     private final String file;
-    private final List<ProtocolConfiguration> parts;
+    private final List<ProtocolConfiguration> configs;
 
-    private StackFile(String file, List<ProtocolConfiguration> parts) {
+    private StackFile(String file, List<ProtocolConfiguration> configs) {
       this.file = file;
-      this.parts = parts;
+      this.configs = configs;
     }
 
     /**
@@ -154,15 +156,15 @@ record Stack(
      * @throws BackendException with all problems
      */
     static StackFile read(String file) {
-      StackFile read;
+      StackFile stackFile;
       try {
         InputStream whole = new ByteArrayInputStream(ShortFile.read(Path.of(file), MAX_BYTES));
-        read = new StackFile(file, XmlConfigurator.getInstance(whole).getProtocolStack());
+        stackFile = new StackFile(file, XmlConfigurator.getInstance(whole).getProtocolStack());
       } catch (IOException | RuntimeException e) {
         throw new BackendException(
             "The protocol stack in " + file + " cannot be read: " + e + ". Correct the file.", e);
       }
-      List<String> problems = read.problems();
+      List<String> problems = stackFile.problems();
       if (!problems.isEmpty()) {
         throw new BackendException(
             "The protocol stack in "
@@ -171,29 +173,33 @@ record Stack(
                 + String.join("; ", problems)
                 + ". Correct the file.");
       }
-      return read;
+      return stackFile;
     }
 
     /** Creates the protocols, from the bottom to the top. */
     List<Protocol> protocols(RAFT raft, BaseElection election) {
-      List<ProtocolConfiguration> others = new ArrayList<>(parts);
-      others.removeIf(part -> is(part, NO_DUPES) || is(part, ELECTION) || is(part, RAFT_NAME));
-      others.replaceAll(part -> is(part, "TCP") ? ours(ParallelTcp.class, part) : part);
-      others.replaceAll(part -> is(part, "FRAG2") ? ours(PlainMessages.class, part) : part);
+      List<ProtocolConfiguration> others = new ArrayList<>(configs);
+      others.removeIf(
+          config ->
+              hasName(config, NO_DUPES) || hasName(config, ELECTION) || hasName(config, RAFT_NAME));
+      others.replaceAll(
+          config -> hasName(config, "TCP") ? replaceWith(ParallelTcp.class, config) : config);
+      others.replaceAll(
+          config -> hasName(config, "FRAG2") ? replaceWith(PlainMessages.class, config) : config);
       boolean hasPolicy =
-          parts.get(at(GMS)).getProperties().containsKey("membership_change_policy");
+          configs.get(indexOf(GMS)).getProperties().containsKey("membership_change_policy");
       try {
         others.forEach(ProtocolConfiguration::substituteVariables);
-        List<Protocol> made =
+        List<Protocol> created =
             new ArrayList<>(
                 Configurator.createProtocolsAndInitializeAttrs(others, new ProtocolStack()));
-        made.add(at(NO_DUPES), new NoDuplicates());
-        made.add(at(ELECTION), election);
-        made.add(at(RAFT_NAME), raft);
+        created.add(indexOf(NO_DUPES), new NoDuplicates());
+        created.add(indexOf(ELECTION), election);
+        created.add(indexOf(RAFT_NAME), raft);
         if (!hasPolicy) {
-          made.add(at(GMS), MergeOrder.of((GMS) made.get(at(GMS))));
+          created.add(indexOf(GMS), MergeOrder.installIn((GMS) created.get(indexOf(GMS))));
         }
-        return made;
+        return created;
       } catch (Exception e) {
         throw new BackendException(
             "The protocol stack in " + file + " cannot be created: " + e + ". Correct the file.",
@@ -201,14 +207,15 @@ record Stack(
       }
     }
 
-    private static ProtocolConfiguration ours(Class<?> protocol, ProtocolConfiguration part) {
-      return new ProtocolConfiguration(protocol.getName(), part.getProperties());
+    private static ProtocolConfiguration replaceWith(
+        Class<?> protocol, ProtocolConfiguration config) {
+      return new ProtocolConfiguration(protocol.getName(), config.getProperties());
     }
 
     private List<String> problems() {
       List<String> problems = new ArrayList<>();
       for (String needed : List.of(NO_DUPES, GMS, ELECTION, RAFT_NAME)) {
-        if (at(needed) < 0) {
+        if (indexOf(needed) < 0) {
           problems.add(needed + " is missing");
         }
       }
@@ -216,38 +223,41 @@ record Stack(
       requireOrder(
           problems, GMS, ELECTION, "otherwise the election would not learn the membership");
       requireOrder(problems, ELECTION, RAFT_NAME, "otherwise the election would run without it");
-      if (parts.stream().noneMatch(part -> last(part).startsWith("FD_ALL"))) {
+      if (configs.stream().noneMatch(config -> simpleName(config).startsWith("FD_ALL"))) {
         problems.add("FD_ALL3 is missing: a voter that does not respond would block the others");
       }
-      if (parts.stream().noneMatch(part -> last(part).startsWith("MERGE"))) {
+      if (configs.stream().noneMatch(config -> simpleName(config).startsWith("MERGE"))) {
         problems.add("MERGE3 is missing: disconnected voters would not join again");
       }
-      for (ProtocolConfiguration part : parts) {
-        if (is(part, "raft.ELECTION") || is(part, "raft.CLIENT") || is(part, "raft.REDIRECT")) {
-          problems.add(part.getProtocolName() + " is not allowed");
+      for (ProtocolConfiguration config : configs) {
+        if (hasName(config, "raft.ELECTION")
+            || hasName(config, "raft.CLIENT")
+            || hasName(config, "raft.REDIRECT")) {
+          problems.add(config.getProtocolName() + " is not allowed");
         }
-        if (last(part).startsWith("FD_SOCK")) {
+        if (simpleName(config).startsWith("FD_SOCK")) {
           problems.add(
-              part.getProtocolName()
+              config.getProtocolName()
                   + " listens without TLS; leave it out, since TCP notices closed connections itself");
         }
-        if (last(part).startsWith("FRAG") && !is(part, "FRAG2")) {
-          problems.add(part.getProtocolName() + " is not allowed; use FRAG2");
+        if (simpleName(config).startsWith("FRAG") && !hasName(config, "FRAG2")) {
+          problems.add(config.getProtocolName() + " is not allowed; use FRAG2");
         }
-        if (is(part, "TCP")
-            && part.getProperties().keySet().stream().anyMatch(name -> name.startsWith("tls"))) {
+        if (hasName(config, "TCP")
+            && config.getProperties().keySet().stream().anyMatch(name -> name.startsWith("tls"))) {
           problems.add(
               "TCP sets TLS, which primacy.election.raft.tls-keystore and tls-truststore decide");
         }
-        if (is(part, RAFT_NAME)) {
-          requireOurs(problems, part.getProperties());
+        if (hasName(config, RAFT_NAME)) {
+          rejectRaftAttributes(problems, config.getProperties());
         }
       }
       return problems;
     }
 
     /* Primacy configures RAFT itself, so the file must not set any of its attributes. */
-    private static void requireOurs(List<String> problems, Map<String, String> attributes) {
+    private static void rejectRaftAttributes(
+        List<String> problems, Map<String, String> attributes) {
       attributes
           .keySet()
           .forEach(
@@ -256,28 +266,28 @@ record Stack(
                       RAFT_NAME + " sets " + name + ", which primacy.election.raft decides"));
     }
 
-    private void requireOrder(List<String> problems, String below, String above, String why) {
-      if (at(below) >= 0 && at(above) >= 0 && at(below) > at(above)) {
-        problems.add(below + " must come before " + above + ": " + why);
+    private void requireOrder(List<String> problems, String below, String above, String reason) {
+      if (indexOf(below) >= 0 && indexOf(above) >= 0 && indexOf(below) > indexOf(above)) {
+        problems.add(below + " must come before " + above + ": " + reason);
       }
     }
 
-    private int at(String name) {
-      for (int i = 0; i < parts.size(); i++) {
-        if (is(parts.get(i), name)) {
+    private int indexOf(String name) {
+      for (int i = 0; i < configs.size(); i++) {
+        if (hasName(configs.get(i), name)) {
           return i;
         }
       }
       return -1;
     }
 
-    private static boolean is(ProtocolConfiguration part, String name) {
-      return part.getProtocolName().equals(name)
-          || part.getProtocolName().equals("org.jgroups.protocols." + name);
+    private static boolean hasName(ProtocolConfiguration config, String name) {
+      return config.getProtocolName().equals(name)
+          || config.getProtocolName().equals("org.jgroups.protocols." + name);
     }
 
-    private static String last(ProtocolConfiguration part) {
-      String name = part.getProtocolName();
+    private static String simpleName(ProtocolConfiguration config) {
+      String name = config.getProtocolName();
       return name.substring(name.lastIndexOf('.') + 1);
     }
   }
@@ -313,8 +323,8 @@ record Stack(
     @Override
     public void findMembers(List<Address> wanted, boolean initial, Responses responses) {
       super.findMembers(wanted, initial, responses);
-      View now = view;
-      boolean complete = now != null && now.size() > others.size();
+      View currentView = view;
+      boolean complete = currentView != null && currentView.size() > others.size();
       if (!complete && !resolving.getAndSet(true)) {
         try {
           resolve().forEach(dynamic_hosts::addIfAbsent);

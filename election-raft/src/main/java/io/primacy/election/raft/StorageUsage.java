@@ -12,17 +12,17 @@ import java.util.Optional;
  */
 final class StorageUsage {
 
-  private static final String KEY = "/storage.usage/percent";
+  private static final String PATH_SUFFIX = "/storage.usage/percent";
   private static final int WARN_FROM_PERCENT = 80;
 
   private StorageUsage() {}
 
   static String path(String namespace) {
-    return namespace + KEY;
+    return namespace + PATH_SUFFIX;
   }
 
   static boolean isPath(String path) {
-    return path.endsWith(KEY);
+    return path.endsWith(PATH_SUFFIX);
   }
 
   /**

@@ -49,8 +49,8 @@ final class Suspicions extends Protocol {
     Object result = up_prot.up(event);
     if (event.getType() == Event.SUSPECT) {
       suspects.addAll(
-          event.getArg() instanceof Address one
-              ? List.of(one)
+          event.getArg() instanceof Address suspect
+              ? List.of(suspect)
               : event.<Collection<Address>>getArg());
     }
     return result;
@@ -64,7 +64,7 @@ final class Suspicions extends Protocol {
     return down_prot.down(event);
   }
 
-  private void heardFrom(@Nullable Address sender) {
+  private void withdrawSuspicion(@Nullable Address sender) {
     if (sender != null && suspects.remove(sender)) {
       up_prot.up(new Event(Event.UNSUSPECT, sender));
     }
@@ -78,13 +78,13 @@ final class Suspicions extends Protocol {
 
     @Override
     public @Nullable Object up(Message message) {
-      heardFrom(message.getSrc());
+      withdrawSuspicion(message.getSrc());
       return up_prot.up(message);
     }
 
     @Override
     public void up(MessageBatch batch) {
-      heardFrom(batch.sender());
+      withdrawSuspicion(batch.sender());
       up_prot.up(batch);
     }
   }

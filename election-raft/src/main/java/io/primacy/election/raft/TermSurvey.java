@@ -18,33 +18,33 @@ import java.util.Set;
 final class TermSurvey {
 
   private final Set<String> answered = new HashSet<>(); // Guarded by this.
-  private long votedIn; // Guarded by this.
+  private long lastVotedTerm; // Guarded by this.
   private boolean isFounder; // Guarded by this.
 
   /**
    * Records that another voter has reported its term, and that this voter's term is at least as
    * high.
    */
-  synchronized void answeredBy(String voter) {
+  synchronized void recordResponse(String voter) {
     answered.add(voter);
   }
 
-  synchronized boolean awaits(String voter) {
+  synchronized boolean awaitsResponseFrom(String voter) {
     return !answered.contains(voter);
   }
 
-  synchronized void votedIn(long term) {
-    votedIn = term;
+  synchronized void recordVote(long term) {
+    lastVotedTerm = term;
   }
 
   /** Notes a leader's message, with the index up to which that leader has committed. */
-  synchronized void heardLeader(long term, long committed) {
-    isFounder |= term == votedIn && committed == 0;
+  synchronized void recordLeaderMessage(long term, long committed) {
+    isFounder |= term == lastVotedTerm && committed == 0;
   }
 
   /** Returns whether this voter may follow a leader, in a cluster of this size. */
-  synchronized boolean isComplete(int voters) {
-    int outsideMajority = (voters - 1) / 2;
+  synchronized boolean isComplete(int voterCount) {
+    int outsideMajority = (voterCount - 1) / 2;
     return isFounder || answered.size() > outsideMajority;
   }
 }

@@ -20,13 +20,13 @@ record Transfer(CommitTable.Entry follower, long first, long last, long bytes, l
    * The slowest link that is assumed, half a megabit per second. A transfer that takes longer is
    * overdue, because the follower may have discarded the message.
    */
-  private static final long SLOWEST_BYTES_PER_SECOND = 64 * 1024;
+  private static final long MIN_BYTES_PER_SECOND = 64 * 1024;
 
   /** Returns whether this transfer is neither acknowledged, rejected nor overdue. */
-  boolean isUnderWay(CommitTable.Entry state, long now) {
+  boolean isInFlight(CommitTable.Entry state, long now) {
     return state.equals(follower)
         && state.matchIndex() < last
         && state.nextIndex() >= first
-        && now - sentAt < TimeUnit.SECONDS.toNanos(bytes) / SLOWEST_BYTES_PER_SECOND;
+        && now - sentAt < TimeUnit.SECONDS.toNanos(bytes) / MIN_BYTES_PER_SECOND;
   }
 }

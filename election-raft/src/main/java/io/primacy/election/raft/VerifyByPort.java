@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class VerifyByPort extends VERIFY_SUSPECT2 {
 
-  private final Set<Address> dialled = ConcurrentHashMap.newKeySet();
+  private final Set<Address> beingVerified = ConcurrentHashMap.newKeySet();
   private final CountDownLatch stopped = new CountDownLatch(1);
 
   VerifyByPort() {
@@ -45,13 +45,13 @@ final class VerifyByPort extends VERIFY_SUSPECT2 {
     Object result = super.up(event);
     if (event.getType() == Event.SUSPECT && event.getArg() != null) {
       for (Address suspect : List.copyOf(event.<Collection<Address>>getArg())) {
-        dial(suspect);
+        startVerification(suspect);
       }
     }
     return result;
   }
 
-  /** Does nothing, because {@link #dial} starts a separate thread for each suspect. */
+  /** Does nothing, because {@link #startVerification} starts a separate thread for each suspect. */
   @Override
   protected void startTask() {}
 
@@ -61,14 +61,14 @@ final class VerifyByPort extends VERIFY_SUSPECT2 {
     stopped.countDown();
   }
 
-  private void dial(Address suspect) {
-    if (!suspect.equals(local_addr) && dialled.add(suspect)) {
-      Thread dialling =
+  private void startVerification(Address suspect) {
+    if (!suspect.equals(local_addr) && beingVerified.add(suspect)) {
+      Thread verifier =
           getThreadFactory().newThread(() -> verify(suspect), "raft-dials-" + suspect);
       try {
-        dialling.start();
+        verifier.start();
       } catch (OutOfMemoryError e) {
-        dialled.remove(suspect);
+        beingVerified.remove(suspect);
         log.warn("%s: no thread can be created to look for %s: %s", local_addr, suspect, e);
         super.startTask();
       }
@@ -76,29 +76,33 @@ final class VerifyByPort extends VERIFY_SUSPECT2 {
   }
 
   private void verify(Address suspect) {
-    long begun = System.nanoTime();
+    long startNanos = System.nanoTime();
     try {
-      IpAddress at = (IpAddress) down_prot.down(new Event(Event.GET_PHYSICAL_ADDRESS, suspect));
-      if (at != null && isRefused(at, ClientEndpoint.PORT_OFFSET) && isRefused(at, 0)) {
+      IpAddress address =
+          (IpAddress) down_prot.down(new Event(Event.GET_PHYSICAL_ADDRESS, suspect));
+      if (address != null
+          && isRefused(address, ClientEndpoint.PORT_OFFSET)
+          && isRefused(address, 0)) {
         log.debug("%s: the ports of %s are closed", local_addr, suspect);
       } else {
-        long left = TimeUnit.MILLISECONDS.toNanos(timeout) - (System.nanoTime() - begun);
-        stopped.await(left, TimeUnit.NANOSECONDS);
+        long remainingNanos =
+            TimeUnit.MILLISECONDS.toNanos(timeout) - (System.nanoTime() - startNanos);
+        stopped.await(remainingNanos, TimeUnit.NANOSECONDS);
       }
     } catch (InterruptedException e) {
       return; // The channel is closed.
     } finally {
-      dialled.remove(suspect);
+      beingVerified.remove(suspect);
     }
     if (removeSuspect(suspect)) { // The suspect has not responded in the meantime.
       up_prot.up(new Event(Event.SUSPECT, List.of(suspect)));
     }
   }
 
-  private boolean isRefused(IpAddress at, int offset) {
+  private boolean isRefused(IpAddress address, int offset) {
     try (Socket socket = new Socket()) {
       socket.connect(
-          new InetSocketAddress(at.getIpAddress(), at.getPort() + offset),
+          new InetSocketAddress(address.getIpAddress(), address.getPort() + offset),
           (int) Math.max(1, timeout));
       return false;
     } catch (ConnectException e) {

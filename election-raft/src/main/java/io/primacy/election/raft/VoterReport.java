@@ -20,13 +20,13 @@ import java.util.Optional;
 final class VoterReport {
 
   /** The path of an uncached report, for operator commands, which act on the result. */
-  static final String FRESH = "primacy/voters.report/fresh";
+  static final String FRESH_PATH = "primacy/voters.report/fresh";
 
   /**
    * The path of a report that is cached for up to one failure timeout. Nodes read it, because
    * hundreds of them may poll regularly.
    */
-  static final String RECENT = "primacy/voters.report/recent";
+  static final String RECENT_PATH = "primacy/voters.report/recent";
 
   private VoterReport() {}
 

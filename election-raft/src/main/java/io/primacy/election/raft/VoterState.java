@@ -31,11 +31,11 @@ record VoterState(
     boolean open = in.readBoolean();
     return new VoterState(
         open,
-        textIfAny(in),
-        textIfAny(in),
-        textIfAny(in),
-        textIfAny(in),
-        textIfAny(in),
+        readOptionalString(in),
+        readOptionalString(in),
+        readOptionalString(in),
+        readOptionalString(in),
+        readOptionalString(in),
         in.available() > 0 ? in.readBoolean() : !open);
   }
 
@@ -53,7 +53,7 @@ record VoterState(
         });
   }
 
-  private static String textIfAny(DataInputStream in) throws IOException {
+  private static String readOptionalString(DataInputStream in) throws IOException {
     return in.available() > 0 ? in.readUTF() : "";
   }
 }

@@ -14,9 +14,9 @@ import org.jspecify.annotations.Nullable;
 final class VoterSurvey {
 
   private final List<VoterAddress> members;
-  private final Function<VoterAddress, CompletableFuture<VoterStatus>> ask;
-  private @Nullable CompletableFuture<List<VoterStatus>> last; // Guarded by this.
-  private long lastBegan; // Guarded by this.
+  private final Function<VoterAddress, CompletableFuture<VoterStatus>> probe;
+  private @Nullable CompletableFuture<List<VoterStatus>> lastSurvey; // Guarded by this.
+  private long lastStartNanos; // Guarded by this.
 
   /**
    * Creates a survey of the given voters.
@@ -24,9 +24,9 @@ final class VoterSurvey {
    * @param probe finds out one voter's state; must not block, and must complete within a timeout
    */
   VoterSurvey(
-      List<VoterAddress> members, Function<VoterAddress, CompletableFuture<VoterStatus>> ask) {
+      List<VoterAddress> members, Function<VoterAddress, CompletableFuture<VoterStatus>> probe) {
     this.members = members;
-    this.ask = ask;
+    this.probe = probe;
   }
 
   /**
@@ -37,14 +37,14 @@ final class VoterSurvey {
    */
   synchronized CompletableFuture<List<VoterStatus>> result(Duration maxAge) {
     long now = System.nanoTime();
-    if (last == null || (last.isDone() && now - lastBegan >= maxAge.toNanos())) {
-      List<CompletableFuture<VoterStatus>> answers = members.stream().map(ask).toList();
-      lastBegan = now;
-      last =
-          CompletableFuture.allOf(answers.toArray(CompletableFuture[]::new))
-              .thenApply(done -> answers.stream().map(CompletableFuture::join).toList());
+    if (lastSurvey == null || (lastSurvey.isDone() && now - lastStartNanos >= maxAge.toNanos())) {
+      List<CompletableFuture<VoterStatus>> statuses = members.stream().map(probe).toList();
+      lastStartNanos = now;
+      lastSurvey =
+          CompletableFuture.allOf(statuses.toArray(CompletableFuture[]::new))
+              .thenApply(done -> statuses.stream().map(CompletableFuture::join).toList());
     }
-    return last.copy();
+    return lastSurvey.copy();
   }
 
   /**
@@ -52,25 +52,25 @@ final class VoterSurvey {
    * an isolated voter still serves reads for a moment, and a firewall may block only the client
    * port of a healthy voter.
    */
-  static VoterStatus withView(VoterStatus answer, boolean isInView) {
-    if (answer.state() == State.UP_TO_DATE && !isInView) {
+  static VoterStatus correctByView(VoterStatus status, boolean isInView) {
+    if (status.state() == State.UP_TO_DATE && !isInView) {
       return new VoterStatus(
-          answer.name(), answer.node(), State.NOT_READY, "it is cut off from the other voters");
+          status.name(), status.node(), State.NOT_READY, "it is cut off from the other voters");
     }
-    return isInView ? withDoubt(answer) : answer;
+    return isInView ? unreachableAsUnknown(status) : status;
   }
 
   /**
    * Turns {@code UNREACHABLE} into {@code UNKNOWN}, for a voter that may be working although this
    * process cannot reach its client port.
    */
-  static VoterStatus withDoubt(VoterStatus answer) {
-    return answer.state() == State.UNREACHABLE
+  static VoterStatus unreachableAsUnknown(VoterStatus status) {
+    return status.state() == State.UNREACHABLE
         ? new VoterStatus(
-            answer.name(),
+            status.name(),
             Optional.empty(),
             State.UNKNOWN,
-            "its port for clients cannot be reached (" + answer.detail() + ")")
-        : answer;
+            "its port for clients cannot be reached (" + status.detail() + ")")
+        : status;
   }
 }

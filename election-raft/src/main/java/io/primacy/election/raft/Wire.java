@@ -22,15 +22,15 @@ import java.util.concurrent.BlockingQueue;
 final class Wire {
 
   /** A connection with more frames in its queue is closed. */
-  private static final int MAX_FRAMES = 4096;
+  private static final int MAX_QUEUED_FRAMES = 4096;
 
-  private final Socket connection;
+  private final Socket plainSocket;
   private final Memory memory;
   private final DataInputStream in;
   private final OutputStream sink;
-  private final BlockingQueue<byte[]> out = new ArrayBlockingQueue<>(MAX_FRAMES);
+  private final BlockingQueue<byte[]> sendQueue = new ArrayBlockingQueue<>(MAX_QUEUED_FRAMES);
   private final Thread writer;
-  private int received; // The length of the last frame. Used by the receiving thread only.
+  private int lastFrameBytes; // The length of the last frame. Used by the receiving thread only.
 
   /** A connection's memory budget. */
   interface Memory {
@@ -39,15 +39,15 @@ final class Wire {
     Memory UNLIMITED =
         new Memory() {
           @Override
-          public boolean take(int bytes) {
+          public boolean tryReserve(int bytes) {
             return true;
           }
 
           @Override
-          public void give(int bytes) {}
+          public void release(int bytes) {}
 
           @Override
-          public void end() {}
+          public void releaseAll() {}
         };
 
     /** Returns the error for a connection that has exhausted its memory budget. */
@@ -56,30 +56,30 @@ final class Wire {
     }
 
     /** Reserves memory. Returns false, and reserves nothing, if there is not enough. */
-    boolean take(int bytes);
+    boolean tryReserve(int bytes);
 
     /** Releases reserved memory. */
-    void give(int bytes);
+    void release(int bytes);
 
     /** Releases all memory, and refuses to reserve more. Idempotent. */
-    void end();
+    void releaseAll();
   }
 
   /**
    * Wraps a connected socket. Nothing is sent before {@link #start}.
    *
    * @param socket the socket to read and write, with TLS if that is configured
-   * @param connection the underlying plain socket, or the same as {@code socket} without TLS.
+   * @param plainSocket the underlying plain socket, or the same as {@code socket} without TLS.
    *     Closing a TLS socket waits until the other side has read all data, without a limit; closing
    *     the plain socket does not wait.
    */
-  Wire(Socket socket, Socket connection, String name, Memory memory) throws IOException {
-    this.connection = connection;
+  Wire(Socket socket, Socket plainSocket, String name, Memory memory) throws IOException {
+    this.plainSocket = plainSocket;
     this.memory = memory;
-    connection.setTcpNoDelay(true);
+    plainSocket.setTcpNoDelay(true);
     this.in = new DataInputStream(new BufferedInputStream(socket.getInputStream()));
     this.sink = new BufferedOutputStream(socket.getOutputStream());
-    this.writer = RaftThreads.daemon(name + "-out", this::write);
+    this.writer = RaftThreads.daemon(name + "-out", this::writeLoop);
   }
 
   void start() {
@@ -90,42 +90,42 @@ final class Wire {
    * Waits for a frame. This releases the previous frame's memory, so it must no longer be in use.
    */
   Frame receive() throws IOException {
-    memory.give(received);
-    received = 0;
+    memory.release(lastFrameBytes);
+    lastFrameBytes = 0;
     int length = Frame.receiveLength(in);
-    if (!memory.take(length)) {
+    if (!memory.tryReserve(length)) {
       // Reserve before allocating, because the rest of the frame may never arrive.
       throw Memory.exhausted();
     }
-    received = length;
+    lastFrameBytes = length;
     return Frame.receive(in, length);
   }
 
   /** Queues a frame without waiting. Closes the connection if the queue is full. */
   void send(byte[] frame) {
-    if (!memory.take(frame.length) || !out.offer(frame)) {
+    if (!memory.tryReserve(frame.length) || !sendQueue.offer(frame)) {
       close();
     }
   }
 
   /** Closes the connection. Idempotent. */
   void close() {
-    memory.end();
+    memory.releaseAll();
     writer.interrupt();
     try {
-      connection.close();
+      plainSocket.close();
     } catch (IOException e) {
       // The socket is unusable either way.
     }
   }
 
-  private void write() {
+  private void writeLoop() {
     try {
       DataOutputStream stream = new DataOutputStream(sink);
-      while (!connection.isClosed()) {
-        for (byte[] frame = out.take(); frame != null; frame = out.poll()) {
+      while (!plainSocket.isClosed()) {
+        for (byte[] frame = sendQueue.take(); frame != null; frame = sendQueue.poll()) {
           Frame.send(stream, frame);
-          memory.give(frame.length);
+          memory.release(frame.length);
         }
         stream.flush();
       }
@@ -148,10 +148,10 @@ final class Wire {
     private static final int TLS_VERSION = 3; // The major version, the same in all versions.
 
     /** The first bytes of a JGroups connection: "bela" in ASCII. */
-    private static final int JGROUPS = 0x62656c61;
+    private static final int JGROUPS_MAGIC = 0x62656c61;
 
     /** Enough for the largest value with its path and the other fields. */
-    private static final int LONGEST = 128 * 1024;
+    private static final int MAX_FRAME_BYTES = 128 * 1024;
 
     /**
      * The kind of a frame, encoded as a letter. Each constant names its sender, and then its fields
@@ -247,13 +247,13 @@ final class Wire {
           });
     }
 
-    static byte[] read(long call, String path, long floor) {
+    static byte[] read(long call, String path, long minVersion) {
       return encode(
           Kind.READ,
           out -> {
             out.writeLong(call);
             out.writeUTF(path);
-            out.writeLong(floor);
+            out.writeLong(minVersion);
           });
     }
 
@@ -264,8 +264,8 @@ final class Wire {
 
     private static int receiveLength(DataInputStream in) throws IOException {
       int length = in.readInt();
-      if (length < 1 || length > LONGEST) {
-        throw new ProtocolException(describe(length));
+      if (length < 1 || length > MAX_FRAME_BYTES) {
+        throw new ProtocolException(describeInvalidLength(length));
       }
       return length;
     }
@@ -284,13 +284,13 @@ final class Wire {
     /*
      * Explains an invalid frame length, which may really be the first bytes of another protocol.
      */
-    private static String describe(int length) {
+    private static String describeInvalidLength(int length) {
       int type = length >>> 24;
       if ((type == TLS_ALERT || type == TLS_HANDSHAKE) && ((length >>> 16) & 0xff) == TLS_VERSION) {
         return "it uses TLS, and this process does not. Set primacy.election.raft.tls-keystore and"
             + " tls-truststore";
       }
-      return length == JGROUPS
+      return length == JGROUPS_MAGIC
           ? "it is a voter that uses this port for voters. Correct primacy.election.raft.members there"
           : "it sent a frame of " + length + " bytes";
     }

@@ -9,30 +9,32 @@ import org.junit.jupiter.api.Test;
 final class AddressClaimTest {
 
   private static final String HOST = "127.0.0.2";
-  private static final long END = AddressClaim.KEPT_FOR.toNanos();
+  private static final long END = AddressClaim.TTL.toNanos();
 
   private final Optional<AddressClaim> seen =
-      AddressClaim.after(Optional.empty(), HOST, Answer.ANOTHER_PROCESS, 0);
+      AddressClaim.afterProbe(Optional.empty(), HOST, Answer.ANOTHER_PROCESS, 0);
 
   @Test
   void onlyALongSilenceEndsIt() {
-    assertThat(AddressClaim.after(seen, HOST, Answer.NOBODY, END - 1)).isPresent().isEqualTo(seen);
-    assertThat(AddressClaim.after(seen, HOST, Answer.NOBODY, END)).isEmpty();
+    assertThat(AddressClaim.afterProbe(seen, HOST, Answer.NOBODY, END - 1))
+        .isPresent()
+        .isEqualTo(seen);
+    assertThat(AddressClaim.afterProbe(seen, HOST, Answer.NOBODY, END)).isEmpty();
   }
 
   @Test
   void eachAnswerRenewsIt() {
-    Optional<AddressClaim> renewed = AddressClaim.after(seen, HOST, Answer.ANOTHER_PROCESS, 1);
-    assertThat(AddressClaim.after(renewed, HOST, Answer.NOBODY, END)).isPresent();
+    Optional<AddressClaim> renewed = AddressClaim.afterProbe(seen, HOST, Answer.ANOTHER_PROCESS, 1);
+    assertThat(AddressClaim.afterProbe(renewed, HOST, Answer.NOBODY, END)).isPresent();
   }
 
   @Test
   void itEndsWhenTheAddressLeadsToThisProcess() {
-    assertThat(AddressClaim.after(seen, HOST, Answer.THIS_PROCESS, 1)).isEmpty();
+    assertThat(AddressClaim.afterProbe(seen, HOST, Answer.THIS_PROCESS, 1)).isEmpty();
   }
 
   @Test
   void itDoesNotApplyToANewAddress() {
-    assertThat(AddressClaim.after(seen, "127.0.0.3", Answer.NOBODY, 1)).isEmpty();
+    assertThat(AddressClaim.afterProbe(seen, "127.0.0.3", Answer.NOBODY, 1)).isEmpty();
   }
 }

@@ -14,18 +14,18 @@ final class AdmissionTest {
 
   @Test
   void anEmptyCandidateWithALowerRandomTermIsNoFounder() {
-    Admission admission = Admission.in(log);
-    admission.votedIn(CLUSTER.term() - 1000);
-    admission.votedIn(CLUSTER.term() + 1);
+    Admission admission = Admission.load(log);
+    admission.recordVote(CLUSTER.term() - 1000);
+    admission.recordVote(CLUSTER.term() + 1);
 
     assertThat(admission.isFounderOf(CLUSTER)).isFalse();
   }
 
   @Test
   void aVoteInTheFoundingTermMakesAFounderButDoesNotAdmitIt() {
-    Admission admission = Admission.in(log);
-    admission.votedIn(CLUSTER.term());
-    admission.votedIn(CLUSTER.term() + 1);
+    Admission admission = Admission.load(log);
+    admission.recordVote(CLUSTER.term());
+    admission.recordVote(CLUSTER.term() + 1);
 
     assertThat(admission.isFounderOf(CLUSTER)).isTrue();
     assertThat(admission.isAdmitted()).isFalse();

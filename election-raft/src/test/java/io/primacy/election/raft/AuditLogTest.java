@@ -21,10 +21,10 @@ final class AuditLogTest {
   @Test
   void renewalsOfSessionsAreNotLogged() {
     try (LogCapture log = TestVoters.captureLog()) {
-      audit.changed(
+      audit.logChange(
           "prod/sessions/n1", 16, bytes("primacy/1\nsession lease=9ms state=open\n"), true);
-      audit.changed("prod/elections/ledger", 17, CONTENT, true);
-      audit.changed(
+      audit.logChange("prod/elections/ledger", 17, CONTENT, true);
+      audit.logChange(
           "prod/sessions/n1", 18, bytes("primacy/1\nsession lease=9ms state=closed\n"), true);
 
       assertEquals(
@@ -38,7 +38,7 @@ final class AuditLogTest {
   @Test
   void theOpeningOfASessionIsLogged() {
     try (LogCapture log = TestVoters.captureLog()) {
-      audit.changed("prod/sessions/n1", 16, bytes("primacy/1\nsession state=open\n"), false);
+      audit.logChange("prod/sessions/n1", 16, bytes("primacy/1\nsession state=open\n"), false);
 
       assertEquals(
           List.of("CN=alice at 10.0.0.5 changed prod/sessions/n1 to version 16"), log.messages());
@@ -49,7 +49,7 @@ final class AuditLogTest {
   void aFaultyClientDoesNotFillTheLog() {
     try (LogCapture log = TestVoters.captureLog()) {
       IntStream.range(0, 1000)
-          .forEach(version -> audit.changed("prod/elections/x", version, CONTENT, true));
+          .forEach(version -> audit.logChange("prod/elections/x", version, CONTENT, true));
 
       assertEquals(101, log.messages().size());
       assertEquals(
@@ -58,7 +58,7 @@ final class AuditLogTest {
           log.messages().get(100));
 
       time.addAndGet(TimeUnit.MINUTES.toNanos(1));
-      audit.changed("prod/elections/x", 1000, CONTENT, true);
+      audit.logChange("prod/elections/x", 1000, CONTENT, true);
 
       assertEquals(
           "CN=alice at 10.0.0.5 changed prod/elections/x to version 1000 (900 earlier changes were"

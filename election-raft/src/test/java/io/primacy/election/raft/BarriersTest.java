@@ -29,19 +29,19 @@ final class BarriersTest {
   @Test
   void anAnswerOrANewLeaderEndsTheBackoff() {
     sentIn(20);
-    barriers.settled(barriers.sent());
+    barriers.markSettled(barriers.lastSent());
     assertThat(sentIn(3)).isEqualTo(3);
 
-    barriers.newLeader();
+    barriers.onNewLeader();
     assertThat(sentIn(3)).isEqualTo(3);
   }
 
   private long sentIn(int rounds) {
-    long before = barriers.sent();
+    long before = barriers.lastSent();
     for (int round = 0; round < rounds; round++) {
       barriers.repeat();
       CompletableFuture.runAsync(() -> {}, loop).join();
     }
-    return barriers.sent() - before;
+    return barriers.lastSent() - before;
   }
 }

@@ -79,7 +79,7 @@ final class ConnectionGuardTest {
     Thread accepting =
         new Thread(
             () ->
-                guard.checkAll(
+                guard.acceptUntilClosed(
                     listening,
                     source,
                     (socket, connection) -> {

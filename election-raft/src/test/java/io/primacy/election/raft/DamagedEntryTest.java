@@ -60,7 +60,7 @@ final class DamagedEntryTest {
 
   @Test
   void aDamagedLastEntryIsNotCutOff() throws IOException {
-    for (int at = last; at < last + 2 * LogFile.HEADER; at++) {
+    for (int at = last; at < last + 2 * LogFile.HEADER_BYTES; at++) {
       requireRefusal(at, 0);
     }
     requireRefusal(end - 1, 0);
@@ -68,7 +68,7 @@ final class DamagedEntryTest {
 
   @Test
   void aTornLastEntryIsDropped() throws IOException {
-    for (int at = last + 1; at < end; at += at < last + LogFile.HEADER ? 1 : 400) {
+    for (int at = last + 1; at < end; at += at < last + LogFile.HEADER_BYTES ? 1 : 400) {
       requireRecovery(Arrays.copyOf(whole, at));
       requireRecovery(without(at, end));
     }

@@ -26,7 +26,7 @@ final class DivergedLogsTest {
 
   @BeforeEach
   void diverge(@TempDir Path directory) throws Exception {
-    Admission.in(directory).admit();
+    Admission.load(directory).admit();
     voter = new LoneVoter(directory, "a", "b", "c");
     voter.see(1, c, voter.self, b);
     for (int previous = 0; previous < 3; previous++) {

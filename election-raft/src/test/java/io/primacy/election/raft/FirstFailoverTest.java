@@ -97,7 +97,7 @@ final class FirstFailoverTest {
     voters.stop("n1");
 
     assertThat(voters.ids())
-        .allMatch(id -> Admission.in(voters.directory(id).resolve("log")).isAdmitted());
+        .allMatch(id -> Admission.load(voters.directory(id).resolve("log")).isAdmitted());
     TestVoters.commit(voters.voter("n2"), "x", 0, "without n1");
   }
 

@@ -30,7 +30,7 @@ final class LoneVoter implements AutoCloseable {
     log.replayInto(machine);
     raft = new SafeRaft(machine, log, () -> {});
     raft.raftId("a").members(List.of(members)).synchronous(true).resendInterval(100);
-    election = new SafeElection(raft, Admission.in(directory), Duration.ofHours(1));
+    election = new SafeElection(raft, Admission.load(directory), Duration.ofHours(1));
     raft.setAddress(self);
     raft.setDownProtocol(election);
     election.setAddress(self);

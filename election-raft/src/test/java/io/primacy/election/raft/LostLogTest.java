@@ -57,7 +57,7 @@ final class LostLogTest {
       TestVoters.delete(voters.directory("w"));
       voters.start("w");
       voters.awaitLeader();
-      assertTrue(Admission.in(voters.directory("w").resolve("log")).isAdmitted());
+      assertTrue(Admission.load(voters.directory("w").resolve("log")).isAdmitted());
 
       voters.stop("n1");
 

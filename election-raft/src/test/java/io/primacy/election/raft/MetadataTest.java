@@ -60,7 +60,7 @@ final class MetadataTest {
     DurableLog log = open();
     log.currentTerm(5);
     List<String> told = new ArrayList<>();
-    log.whenFailed(told::add);
+    log.setFailureListener(told::add);
     log.closeFiles(); // All writes fail from now on.
 
     assertThrows(UncheckedIOException.class, () -> log.votedFor(A));

@@ -34,7 +34,7 @@ final class PendingWritesTest {
     CompletableFuture<WriteResult> answer = write();
     barriers.send();
 
-    writes.sendLost(1);
+    writes.resendLost(1);
 
     assertEquals(List.of(FIRST, barrier(1), FIRST), received);
     assertFalse(answer.isDone());
@@ -45,7 +45,7 @@ final class PendingWritesTest {
     barriers.send();
     write();
 
-    writes.sendLost(1);
+    writes.resendLost(1);
 
     assertEquals(List.of(barrier(1), FIRST), received);
   }
@@ -54,14 +54,14 @@ final class PendingWritesTest {
   void aWriteThatWasSentAgainIsNotLostBeforeTheNextBarrierSaysSo() {
     write();
     barriers.send();
-    writes.sendLost(1);
+    writes.resendLost(1);
     received.clear();
 
-    writes.sendLost(1);
+    writes.resendLost(1);
     assertEquals(List.of(), received);
 
     barriers.send();
-    writes.sendLost(2);
+    writes.resendLost(2);
     assertEquals(List.of(barrier(2), FIRST), received);
   }
 
@@ -71,7 +71,7 @@ final class PendingWritesTest {
     barriers.send();
     answer.cancel(false);
 
-    writes.sendLost(1);
+    writes.resendLost(1);
 
     assertEquals(List.of(FIRST, barrier(1)), received);
   }
@@ -82,8 +82,8 @@ final class PendingWritesTest {
     barriers.send();
     WriteResult applied = new WriteResult(FIRST, "x", 1, Optional.empty(), 1);
 
-    writes.applied(applied);
-    writes.sendLost(1);
+    writes.onApplied(applied);
+    writes.resendLost(1);
 
     assertEquals(applied, answer.join());
     assertEquals(List.of(FIRST, barrier(1)), received);
@@ -93,7 +93,7 @@ final class PendingWritesTest {
   void aWriteThatFoundNoLeaderIsSentOnceThereIsOne() {
     reachable = false;
     write();
-    writes.sendLost(1);
+    writes.resendLost(1);
     writes.sendWaiting();
     assertEquals(List.of(), received);
 
@@ -109,8 +109,8 @@ final class PendingWritesTest {
     CompletableFuture<WriteResult> answer = write();
     barriers.send();
 
-    writes.replaced(new ReplicatedRecords(Formats.NEWEST));
-    writes.sendLost(1);
+    writes.onSnapshotInstalled(new ReplicatedRecords(Formats.NEWEST));
+    writes.resendLost(1);
 
     CompletionException unknown = assertThrows(CompletionException.class, answer::join);
     assertEquals(BackendException.class, unknown.getCause().getClass());
@@ -123,7 +123,7 @@ final class PendingWritesTest {
     CompletableFuture<WriteResult> second =
         writes.write(Command.write(new RequestId(8, 1), "y", 0, new byte[] {1}), true);
 
-    writes.replaced(new ReplicatedRecords(Formats.NEWEST));
+    writes.onSnapshotInstalled(new ReplicatedRecords(Formats.NEWEST));
 
     assertThat(assertThrows(CompletionException.class, first::join).getCause())
         .isSameAs(assertThrows(CompletionException.class, second::join).getCause());
@@ -134,7 +134,7 @@ final class PendingWritesTest {
     reachable = false;
     CompletableFuture<WriteResult> answer = write();
 
-    writes.replaced(new ReplicatedRecords(Formats.NEWEST));
+    writes.onSnapshotInstalled(new ReplicatedRecords(Formats.NEWEST));
 
     assertFalse(answer.isDone());
   }
@@ -153,7 +153,7 @@ final class PendingWritesTest {
 
     answers.get(9).cancel(false);
     for (int i = 0; i < 9; i++) {
-      writes.applied(new WriteResult(new RequestId(8, i), "x" + i, 1, Optional.empty(), 1));
+      writes.onApplied(new WriteResult(new RequestId(8, i), "x" + i, 1, Optional.empty(), 1));
     }
     assertEquals(10, received.size());
     assertThat(answers).allMatch(CompletableFuture::isDone);

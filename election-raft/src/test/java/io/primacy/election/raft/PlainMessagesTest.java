@@ -116,7 +116,7 @@ final class PlainMessagesTest {
     int port = FreePorts.one();
     ParallelTcp tcp = new ParallelTcp();
     tcp.setBindAddress(host).setBindPort(port);
-    tcp.whenThreadFails(error -> received.add(error.toString()));
+    tcp.setThreadFailureListener(error -> received.add(error.toString()));
     try (JChannel channel = new JChannel(List.of(tcp));
         Socket other = new Socket(host, port(channel, port))) {
       channel.setReceiver(

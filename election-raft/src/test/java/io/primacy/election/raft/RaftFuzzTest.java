@@ -138,7 +138,7 @@ final class RaftFuzzTest {
                 var reading = store.read(PATH);
                 var write = store.write(new RequestId(1, 1), PATH, 0, VALUE);
                 try {
-                  store.received(
+                  store.handleFrame(
                       Frame.receive(new DataInputStream(new ByteArrayInputStream(bytes))));
                 } catch (IOException refused) {
                   // The client hangs up, and asks another voter.
@@ -298,7 +298,7 @@ final class RaftFuzzTest {
       CRC32C crc = new CRC32C();
       crc.update(entry, 0, end);
       ByteBuffer.wrap(entry).putInt(end, (int) crc.getValue());
-      assertTrue(Command.isWhole(entry, 0, entry.length));
+      assertTrue(Command.hasValidChecksum(entry, 0, entry.length));
     }
   }
 

@@ -51,8 +51,8 @@ final class RaftSettingsTest {
   @Test
   void onlyTheNodeItselfBecomesTheVoterThatItsSettingsName() {
     assertEquals(
-        Optional.of("n1"), RaftSettings.self(context(VOTER, false)).map(voter -> voter.id()));
-    assertEquals(Optional.empty(), RaftSettings.self(context(VOTER, true)));
+        Optional.of("n1"), RaftSettings.localVoter(context(VOTER, false)).map(voter -> voter.id()));
+    assertEquals(Optional.empty(), RaftSettings.localVoter(context(VOTER, true)));
   }
 
   private static BackendContext context(Settings settings, boolean clientOnly) {

@@ -160,7 +160,7 @@ final class RecordsTest {
               public void replaced() {}
             });
 
-    machine.nextIs(1);
+    machine.setNextIndex(1);
     machine.apply(new byte[] {1, 2, 3, 4, 5, 6}, 0, 6, true);
 
     assertEquals(List.of(), seen);
@@ -203,12 +203,12 @@ final class RecordsTest {
   }
 
   private static Map<String, Set<String>> authors(ReplicatedRecords records) {
-    return Authors.decode(records.read(Authors.place("a/b/c")).record());
+    return Authors.decode(records.read(Authors.virtualPath("a/b/c")).record());
   }
 
   private void write(long sequence, String path, long expected, String value, String author) {
     RequestId id = new RequestId(1, sequence);
-    Command command = Command.write(id, path, expected, TestVoters.bytes(value)).by(author);
+    Command command = Command.write(id, path, expected, TestVoters.bytes(value)).withAuthor(author);
     assertTrue(records.apply(++index, command).changed());
   }
 
@@ -234,7 +234,7 @@ final class RecordsTest {
   void commandsAreReadAsTheyWereWrittenOrNotAtAll() {
     Command command =
         Command.write(new RequestId(-5, 7), "prod/elections/é", 3, TestVoters.bytes("value"))
-            .by("CN=é");
+            .withAuthor("CN=é");
     byte[] bytes = command.encode(Formats.NEWEST);
     Command read = Command.decode(bytes, 0, bytes.length);
 

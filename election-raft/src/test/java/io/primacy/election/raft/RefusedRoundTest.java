@@ -28,7 +28,7 @@ final class RefusedRoundTest {
 
   @BeforeEach
   void start(@TempDir Path directory) throws Exception {
-    Admission.in(directory).admit();
+    Admission.load(directory).admit();
     a = new LoneVoter(directory, "a", "b", "c");
     a.election.voteTimeout(VOTE_TIMEOUT);
   }

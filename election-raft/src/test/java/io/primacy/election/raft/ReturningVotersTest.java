@@ -203,7 +203,7 @@ final class ReturningVotersTest extends ReturningVoters<TestVoters> {
         new LogApplier(new ReplicatedRecords(Formats.NEWEST), new SingleVoterTest.Silent());
     log.replayInto(machine);
     SafeRaft raft = new SafeRaft(machine, log, () -> {});
-    Admission admission = Admission.in(voters.directory("n1"));
+    Admission admission = Admission.load(voters.directory("n1"));
     admission.admit(); // Nor does it ask the others for their terms.
     SafeElection election = new SafeElection(raft, admission, TestVoters.LEASE);
     List<VoterAddress> members =
@@ -232,7 +232,7 @@ final class ReturningVotersTest extends ReturningVoters<TestVoters> {
     }
     log.commitIndex(writes);
     log.closeFiles();
-    Admission.in(logOf(voters, id)).admit();
+    Admission.load(logOf(voters, id)).admit();
   }
 
   /* As if the voter had crashed after it stored its entries, and before it learned of a commit. */

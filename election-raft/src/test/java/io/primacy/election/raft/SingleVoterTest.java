@@ -316,14 +316,15 @@ final class SingleVoterTest {
     log.append(1, entries(1, 3));
     LogApplier machine = new LogApplier(new ReplicatedRecords(Formats.NEWEST), new Silent());
     SafeRaft raft = new SafeRaft(machine, log, () -> {});
-    SafeElection election = new SafeElection(raft, Admission.in(directory), Duration.ofSeconds(1));
+    SafeElection election =
+        new SafeElection(raft, Admission.load(directory), Duration.ofSeconds(1));
     try (JChannel channel = alone(raft, election)) {
       raft.setLeaderAndTerm(channel.getAddress(), 2);
       Sent sent = Sent.by(channel);
       ExtendedUUID announcing = (ExtendedUUID) voter("c");
       announcing.addContents((ExtendedUUID) Formats.announcement(Formats.NEWEST));
 
-      machine.records().use(Formats.UNANNOUNCED + 1);
+      machine.records().markFormatInUse(Formats.UNANNOUNCED + 1);
       raft.sendAppendEntriesMessage(voter("b"), new CommitTable.Entry(1));
       assertEquals(0, sent.headers(AppendEntriesRequest.class).size());
       raft.sendAppendEntriesMessage(announcing, new CommitTable.Entry(1));
@@ -366,7 +367,7 @@ final class SingleVoterTest {
   private JChannel safe(DurableLog log, LogApplier.Listener listener) throws Exception {
     LogApplier machine = new LogApplier(new ReplicatedRecords(Formats.NEWEST), listener);
     SafeRaft raft = new SafeRaft(machine, log, () -> {});
-    return alone(raft, new SafeElection(raft, Admission.in(directory), Duration.ofSeconds(1)));
+    return alone(raft, new SafeElection(raft, Admission.load(directory), Duration.ofSeconds(1)));
   }
 
   private static JChannel alone(RAFT raft, BaseElection election) throws Exception {

@@ -91,14 +91,14 @@ final class TappedVoter implements ObservedVoter {
         ByteBuffer.wrap(Files.exists(file) ? Files.readAllBytes(file) : new byte[0]);
     int end = 0;
     long last = 0;
-    for (; LogFile.beginsAt(entries, end); end += LogFile.totalAt(entries, end)) {
+    for (; LogFile.beginsAt(entries, end); end += LogFile.entryLengthAt(entries, end)) {
       last = LogFile.indexAt(entries, end);
     }
     if (last > 0) {
       byte[] command =
           Command.write(new Command.RequestId(1, 1), "torn", 0, write.content())
               .encode(Formats.NEWEST);
-      ByteBuffer entry = ByteBuffer.allocate(LogFile.HEADER + command.length);
+      ByteBuffer entry = ByteBuffer.allocate(LogFile.HEADER_BYTES + command.length);
       LogFile.put(entry, last + 1, new LogEntry(Metadata.read(log).term(), command));
       write.write(file, end, entry.array());
     }

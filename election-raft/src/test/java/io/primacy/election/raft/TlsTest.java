@@ -220,7 +220,7 @@ final class TlsTest {
         Socket connection =
             new ClientEndpoint("127.0.0.1", listening.getLocalPort()).connect(2000)) {
       Future<Socket> accepted = other.submit(() -> tls.accept(listening.accept()));
-      Wire wire = new Wire(tls.over(connection), connection, "test", Wire.Memory.UNLIMITED);
+      Wire wire = new Wire(tls.wrap(connection), connection, "test", Wire.Memory.UNLIMITED);
       wire.start();
       wire.send(new byte[1]);
       try (Socket silent = accepted.get(120, TimeUnit.SECONDS)) {
@@ -538,7 +538,7 @@ final class TlsTest {
   private void requireNoVoter(int port, String keys, LogCapture log) throws Exception {
     RaftTls tls = tls(keys);
     try (Socket connection = new ClientEndpoint("127.0.0.1", port).connect(2000)) {
-      Socket socket = tls.over(connection);
+      Socket socket = tls.wrap(connection);
       socket.getOutputStream().write(1);
       awaitLog(log, "OU=primacy-writer,O=Bank is not a voter's certificate");
     }

@@ -18,7 +18,7 @@ final class VotingThreadTest {
 
   @Test
   void theElectionBeginsOnceThreadsAreAvailableAgain(@TempDir Path directory) throws Exception {
-    Admission.in(directory).admit();
+    Admission.load(directory).admit();
     try (LoneVoter a = new LoneVoter(directory, "a", "b", "c")) {
       Field field = BaseElection.class.getDeclaredField("voting_thread");
       field.setAccessible(true);
