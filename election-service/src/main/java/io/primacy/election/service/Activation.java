@@ -20,7 +20,7 @@ public final class Activation {
   private final CompletableFuture<EndReason> cancelled = new CompletableFuture<>();
   private volatile long cancelledAt; // Nanoseconds. Written before cancelled completes.
   private boolean hasFailed; // This field and the next are guarded by cancelled.
-  private @Nullable Throwable unreported;
+  private @Nullable Throwable unreportedFailure;
 
   Activation(Leadership leadership, BiConsumer<Activation, Throwable> onFailure) {
     this.onFailure = onFailure;
@@ -73,7 +73,7 @@ public final class Activation {
         return;
       }
       hasFailed = true;
-      unreported = cause;
+      unreportedFailure = cause;
     }
     reportFailure();
   }
@@ -95,8 +95,8 @@ public final class Activation {
 
   private @Nullable Throwable swapUnreported(@Nullable Throwable next) {
     synchronized (cancelled) {
-      Throwable previous = unreported;
-      unreported = next;
+      Throwable previous = unreportedFailure;
+      unreportedFailure = next;
       return previous;
     }
   }

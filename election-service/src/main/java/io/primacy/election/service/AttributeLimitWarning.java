@@ -16,21 +16,21 @@ final class AttributeLimitWarning {
   private static final Logger LOG = System.getLogger(ElectionService.class.getName());
 
   private final LogWriter log;
-  private final String where;
+  private final String electionDescription;
   private final AtomicBoolean hasWarned = new AtomicBoolean();
 
-  AttributeLimitWarning(Elections elections, String where) {
+  AttributeLimitWarning(Elections elections, String electionDescription) {
     this.log = Internals.log(elections);
-    this.where = where;
+    this.electionDescription = electionDescription;
   }
 
-  void dropped(String attribute, int limit) {
+  void warnOnce(String attribute, int limit) {
     if (!hasWarned.getAndSet(true)) {
       String warning =
           ("This node cannot publish the attribute '%s' in %s, because a candidacy has at most %d"
                   + " attributes. Remove some of yours to leave room for 'health', 'boost' and"
                   + " 'primacy.work'.")
-              .formatted(attribute, where, limit);
+              .formatted(attribute, electionDescription, limit);
       log.write(() -> LOG.log(Level.WARNING, warning));
     }
   }

@@ -22,7 +22,7 @@ public final class CandidacySettings {
               "priority",
               "the candidate with the highest priority leads next",
               "write a whole number from " + Candidacy.LOWEST + " to " + Candidacy.HIGHEST,
-              CandidacySettings::priority)
+              CandidacySettings::parsePriority)
           .withDefault(0);
 
   public static final Setting<Boolean> ELIGIBLE =
@@ -70,7 +70,7 @@ public final class CandidacySettings {
     }
   }
 
-  private static Integer priority(String text) {
+  private static Integer parsePriority(String text) {
     int priority = Integer.parseInt(text);
     if (priority < Candidacy.LOWEST || priority > Candidacy.HIGHEST) {
       throw new IllegalArgumentException();

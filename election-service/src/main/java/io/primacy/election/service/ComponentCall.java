@@ -43,24 +43,24 @@ final class ComponentCall {
   /**
    * Waits uninterruptibly until the call returns or the timeout expires.
    *
-   * @param unless ends the wait early when it completes
+   * @param cancellation ends the wait early when it completes
    * @return whether the call has returned
    */
-  boolean await(Duration limit, CompletableFuture<?> unless) {
-    long until = System.nanoTime() + limit.toNanos();
+  boolean await(Duration timeout, CompletableFuture<?> cancellation) {
+    long deadline = System.nanoTime() + timeout.toNanos();
     boolean interrupted = false;
     try {
       while (true) {
         try {
-          CompletableFuture.anyOf(result, unless)
-              .get(Math.max(0, until - System.nanoTime()), TimeUnit.NANOSECONDS);
+          CompletableFuture.anyOf(result, cancellation)
+              .get(Math.max(0, deadline - System.nanoTime()), TimeUnit.NANOSECONDS);
           return result.isDone();
         } catch (InterruptedException e) {
           interrupted = true; // Keeps waiting. The flag is restored below.
         } catch (TimeoutException | ExecutionException e) {
           return result.isDone();
         } catch (OutOfMemoryError e) { // Retry, because throwing would lose track of the call.
-          if (result.isDone() || unless.isDone() || until - System.nanoTime() <= 0) {
+          if (result.isDone() || cancellation.isDone() || deadline - System.nanoTime() <= 0) {
             return result.isDone();
           }
           LowMemory.pause();
@@ -73,8 +73,8 @@ final class ComponentCall {
     }
   }
 
-  boolean await(Duration limit) {
-    return await(limit, new CompletableFuture<>());
+  boolean await(Duration timeout) {
+    return await(timeout, new CompletableFuture<>());
   }
 
   void interrupt() {
@@ -87,11 +87,11 @@ final class ComponentCall {
   }
 
   /** Runs an action on another thread when the call returns, or at once if it has returned. */
-  void whenReturned(Consumer<Optional<Throwable>> then) {
-    result.thenRunAsync(() -> then.accept(thrown()), this::runLate);
+  void whenReturned(Consumer<Optional<Throwable>> action) {
+    result.thenRunAsync(() -> action.accept(thrown()), this::runOnNewThread);
   }
 
-  private void runLate(Runnable task) {
+  private void runOnNewThread(Runnable task) {
     try {
       ServiceThreads.daemon(threads, name + "-late", task).start();
     } catch (OutOfMemoryError e) { // No thread can be created, so use this one.
@@ -100,7 +100,7 @@ final class ComponentCall {
   }
 
   /** Returns the thread's top stack frames outside the JDK, for the log. */
-  String where() {
+  String topStackFrames() {
     return Arrays.stream(thread.getStackTrace())
         .filter(frame -> !"java.base".equals(frame.getModuleName()))
         .limit(MAX_FRAMES)

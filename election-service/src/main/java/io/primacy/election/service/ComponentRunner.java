@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
 final class ComponentRunner implements LeaderWork {
 
   private static final Logger LOG = System.getLogger(ComponentRunner.class.getName());
-  private static final Duration LEASE_CHECK = Duration.ofMillis(10);
+  private static final Duration LEASE_CHECK_INTERVAL = Duration.ofMillis(10);
   private static final String NO_MEMORY = "there is no memory to stop the components";
 
   private final List<Component> components;
@@ -43,10 +43,10 @@ final class ComponentRunner implements LeaderWork {
   // The running components, latest first. Needs no lock, because calls never overlap.
   private final ArrayDeque<Component> started = new ArrayDeque<>();
   // The call that is stopping the first of these, kept so that a retry does not stop it twice.
-  private @Nullable ComponentCall stopping;
+  private @Nullable ComponentCall stopCall;
   // Warnings about interrupted stops. Each log line can delay a halt, so they are logged together
   // at the end, or with the report of a stuck component.
-  private final List<String> interrupts = new ArrayList<>();
+  private final List<String> interruptWarnings = new ArrayList<>();
   // For each stuck component, the token of the leadership in which it got stuck.
   private final Map<String, Long> stuck = new ConcurrentSkipListMap<>();
 
@@ -73,7 +73,7 @@ final class ComponentRunner implements LeaderWork {
         break;
       }
       int number = started.size() + 1;
-      reports.doing("starting " + component.name() + ", " + number + " of " + components.size());
+      reports.progress("starting " + component.name() + ", " + number + " of " + components.size());
       start(component, activation, reports);
     }
     return components.isEmpty() ? "nothing to start" : started.size() + " started";
@@ -94,19 +94,19 @@ final class ComponentRunner implements LeaderWork {
     while (!started.isEmpty()) {
       Component component = started.element();
       try {
-        reports.doing("stopping " + component.name() + ", " + (started.size() - 1) + " left");
+        reports.progress("stopping " + component.name() + ", " + (started.size() - 1) + " left");
         stop(component, activation, reason, reports);
         started.pop();
-        stopping = null;
+        stopCall = null;
       } catch (OutOfMemoryError e) { // Nobody else would stop the components, so this is retried.
-        if (mustHalt()) {
+        if (haltsWhenStuck()) {
           halt.now(NO_MEMORY, Duration.ZERO);
         }
         LowMemory.pause();
       }
     }
-    if (!interrupts.isEmpty()) {
-      String warning = takeInterrupts();
+    if (!interruptWarnings.isEmpty()) {
+      String warning = takeInterruptWarnings();
       log.write(() -> LOG.log(Level.WARNING, warning));
     }
   }
@@ -122,19 +122,21 @@ final class ComponentRunner implements LeaderWork {
   private void start(Component component, Activation activation, Reports reports)
       throws StartFailedException {
     Duration limit = settings.get().startLimit();
-    announce(limit, component);
+    announceTimeLimit(limit, component);
     ComponentCall call = begin("start", component, activation, () -> component.start(activation));
     boolean inTime = call.await(limit, activation.cancelled());
     if (!inTime) {
       call.interrupt();
       if (!activation.isCancelled()) {
         String warning =
-            interrupted("start", component, activation, lifecycleLimit("start", limit));
+            interruptMessage(
+                "start", component, activation, describeLifecycleLimit("start", limit));
         log.write(() -> LOG.log(Level.WARNING, warning));
       }
-      if (!returns(call, stopLimit(activation), activation)) {
-        giveUp(call, component, activation, reports, "did not return from start", true);
-        throwUnlessCancelled(activation, late(component, limit) + ", and did not return", null);
+      if (!awaitReturn(call, stopLimit(activation), activation)) {
+        abandon(call, component, activation, reports, "did not return from start", true);
+        throwUnlessCancelled(
+            activation, startTimeoutMessage(component, limit) + ", and did not return", null);
         return;
       }
     }
@@ -143,69 +145,71 @@ final class ComponentRunner implements LeaderWork {
       started.push(component);
     }
     if (!inTime) {
-      throwUnlessCancelled(activation, late(component, limit), thrown.orElse(null));
+      throwUnlessCancelled(activation, startTimeoutMessage(component, limit), thrown.orElse(null));
     } else if (thrown.isPresent()) {
-      String what = component.name() + " did not start: " + thrown.get();
-      throwUnlessCancelled(activation, what, thrown.get());
+      String problem = component.name() + " did not start: " + thrown.get();
+      throwUnlessCancelled(activation, problem, thrown.get());
     }
   }
 
-  private static void announce(Duration limit, Component component) {
+  private static void announceTimeLimit(Duration limit, Component component) {
     if (component instanceof TimeLimited limited) {
       limited.setNextCallTimeout(limit);
     }
   }
 
-  private static String late(Component component, Duration limit) {
+  private static String startTimeoutMessage(Component component, Duration limit) {
     return component.name() + " did not start within " + limit.toMillis() + " ms";
   }
 
   /* A start that fails because the leadership ends is not a failure of this node. */
   private static void throwUnlessCancelled(
-      Activation activation, String what, @Nullable Throwable cause) throws StartFailedException {
+      Activation activation, String problem, @Nullable Throwable cause)
+      throws StartFailedException {
     if (!activation.isCancelled()) {
-      throw new StartFailedException(what, cause);
+      throw new StartFailedException(problem, cause);
     }
   }
 
   private void stop(Component component, Activation activation, EndReason reason, Reports reports) {
     Duration limit = stopLimit(activation);
-    announce(limit, component);
+    announceTimeLimit(limit, component);
     Duration beforeInterrupt = nineTenths(limit);
-    long begun = System.nanoTime();
+    long startNanos = System.nanoTime();
     ComponentCall call;
     try {
       call =
-          stopping != null
-              ? stopping
+          stopCall != null
+              ? stopCall
               : begin(
                   "stop",
                   component,
                   activation,
-                  () -> component.stop(activation, reasonNow(activation, reason)));
-      stopping = call;
+                  () -> component.stop(activation, effectiveReason(activation, reason)));
+      stopCall = call;
     } catch (OutOfMemoryError e) { // This is how Java reports that it cannot create a thread.
-      if (mustHalt()) {
+      if (haltsWhenStuck()) {
         halt.now(
             "no thread can be created to stop " + component.name() + " in " + activation,
             timeLeft(activation));
       }
       // Stop the component on this thread. Only the drain limit then bounds the call.
-      stopHere(component, activation, reason);
+      stopOnCurrentThread(component, activation, reason);
       return;
     }
-    if (!returns(call, beforeInterrupt, activation)) {
+    if (!awaitReturn(call, beforeInterrupt, activation)) {
       call.interrupt();
-      boolean leaseEnds = System.nanoTime() - begun < beforeInterrupt.toNanos();
-      boolean returned = returns(call, limit.minus(beforeInterrupt), activation);
-      boolean late = System.nanoTime() - begun >= limit.toNanos();
-      interrupts.add(
-          interrupted("stop", component, activation, stopSetting(limit, leaseEnds, activation)));
+      boolean leaseEnds = System.nanoTime() - startNanos < beforeInterrupt.toNanos();
+      boolean returned = awaitReturn(call, limit.minus(beforeInterrupt), activation);
+      boolean late = System.nanoTime() - startNanos >= limit.toNanos();
+      interruptWarnings.add(
+          interruptMessage(
+              "stop", component, activation, describeStopLimit(limit, leaseEnds, activation)));
       if (!returned) {
-        String what =
+        String problem =
             "did not stop "
                 + (late ? "within " + limit.toMillis() + " ms" : "before the lease ended");
-        giveUp(call, component, activation, reports, what, false);
+        abandon(call, component, activation, reports, problem, false);
         return;
       }
     }
@@ -213,25 +217,25 @@ final class ComponentRunner implements LeaderWork {
   }
 
   /** Describes the setting that limited the time for a stop; see {@link #stopLimit}. */
-  private String stopSetting(Duration limit, boolean leaseEnds, Activation activation) {
-    Duration each = settings.get().stopLimit();
+  private String describeStopLimit(Duration limit, boolean leaseEnds, Activation activation) {
+    Duration perComponent = settings.get().stopLimit();
     if (leaseEnds) {
-      return setting("election.timing.lease", timing.lease());
-    } else if (limit.equals(each) && !each.equals(timing.drainLimit())) {
-      return lifecycleLimit("stop", each);
-    } else if (mustHalt() && wasLost(activation)) {
-      return setting("election.timing.margin", timing.margin());
+      return describeSetting("election.timing.lease", timing.lease());
+    } else if (limit.equals(perComponent) && !perComponent.equals(timing.drainLimit())) {
+      return describeLifecycleLimit("stop", perComponent);
+    } else if (haltsWhenStuck() && wasLost(activation)) {
+      return describeSetting("election.timing.margin", timing.margin());
     }
-    return setting("election.timing.drain-limit", timing.drainLimit())
+    return describeSetting("election.timing.drain-limit", timing.drainLimit())
         + (sourceOfLimits().isPresent() ? "" : ", which also limits primacy.lifecycle.stop-limit");
   }
 
-  private String lifecycleLimit(String call, Duration value) {
+  private String describeLifecycleLimit(String call, Duration value) {
     return sourceOfLimits()
         .map(
             source ->
                 "the " + call + " limit (" + value.toMillis() + " ms). Raise it with " + source)
-        .orElseGet(() -> setting("lifecycle." + call + "-limit", value));
+        .orElseGet(() -> describeSetting("lifecycle." + call + "-limit", value));
   }
 
   /*
@@ -245,19 +249,19 @@ final class ComponentRunner implements LeaderWork {
         .findFirst();
   }
 
-  private static String setting(String key, Duration value) {
+  private static String describeSetting(String key, Duration value) {
     return "primacy." + key + " (" + value.toMillis() + " ms)";
   }
 
-  private static String interrupted(
+  private static String interruptMessage(
       String call, Component component, Activation activation, String setting) {
     return "Interrupted the %s of %s in %s, because it took too long for %s"
         .formatted(call, component.name(), activation, setting);
   }
 
-  private String takeInterrupts() {
-    String all = String.join(". ", interrupts);
-    interrupts.clear();
+  private String takeInterruptWarnings() {
+    String all = String.join(". ", interruptWarnings);
+    interruptWarnings.clear();
     return all;
   }
 
@@ -265,11 +269,13 @@ final class ComponentRunner implements LeaderWork {
    * Replaces an orderly reason once the leadership is no longer held, because that reason would
    * tell the component that it may still finish its work.
    */
-  private static EndReason reasonNow(Activation activation, EndReason first) {
-    return first.isOrderly() && !activation.leadership().isHeld() ? EndReason.LEASE_EXPIRED : first;
+  private static EndReason effectiveReason(Activation activation, EndReason original) {
+    return original.isOrderly() && !activation.leadership().isHeld()
+        ? EndReason.LEASE_EXPIRED
+        : original;
   }
 
-  private boolean mustHalt() {
+  private boolean haltsWhenStuck() {
     return settings.get().whenStuck() == WhenStuck.HALT;
   }
 
@@ -279,13 +285,15 @@ final class ComponentRunner implements LeaderWork {
    * of leadership, they share only the safety margin that other nodes add to the lease.
    */
   private Duration stopLimit(Activation activation) {
-    Duration each = settings.get().stopLimit();
-    if (!mustHalt()) {
-      return each;
+    Duration perComponent = settings.get().stopLimit();
+    if (!haltsWhenStuck()) {
+      return perComponent;
     }
-    Duration together = wasLost(activation) ? timing.margin() : nineTenths(timing.drainLimit());
-    Duration left = together.minus(activation.sinceCancelled());
-    return left.isNegative() ? Duration.ZERO : left.compareTo(each) < 0 ? left : each;
+    Duration sharedLimit = wasLost(activation) ? timing.margin() : nineTenths(timing.drainLimit());
+    Duration left = sharedLimit.minus(activation.sinceCancelled());
+    return left.isNegative()
+        ? Duration.ZERO
+        : left.compareTo(perComponent) < 0 ? left : perComponent;
   }
 
   /* Returns the time until the lease or the drain limit expires, and another node may take over. */
@@ -307,36 +315,37 @@ final class ComponentRunner implements LeaderWork {
    * Waits for a call, and returns whether it has returned. With HALT, the wait also ends just
    * before the lease expires, as it will if the store is unreachable.
    */
-  private boolean returns(ComponentCall call, Duration limit, Activation activation) {
-    if (!mustHalt() || wasLost(activation)) {
+  private boolean awaitReturn(ComponentCall call, Duration limit, Activation activation) {
+    if (!haltsWhenStuck() || wasLost(activation)) {
       return call.await(limit);
     }
     long until = System.nanoTime() + limit.toNanos();
-    while (activation.leadership().remaining().compareTo(LEASE_CHECK) > 0) {
+    while (activation.leadership().remaining().compareTo(LEASE_CHECK_INTERVAL) > 0) {
       Duration left = Duration.ofNanos(until - System.nanoTime());
-      if (left.compareTo(LEASE_CHECK) <= 0) {
+      if (left.compareTo(LEASE_CHECK_INTERVAL) <= 0) {
         return call.await(left);
       }
-      if (call.await(LEASE_CHECK)) {
+      if (call.await(LEASE_CHECK_INTERVAL)) {
         return true;
       }
     }
     return call.await(Duration.ZERO);
   }
 
-  private void giveUp(
+  private void abandon(
       ComponentCall call,
       Component component,
       Activation activation,
       Reports reports,
-      String what,
+      String problem,
       boolean starting) {
-    String message = component.name() + " " + what;
-    String where = call.where() + (interrupts.isEmpty() ? "" : ". " + takeInterrupts());
+    String message = component.name() + " " + problem;
+    String where =
+        call.topStackFrames() + (interruptWarnings.isEmpty() ? "" : ". " + takeInterruptWarnings());
     log.write(() -> LOG.log(Level.WARNING, "{0} in {1}; it is at {2}", message, activation, where));
     stuck.put(component.name(), activation.token().value());
-    reports.stuck(component.name(), what);
-    if (mustHalt()) {
+    reports.stuck(component.name(), problem);
+    if (haltsWhenStuck()) {
       halt.now(message + " in " + activation, timeLeft(activation));
     }
     call.whenReturned(
@@ -344,16 +353,16 @@ final class ComponentRunner implements LeaderWork {
           // The start succeeded after it was abandoned, so nothing else will stop the component.
           if (starting && thrown.isEmpty()) {
             EndReason reason = activation.reason().orElse(EndReason.CONTENDER_FAILED);
-            stopHere(component, activation, reason);
+            stopOnCurrentThread(component, activation, reason);
           }
           stuck.remove(component.name());
           reports.freed(component.name());
         });
   }
 
-  private void stopHere(Component component, Activation activation, EndReason reason) {
+  private void stopOnCurrentThread(Component component, Activation activation, EndReason reason) {
     try {
-      component.stop(activation, reasonNow(activation, reason));
+      component.stop(activation, effectiveReason(activation, reason));
     } catch (Exception | Error e) {
       warn(component, activation, e);
     }
@@ -369,8 +378,8 @@ final class ComponentRunner implements LeaderWork {
   }
 
   private ComponentCall begin(
-      String what, Component component, Activation activation, ComponentCall.Body body) {
+      String action, Component component, Activation activation, ComponentCall.Body body) {
     String name = activation.election() + "-" + activation.token();
-    return ComponentCall.begin(what + "-" + component.name() + "-" + name, body, threads);
+    return ComponentCall.begin(action + "-" + component.name() + "-" + name, body, threads);
   }
 }

@@ -38,13 +38,13 @@ public record ElectionStatus(
    *
    * @param leader the state of the recorded leader
    */
-  ElectionStatus with(LeaderState leader) {
+  ElectionStatus withLeaderState(LeaderState leader) {
     boolean isGone = leader == LeaderState.SILENT || leader == LeaderState.ENDED;
-    Optional<String> named = view.flatMap(ElectionView::leader).map(Holder::node);
-    if (!isGone || named.isEmpty() || state.phase() != LifecycleState.Phase.STANDBY) {
+    Optional<String> recordedLeader = view.flatMap(ElectionView::leader).map(Holder::node);
+    if (!isGone || recordedLeader.isEmpty() || state.phase() != LifecycleState.Phase.STANDBY) {
       return this;
     }
-    String detail = named.get() + " led, and does not renew its session";
+    String detail = recordedLeader.get() + " led, and does not renew its session";
     return new ElectionStatus(
         election,
         new LifecycleState(state.phase(), state.token(), state.since(), detail),

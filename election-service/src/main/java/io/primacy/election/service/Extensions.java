@@ -16,23 +16,23 @@ final class Extensions {
   private static final Logger LOG = System.getLogger(Extensions.class.getName());
 
   /* How long close() waits for running callbacks. One that hangs must not prevent the shutdown. */
-  private static final Duration CLOSE_LIMIT = Duration.ofSeconds(5);
+  private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(5);
 
-  private final List<NodeExtension> all;
+  private final List<NodeExtension> extensions;
   private final LogWriter log;
 
   /* Both guarded by this. */
-  private final List<Thread> calling = new ArrayList<>();
+  private final List<Thread> threadsInCallback = new ArrayList<>();
   private boolean closed;
 
-  Extensions(List<NodeExtension> all, LogWriter log) {
+  Extensions(List<NodeExtension> extensions, LogWriter log) {
     this.log = log;
-    this.all = List.copyOf(all);
+    this.extensions = List.copyOf(extensions);
   }
 
   Contender wrap(String election, Contender contender) {
     Contender wrapped = contender;
-    for (NodeExtension extension : all) {
+    for (NodeExtension extension : extensions) {
       wrapped = extension.wrap(election, wrapped);
     }
     return wrapped;
@@ -43,23 +43,23 @@ final class Extensions {
    * nor the caller.
    */
   void report(Consumer<NodeExtension> change) {
-    for (NodeExtension extension : all) {
-      if (begin()) {
+    for (NodeExtension extension : extensions) {
+      if (tryEnterCallback()) {
         try {
           Callbacks.runSafely(log, () -> change.accept(extension));
         } finally {
-          end();
+          exitCallback();
         }
       }
     }
   }
 
-  private synchronized boolean begin() {
-    return !closed && calling.add(Thread.currentThread());
+  private synchronized boolean tryEnterCallback() {
+    return !closed && threadsInCallback.add(Thread.currentThread());
   }
 
-  private synchronized void end() {
-    calling.remove(Thread.currentThread());
+  private synchronized void exitCallback() {
+    threadsInCallback.remove(Thread.currentThread());
     notifyAll();
   }
 
@@ -68,15 +68,15 @@ final class Extensions {
     if (!stopReporting()) {
       LOG.log(Level.WARNING, "Closing the extensions, although a callback has not returned");
     }
-    all.forEach(extension -> Callbacks.runSafely(log, extension::close));
+    extensions.forEach(extension -> Callbacks.runSafely(log, extension::close));
   }
 
   /** Blocks new callbacks, and returns whether those on other threads have ended in time. */
   private synchronized boolean stopReporting() {
     closed = true;
-    long deadline = System.nanoTime() + CLOSE_LIMIT.toNanos();
+    long deadline = System.nanoTime() + CLOSE_TIMEOUT.toNanos();
     try {
-      while (!calling.stream().allMatch(Thread.currentThread()::equals)) {
+      while (!threadsInCallback.stream().allMatch(Thread.currentThread()::equals)) {
         long left = deadline - System.nanoTime();
         if (left <= 0) {
           return false;

@@ -12,45 +12,47 @@ interface Halt {
   int EXIT_CODE = 76;
 
   /** The time allowed for the last log message even if the leadership has no time left. */
-  long SHORTEST_WAIT_MILLIS = 100;
+  long MIN_LOG_WAIT_MILLIS = 100;
 
   /** The longest time allowed for the last log message, since waiting delays the failover. */
-  long LONGEST_WAIT_MILLIS = 5_000;
+  long MAX_LOG_WAIT_MILLIS = 5_000;
 
   /**
    * Logs the reason, and halts.
    *
    * @param timeLeft how long it is still certain that no other node leads
    */
-  void now(String why, Duration timeLeft);
+  void now(String reason, Duration timeLeft);
 
   /**
    * Returns how long to wait for the last log message, which can be slow on a busy machine: half of
    * the time left, within the bounds above.
    */
   static long waitMillis(Duration timeLeft) {
-    return Math.max(SHORTEST_WAIT_MILLIS, Math.min(timeLeft.toMillis() / 2, LONGEST_WAIT_MILLIS));
+    return Math.max(MIN_LOG_WAIT_MILLIS, Math.min(timeLeft.toMillis() / 2, MAX_LOG_WAIT_MILLIS));
   }
 
   /**
    * Halts without running shutdown hooks, because a hook might wait for the stuck component. A
    * supervisor then closes the session; without one, the session expires with its lease.
    */
-  static void process(String why, Duration timeLeft) {
+  static void haltProcess(String reason, Duration timeLeft) {
     try {
-      Thread report =
+      Thread logThread =
           ServiceThreads.daemon(
               "halt",
               () -> {
                 Logger log = System.getLogger("io.primacy.election.service.ComponentRunner$Halt");
                 log.log(
-                    Level.ERROR, "This process ends now (lifecycle.when-stuck = halt): {0}", why);
+                    Level.ERROR,
+                    "This process ends now (lifecycle.when-stuck = halt): {0}",
+                    reason);
                 System.out.flush();
                 System.err.flush();
               });
-      report.start();
+      logThread.start();
       // The wait is bounded, because logging blocks if nobody reads the output.
-      report.join(waitMillis(timeLeft));
+      logThread.join(waitMillis(timeLeft));
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     } finally {

@@ -16,11 +16,11 @@ final class HealthLog {
    * A changed reason has its own logger. A standalone node suppresses LOG and prints events
    * instead, but there is no event for a changed reason.
    */
-  private static final Logger REASONS = System.getLogger(PublishedReason.class.getName());
+  private static final Logger REASON_LOG = System.getLogger(PublishedReason.class.getName());
 
   private final Supplier<String> node;
   private final LogWriter writer;
-  private final Set<String> started = ConcurrentHashMap.newKeySet();
+  private final Set<String> knownChecks = ConcurrentHashMap.newKeySet();
   private final Set<String> failing = ConcurrentHashMap.newKeySet();
 
   HealthLog(Supplier<String> node, LogWriter writer) {
@@ -29,7 +29,7 @@ final class HealthLog {
   }
 
   void failed(String check, String reason) {
-    if (started.add(check)) {
+    if (knownChecks.add(check)) {
       return; // Skip the first report: every check is reported as unhealthy before it has run.
     }
     failing.add(check);
@@ -37,7 +37,7 @@ final class HealthLog {
   }
 
   void stillFails(String check, String reason) {
-    log(REASONS, Level.WARNING, check, "still fails: " + reason);
+    log(REASON_LOG, Level.WARNING, check, "still fails: " + reason);
   }
 
   void passed(String check) {

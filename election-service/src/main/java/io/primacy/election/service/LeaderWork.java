@@ -13,10 +13,10 @@ interface LeaderWork {
   interface Reports {
 
     /** Reports the step that the work is beginning, for display. */
-    void doing(String what);
+    void progress(String step);
 
     /** Reports that a component did not return in time. */
-    void stuck(String component, String what);
+    void stuck(String component, String problem);
 
     /** Reports that a component that was stuck has returned. */
     void freed(String component);

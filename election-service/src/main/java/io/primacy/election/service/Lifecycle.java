@@ -49,7 +49,7 @@ final class Lifecycle implements Contender, ElectionObserver {
 
   private volatile @Nullable Term term; // Written by granted.
   // The exception from the last start, if it was logged here. Written by granted.
-  private volatile @Nullable Throwable logged;
+  private volatile @Nullable Throwable loggedFailure;
 
   Lifecycle(Elections elections, String election, LeaderWork work, InstantSource clock) {
     this.elections = requireNonNull(elections, "elections");
@@ -73,7 +73,7 @@ final class Lifecycle implements Contender, ElectionObserver {
       String election,
       List<? extends Component> components,
       Supplier<LifecycleSettings> settings) {
-    return of(elections, election, components, settings, Halt::process);
+    return of(elections, election, components, settings, Halt::haltProcess);
   }
 
   static Lifecycle of(
@@ -137,29 +137,31 @@ final class Lifecycle implements Contender, ElectionObserver {
 
   @Override
   public void granted(Leadership leadership) throws Exception {
-    logged = null;
+    loggedFailure = null;
     long token = leadership.token().value();
-    Activation begun = new Activation(leadership, this::died);
+    Activation newActivation = new Activation(leadership, this::onComponentFailure);
     LeaderWork.Reports reports = board.reports(token);
-    term = new Term(begun, reports);
-    board.leads(leadership);
+    term = new Term(newActivation, reports);
+    board.setLeadership(leadership);
     board.post(new LifecycleStateMachine.Input.Elected(token, "elected"));
-    leadership.ending().thenAccept(reason -> end(begun, reason));
-    leadership.ended().thenAccept(reason -> over(token, reason));
+    leadership.ending().thenAccept(reason -> cancelActivation(newActivation, reason));
+    leadership.ended().thenAccept(reason -> postLeadershipOver(token, reason));
     try {
-      String what = work.start(begun, reports);
-      if (!begun.isCancelled()) {
-        board.post(new LifecycleStateMachine.Input.Started(token, what));
+      String summary = work.start(newActivation, reports);
+      if (!newActivation.isCancelled()) {
+        board.post(new LifecycleStateMachine.Input.Started(token, summary));
       }
     } catch (StartFailedException e) {
-      String why = String.valueOf(e.getMessage());
-      logged = board.fail(token, FailureText.redact(why), e) ? e : null;
+      String message = String.valueOf(e.getMessage());
+      loggedFailure = board.fail(token, FailureText.redact(message), e) ? e : null;
       // Operators should read the component's exception, not the name of this wrapper.
       Internals.election(elections, election)
-          .ifPresent(own -> own.noteFailure(begun.token(), FailureText.of(why, e)));
+          .ifPresent(
+              managed -> managed.noteFailure(newActivation.token(), FailureText.of(message, e)));
       throw e;
     } catch (Exception | Error e) {
-      logged = board.fail(token, FailureText.redact("the contender threw " + e), e) ? e : null;
+      loggedFailure =
+          board.fail(token, FailureText.redact("the contender threw " + e), e) ? e : null;
       throw e;
     }
   }
@@ -168,7 +170,7 @@ final class Lifecycle implements Contender, ElectionObserver {
    * Wraps the contender so that the election can ask which failure was logged here, and which
    * limits the work has. The wrappers that extensions add would otherwise hide this information.
    */
-  Contender reporting(Contender wrapped) {
+  Contender asReportingContender(Contender wrapped) {
     return new ReportingContender() {
       @Override
       public void granted(Leadership leadership) throws Exception {
@@ -182,7 +184,7 @@ final class Lifecycle implements Contender, ElectionObserver {
 
       @Override
       public boolean hasLogged(Throwable thrown) {
-        return thrown.equals(logged);
+        return thrown.equals(loggedFailure);
       }
 
       @Override
@@ -202,7 +204,7 @@ final class Lifecycle implements Contender, ElectionObserver {
     };
   }
 
-  private void died(Activation dead, Throwable cause) {
+  private void onComponentFailure(Activation dead, Throwable cause) {
     String error = FailureText.of(cause);
     if (dead.isCancelled()) {
       log.write(
@@ -215,7 +217,7 @@ final class Lifecycle implements Contender, ElectionObserver {
     }
     Internals.election(elections, election)
         .ifPresentOrElse(
-            own -> own.fail(dead.token(), error),
+            managed -> managed.fail(dead.token(), error),
             () -> elections.election(election).stepDown(Duration.ZERO));
     dead.cancel(EndReason.CONTENDER_FAILED);
   }
@@ -223,41 +225,41 @@ final class Lifecycle implements Contender, ElectionObserver {
   @Override
   public void revoked(Leadership leadership, EndReason reason) throws Exception {
     // There is no message, because even that would need memory, which may have run out.
-    Term ends = requireNonNull(term);
+    Term endingTerm = requireNonNull(term);
     try {
-      end(ends.activation(), reason);
+      cancelActivation(endingTerm.activation(), reason);
     } finally {
-      stop(ends, reason);
+      stop(endingTerm, reason);
     }
   }
 
-  private void stop(Term ends, EndReason reason) throws Exception {
-    long token = ends.activation().token().value();
+  private void stop(Term endingTerm, EndReason reason) throws Exception {
+    long token = endingTerm.activation().token().value();
     try {
-      work.stop(ends.activation(), reason, ends.reports());
+      work.stop(endingTerm.activation(), reason, endingTerm.reports());
     } finally {
-      board.post(new LifecycleStateMachine.Input.Stopped(token, words(reason)));
+      board.post(new LifecycleStateMachine.Input.Stopped(token, describe(reason)));
     }
   }
 
-  private void end(Activation ends, EndReason reason) {
-    long token = ends.token().value();
+  private void cancelActivation(Activation activation, EndReason reason) {
+    long token = activation.token().value();
     if (reason.isOrderly()) {
-      board.post(new LifecycleStateMachine.Input.Asked(token, words(reason)));
+      board.post(new LifecycleStateMachine.Input.Asked(token, describe(reason)));
     } else {
-      over(token, reason);
+      postLeadershipOver(token, reason);
     }
-    ends.cancel(reason);
+    activation.cancel(reason);
   }
 
   /** Returns the reason as text, for example "lease expired". */
-  private static String words(EndReason reason) {
+  private static String describe(EndReason reason) {
     return reason.name().toLowerCase(Locale.ROOT).replace('_', ' ');
   }
 
-  private void over(long token, EndReason reason) {
+  private void postLeadershipOver(long token, EndReason reason) {
     String late = reason.isOrderly() ? ", before its work had stopped" : "";
-    board.post(new LifecycleStateMachine.Input.Over(token, words(reason) + late));
+    board.post(new LifecycleStateMachine.Input.Over(token, describe(reason) + late));
   }
 
   /** The application's own contender, which is called without start and stop limits. */
@@ -276,12 +278,12 @@ final class Lifecycle implements Contender, ElectionObserver {
 
     @Override
     public boolean hasStartLimit() {
-      return contender instanceof ReportingContender own && own.hasStartLimit();
+      return contender instanceof ReportingContender reporting && reporting.hasStartLimit();
     }
 
     @Override
     public boolean exceededDrainLimit() {
-      return contender instanceof ReportingContender own && own.exceededDrainLimit();
+      return contender instanceof ReportingContender reporting && reporting.exceededDrainLimit();
     }
   }
 }

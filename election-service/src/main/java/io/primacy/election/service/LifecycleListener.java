@@ -13,7 +13,7 @@ interface LifecycleListener {
   /**
    * Called when a component did not return in time. Nothing can start before it is {@link #freed}.
    */
-  default void stuck(String component, String what) {}
+  default void stuck(String component, String problem) {}
 
   /** Called when a component that was stuck has returned. */
   default void freed(String component) {}

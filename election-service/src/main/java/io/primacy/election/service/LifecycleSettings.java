@@ -50,8 +50,8 @@ public record LifecycleSettings(Duration startLimit, Duration stopLimit, WhenStu
     new TreeMap<>(components)
         .forEach(
             (election, count) -> {
-              Duration together = stopLimit.multipliedBy(count);
-              if (together.compareTo(drainLimit) > 0) {
+              Duration total = stopLimit.multipliedBy(count);
+              if (total.compareTo(drainLimit) > 0) {
                 problems.add(
                     "primacy.lifecycle.stop-limit = "
                         + stopLimit.toMillis()
@@ -61,7 +61,7 @@ public record LifecycleSettings(Duration startLimit, Duration stopLimit, WhenStu
                         + " of '"
                         + election
                         + "' is "
-                        + together.toMillis()
+                        + total.toMillis()
                         + "ms, longer than primacy.election.timing.drain-limit ("
                         + drainLimit.toMillis()
                         + "ms), after which another node takes over anyway. Shorten it, or"

@@ -30,7 +30,7 @@ record LifecycleStateMachine(
     int stuck,
     boolean mayLead) {
 
-  static final LifecycleStateMachine FIRST =
+  static final LifecycleStateMachine INITIAL =
       new LifecycleStateMachine(0, false, false, false, false, false, 0, false);
 
   LifecycleState.Phase phase() {
@@ -48,7 +48,7 @@ record LifecycleStateMachine(
 
   LifecycleStateMachine on(Input input) {
     if (input instanceof Input.Seen seen) {
-      return seen(seen);
+      return onView(seen);
     }
     if (input instanceof Input.Stuck) {
       return withStuck(stuck + 1);
@@ -62,10 +62,12 @@ record LifecycleStateMachine(
               elected.token(), true, false, false, false, false, stuck, false)
           : this;
     }
-    return input instanceof Input.OfLeadership its && its.token() == token ? ofPresent(its) : this;
+    return input instanceof Input.OfLeadership event && event.token() == token
+        ? onLeadershipEvent(event)
+        : this;
   }
 
-  private LifecycleStateMachine ofPresent(Input.OfLeadership input) {
+  private LifecycleStateMachine onLeadershipEvent(Input.OfLeadership input) {
     if (input instanceof Input.Stopped) {
       return with(false, false, false, failed);
     }
@@ -89,19 +91,26 @@ record LifecycleStateMachine(
    * Applies a view of the election, unless it predates the last leadership. The FAILED phase lasts
    * until the store has shown first that this node is backing off, and then that it may lead again.
    */
-  private LifecycleStateMachine seen(Input.Seen seen) {
+  private LifecycleStateMachine onView(Input.Seen seen) {
     if (seen.token() < token) {
       return this;
     }
     // The view can show the leadership before the contender is called. Until then the phase is
     // STANDBY.
-    boolean may =
+    boolean nowMayLead =
         seen.outlook() == Outlook.MAY_LEAD || (mayLead && seen.outlook() == Outlook.LEADS);
-    boolean resting = failed && !held;
-    boolean over = resting && backsOff && seen.outlook() == Outlook.MAY_LEAD;
-    boolean begins = resting && seen.outlook() == Outlook.MAY_NOT_LEAD;
+    boolean failedAndNotLeading = failed && !held;
+    boolean backoffEnded = failedAndNotLeading && backsOff && seen.outlook() == Outlook.MAY_LEAD;
+    boolean backoffBegan = failedAndNotLeading && seen.outlook() == Outlook.MAY_NOT_LEAD;
     return new LifecycleStateMachine(
-        token, held, started, ending, failed && !over, backsOff || begins, stuck, may);
+        token,
+        held,
+        started,
+        ending,
+        failed && !backoffEnded,
+        backsOff || backoffBegan,
+        stuck,
+        nowMayLead);
   }
 
   private LifecycleStateMachine with(
@@ -110,8 +119,9 @@ record LifecycleStateMachine(
         token, nowHeld, nowStarted, nowEnding, nowFailed, backsOff, stuck, mayLead);
   }
 
-  private LifecycleStateMachine withStuck(int now) {
-    return new LifecycleStateMachine(token, held, started, ending, failed, backsOff, now, mayLead);
+  private LifecycleStateMachine withStuck(int count) {
+    return new LifecycleStateMachine(
+        token, held, started, ending, failed, backsOff, count, mayLead);
   }
 
   /** An event that can change the phase. */
@@ -175,7 +185,7 @@ record LifecycleStateMachine(
       if (session.state() != SessionView.State.OPEN || view.isEmpty()) {
         // Without a session this node is not a candidate, whatever the last view shows.
         return new LifecycleStateMachine.Input.Seen(
-            Long.MAX_VALUE, Outlook.MAY_NOT_LEAD, waitsFor(session));
+            Long.MAX_VALUE, Outlook.MAY_NOT_LEAD, describeSession(session));
       }
       return of(node, session.incarnation(), view.get());
     }
@@ -184,9 +194,9 @@ record LifecycleStateMachine(
         String node, long incarnation, ElectionView view) {
       long token = view.token().map(FencingToken::value).orElse(Long.MAX_VALUE);
       // The record may still list an earlier run of this node.
-      Optional<Candidate> own =
+      Optional<Candidate> localCandidate =
           view.candidate(node).filter(candidate -> candidate.incarnation() == incarnation);
-      if (own.isEmpty()) {
+      if (localCandidate.isEmpty()) {
         return new LifecycleStateMachine.Input.Seen(token, Outlook.MAY_NOT_LEAD, "not a candidate");
       }
       if (view.leader()
@@ -194,15 +204,15 @@ record LifecycleStateMachine(
           .isPresent()) {
         return new LifecycleStateMachine.Input.Seen(token, Outlook.LEADS, "leads");
       }
-      if (view.mayLead(own.get())) {
+      if (view.mayLead(localCandidate.get())) {
         String leader = view.leader().map(ElectionView.Holder::node).orElse("nobody");
         return new LifecycleStateMachine.Input.Seen(token, Outlook.MAY_LEAD, leader + " leads");
       }
-      String why = Restriction.drain(view, node).orElse("not eligible");
-      return new LifecycleStateMachine.Input.Seen(token, Outlook.MAY_NOT_LEAD, why);
+      String restriction = Restriction.describeDrain(view, node).orElse("not eligible");
+      return new LifecycleStateMachine.Input.Seen(token, Outlook.MAY_NOT_LEAD, restriction);
     }
 
-    private static String waitsFor(SessionView session) {
+    private static String describeSession(SessionView session) {
       return switch (session.state()) {
         case NONE -> "not a candidate";
         case OPENING, OPEN -> "waits for the store";

@@ -45,7 +45,7 @@ import org.jspecify.annotations.Nullable;
 public final class LockMigration implements AutoCloseable {
 
   private static final Logger LOG = System.getLogger(LockMigration.class.getName());
-  private static final Duration CHECK_EVERY = Duration.ofMillis(100);
+  private static final Duration CHECK_INTERVAL = Duration.ofMillis(100);
 
   private final LeaderElection election;
   private final Timing timing;
@@ -59,12 +59,12 @@ public final class LockMigration implements AutoCloseable {
   private final Contender work = new Work();
   private final CompletableFuture<Void> closed = new CompletableFuture<>();
   private boolean isCandidate; // This and the next three fields are confined to the loop.
-  private boolean isRefused;
+  private boolean refusalLogged;
   private boolean isClosing;
   private CompletableFuture<Void> withdrawn = CompletableFuture.completedFuture(null);
   private volatile boolean oldLockHeld; // The result of the last check.
   private volatile @Nullable BothLocks leadership; // Set until the contender has stopped.
-  private volatile boolean failing;
+  private volatile boolean checkFailureLogged;
 
   private LockMigration(
       Elections elections,
@@ -82,10 +82,15 @@ public final class LockMigration implements AutoCloseable {
     String name = "primacy-migration-" + election;
     this.loop = environment.newLoop(name);
     this.threads = environment.newCallbacks(name + "-check");
-    Schedule schedule = new Schedule(CHECK_EVERY, timing.lease().dividedBy(4), 1, 1);
+    Schedule schedule = new Schedule(CHECK_INTERVAL, timing.lease().dividedBy(4), 1, 1);
     this.checks =
         new Prober<>(
-            limit -> holdsOldLock(), schedule, loop, environment.time(), threads, this::checked);
+            timeout -> holdsOldLock(),
+            schedule,
+            loop,
+            environment.time(),
+            threads,
+            this::onCheckResult);
   }
 
   /**
@@ -153,13 +158,13 @@ public final class LockMigration implements AutoCloseable {
    */
   @Override
   public void close() {
-    Duration limit = timing.drainLimit().plus(timing.lease());
+    Duration timeout = timing.drainLimit().plus(timing.lease());
     try {
-      closeAsync().toCompletableFuture().get(limit.toNanos(), TimeUnit.NANOSECONDS);
+      closeAsync().toCompletableFuture().get(timeout.toNanos(), TimeUnit.NANOSECONDS);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     } catch (TimeoutException e) {
-      LOG.log(Level.WARNING, "The work of " + election.name() + " did not stop within " + limit);
+      LOG.log(Level.WARNING, "The work of " + election.name() + " did not stop within " + timeout);
     } catch (ExecutionException e) {
       throw new IllegalStateException("Never completed exceptionally", e);
     }
@@ -173,19 +178,19 @@ public final class LockMigration implements AutoCloseable {
     if (isCandidate) {
       withdraw();
     }
-    withdrawn.whenComplete((out, why) -> whenWorkStopped(this::finish));
+    withdrawn.whenComplete((ignored, error) -> whenWorkStopped(this::finish));
   }
 
   /**
    * Runs the action on the loop once the contender has stopped. It may still be stopping after the
    * elections were closed or the session was lost.
    */
-  private void whenWorkStopped(Runnable then) {
+  private void whenWorkStopped(Runnable action) {
     BothLocks last = leadership;
     if (last == null) {
-      loop.execute(then);
+      loop.execute(action);
     } else {
-      last.workStopped.thenRun(() -> loop.execute(then));
+      last.workStopped.thenRun(() -> loop.execute(action));
     }
   }
 
@@ -195,7 +200,7 @@ public final class LockMigration implements AutoCloseable {
     closed.complete(null);
   }
 
-  private void checked(Answer<Boolean> answer) {
+  private void onCheckResult(Answer<Boolean> answer) {
     if (answer.value().isEmpty()) {
       warn(
           new TimeoutException(
@@ -225,11 +230,11 @@ public final class LockMigration implements AutoCloseable {
     try {
       election.campaign(candidacy, work);
       isCandidate = true;
-      isRefused = false;
+      refusalLogged = false;
     } catch (IllegalStateException e) {
       // The election has another contender, which this class must not withdraw.
-      if (!isRefused) {
-        isRefused = true;
+      if (!refusalLogged) {
+        refusalLogged = true;
         LOG.log(Level.ERROR, "This node holds the old lock, but does not work. " + e.getMessage());
       }
     }
@@ -243,7 +248,7 @@ public final class LockMigration implements AutoCloseable {
   private boolean holdsOldLock() {
     try {
       boolean held = oldLock.getAsBoolean();
-      failing = false;
+      checkFailureLogged = false;
       return held;
     } catch (Throwable e) {
       warn(e);
@@ -251,12 +256,12 @@ public final class LockMigration implements AutoCloseable {
     }
   }
 
-  private void warn(Throwable why) {
-    if (!failing) {
-      failing = true;
+  private void warn(Throwable error) {
+    if (!checkFailureLogged) {
+      checkFailureLogged = true;
       String warning =
           "The old lock of " + election.name() + " cannot be checked, so it counts as lost";
-      log.write(() -> LOG.log(Level.WARNING, warning, why));
+      log.write(() -> LOG.log(Level.WARNING, warning, error));
     }
   }
 
@@ -264,23 +269,23 @@ public final class LockMigration implements AutoCloseable {
   private final class Work implements Contender {
 
     @Override
-    public void granted(Leadership inPrimacy) throws Exception {
-      BothLocks both = new BothLocks(inPrimacy);
+    public void granted(Leadership primacyLeadership) throws Exception {
+      BothLocks both = new BothLocks(primacyLeadership);
       leadership = both; // Publish this first, so that a concurrent check can mark it as lost.
       if (!oldLockHeld) {
         both.lost = true;
       }
       if (!both.lost) { // If it is lost, the candidacy is already being withdrawn.
-        both.hasWorked = true;
+        both.contenderCalled = true;
         contender.granted(both);
       }
     }
 
     @Override
-    public void revoked(Leadership inPrimacy, EndReason reason) throws Exception {
+    public void revoked(Leadership primacyLeadership, EndReason reason) throws Exception {
       BothLocks both = requireNonNull(leadership, "granted comes before revoked");
       try {
-        if (both.hasWorked) {
+        if (both.contenderCalled) {
           contender.revoked(both, reason);
         }
       } finally {
@@ -293,13 +298,13 @@ public final class LockMigration implements AutoCloseable {
   /** A leadership that also ends when the old lock is lost. */
   private final class BothLocks implements Leadership {
 
-    private final Leadership inPrimacy;
+    private final Leadership primacyLeadership;
     private final CompletableFuture<Void> workStopped = new CompletableFuture<>();
     private volatile boolean lost; // Whether the old lock was lost. Never reset.
-    private boolean hasWorked; // Used only by the calls of the contender.
+    private boolean contenderCalled; // Used only by the calls of the contender.
 
-    BothLocks(Leadership inPrimacy) {
-      this.inPrimacy = inPrimacy;
+    BothLocks(Leadership primacyLeadership) {
+      this.primacyLeadership = primacyLeadership;
     }
 
     private boolean lostOldLock() {
@@ -312,33 +317,33 @@ public final class LockMigration implements AutoCloseable {
 
     @Override
     public String election() {
-      return inPrimacy.election();
+      return primacyLeadership.election();
     }
 
     @Override
     public FencingToken token() {
-      return inPrimacy.token();
+      return primacyLeadership.token();
     }
 
     @Override
     public boolean isHeld() {
       // Check the lease twice, because it can expire while the old lock is being checked.
-      return inPrimacy.isHeld() && !lostOldLock() && inPrimacy.isHeld();
+      return primacyLeadership.isHeld() && !lostOldLock() && primacyLeadership.isHeld();
     }
 
     @Override
     public Duration remaining() {
-      return isHeld() ? inPrimacy.remaining() : Duration.ZERO;
+      return isHeld() ? primacyLeadership.remaining() : Duration.ZERO;
     }
 
     @Override
     public CompletionStage<EndReason> ending() {
-      return inPrimacy.ending();
+      return primacyLeadership.ending();
     }
 
     @Override
     public CompletionStage<EndReason> ended() {
-      return inPrimacy.ended();
+      return primacyLeadership.ended();
     }
   }
 }

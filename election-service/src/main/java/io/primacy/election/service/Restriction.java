@@ -12,38 +12,38 @@ final class Restriction {
   private Restriction() {}
 
   /** Describes a node's drain, with who set it and how to clear it. */
-  static Optional<String> drain(ElectionView view, String node) {
+  static Optional<String> describeDrain(ElectionView view, String node) {
     return view.directives()
         .of(Directive.Kind.DRAIN, node)
         .map(
             drain ->
                 "drained"
-                    + by(drain)
+                    + attribution(drain)
                     + "; end the drain with 'primacy undrain "
                     + node
                     + " --reason maintenance-done'");
   }
 
   /** Describes the node's drain, or else a pause that keeps the node from taking over. */
-  static Optional<String> of(ElectionView view, String node, long wallMillis) {
+  static Optional<String> describe(ElectionView view, String node, long wallMillis) {
     boolean leads = view.leader().filter(leader -> leader.node().equals(node)).isPresent();
     Optional<Directive> pause = new Succession(view, Map.of(), wallMillis).pause(node);
-    return drain(view, node)
-        .or(() -> pause.filter(found -> !leads).map(found -> pause(view.election(), found)))
-        .map(why -> "Node " + node + " may not lead " + view.election() + ": " + why);
+    return describeDrain(view, node)
+        .or(() -> pause.filter(found -> !leads).map(found -> describePause(view.election(), found)))
+        .map(reason -> "Node " + node + " may not lead " + view.election() + ": " + reason);
   }
 
-  private static String pause(String election, Directive pause) {
+  private static String describePause(String election, Directive pause) {
     return "paused until "
         + Instant.ofEpochMilli(pause.until().orElseThrow())
-        + by(pause)
+        + attribution(pause)
         + "; end the pause with 'primacy resume "
         + election
         + pause.node().map(node -> " --node " + node).orElse("")
         + " --reason maintenance-done'";
   }
 
-  private static String by(Directive directive) {
+  private static String attribution(Directive directive) {
     return " by " + directive.by().name() + " (" + directive.by().reason() + ")";
   }
 }

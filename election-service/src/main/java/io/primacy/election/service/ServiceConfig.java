@@ -50,27 +50,27 @@ public final class ServiceConfig {
 
   private static final Logger LOG = System.getLogger(ServiceConfig.class.getName());
 
-  private final ServiceConfigReader.Result read;
+  private final ServiceConfigReader.Result parsed;
 
   /** The candidacies, including any whose key is hidden by a byte-order mark at its start. */
-  private final Map<String, Candidacy> withHidden;
+  private final Map<String, Candidacy> candidaciesWithHidden;
 
   private ServiceConfig(Map<?, ?> settings, @Nullable ElectionProvider store) {
     ByteOrderMark given = new ByteOrderMark(settings);
     MisplacedKeys.find(
         MisplacedKeys.flatten(given.all()),
         () -> store == null ? Elections.providers() : List.of(store),
-        (key, meant, sentence) -> warn(sentence));
-    read =
+        (key, meant, message) -> warn(message));
+    parsed =
         given.read(
             values -> new ServiceConfigReader(values).read(store),
             key -> warn(ByteOrderMark.warning(key)));
-    read.warnings().forEach(ServiceConfig::warn);
-    withHidden = new ServiceConfigReader(given.all()).uncheckedCandidacies();
+    parsed.warnings().forEach(ServiceConfig::warn);
+    candidaciesWithHidden = new ServiceConfigReader(given.all()).uncheckedCandidacies();
   }
 
-  private static void warn(String sentence) {
-    LOG.log(Level.WARNING, "{0}", sentence);
+  private static void warn(String message) {
+    LOG.log(Level.WARNING, "{0}", message);
   }
 
   /**
@@ -129,7 +129,7 @@ public final class ServiceConfig {
 
   /** Returns the node, namespace, store and timing, for {@link Elections#open}. */
   public ElectionsConfig elections() {
-    return read.elections();
+    return parsed.elections();
   }
 
   /**
@@ -137,7 +137,7 @@ public final class ServiceConfig {
    * none.
    */
   public Map<String, Candidacy> candidacies() {
-    return read.candidacies();
+    return parsed.candidacies();
   }
 
   /**
@@ -146,7 +146,7 @@ public final class ServiceConfig {
    * @throws ConfigurationException if {@code primacy.elections} does not list it
    */
   public Candidacy candidacy(String election) {
-    Candidacy candidacy = needed(election);
+    Candidacy candidacy = findRequiredCandidacy(election);
     if (candidacy == null) {
       throw new ConfigurationException(
           List.of(
@@ -160,16 +160,16 @@ public final class ServiceConfig {
    * Returns the candidacy in an election without which the application cannot start, even if a
    * byte-order mark hides its key. Returns null if there is none.
    */
-  @Nullable Candidacy needed(String election) {
-    return candidacies().getOrDefault(election, withHidden.get(election));
+  @Nullable Candidacy findRequiredCandidacy(String election) {
+    return candidacies().getOrDefault(election, candidaciesWithHidden.get(election));
   }
 
   List<CheckConfig> checks() {
-    return read.checks();
+    return parsed.checks();
   }
 
   Optional<DatabaseConfig> database() {
-    return read.database();
+    return parsed.database();
   }
 
   /**
@@ -177,7 +177,8 @@ public final class ServiceConfig {
    * by the given drain limit, which the application may have changed in code.
    */
   Optional<LifecycleSettings> lifecycle(Duration drainLimit) {
-    return read.lifecycle()
+    return parsed
+        .lifecycle()
         .map(
             limits ->
                 limits.stopLimit().equals(elections().timing().drainLimit())

@@ -23,17 +23,20 @@ final class ShardHealth {
     this.warning = new AttributeLimitWarning(elections, "a shard group");
   }
 
-  synchronized void reject(String check, String reason) {
+  synchronized void checkFailed(String check, String reason) {
     failures.put(check, reason);
     publish();
   }
 
-  synchronized void accept(String check) {
+  synchronized void checkPassed(String check) {
     failures.remove(check);
     publish();
   }
 
   private void publish() {
-    node.ifPresent(own -> own.adjustShardGroups(CandidacyController.publishing(failures, warning)));
+    node.ifPresent(
+        administration ->
+            administration.adjustShardGroups(
+                CandidacyController.healthAttributeAdjustment(failures, warning)));
   }
 }

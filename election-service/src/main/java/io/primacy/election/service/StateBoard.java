@@ -30,11 +30,11 @@ final class StateBoard {
   private final List<LifecycleListener> listeners = new CopyOnWriteArrayList<>();
 
   private final Object lock = new Object();
-  private LifecycleStateMachine machine = LifecycleStateMachine.FIRST; // Guarded by lock.
+  private LifecycleStateMachine machine = LifecycleStateMachine.INITIAL; // Guarded by lock.
   private @Nullable Leadership leadership; // Guarded by lock.
   private final ArrayDeque<Change> pending = new ArrayDeque<>(); // Guarded by lock.
   private boolean notifying; // Guarded by lock.
-  private volatile Shown shown; // Written with the lock, read by anyone.
+  private volatile Shown published; // Written with the lock, read by anyone.
 
   StateBoard(
       String election, Supplier<String> node, InstantSource clock, Advice advice, LogWriter log) {
@@ -43,7 +43,7 @@ final class StateBoard {
     this.advice = advice;
     this.election = election;
     this.clock = clock;
-    this.shown = new Shown(of(LifecycleStateMachine.FIRST, "not a candidate"), null);
+    this.published = new Shown(toState(LifecycleStateMachine.INITIAL, "not a candidate"), null);
   }
 
   void onChange(LifecycleListener listener) {
@@ -55,14 +55,14 @@ final class StateBoard {
    * before any thread has noticed that the lease expired.
    */
   LifecycleState state() {
-    Shown now = shown;
+    Shown current = published;
     boolean leads =
-        switch (now.state().phase()) {
+        switch (current.state().phase()) {
           case ACTIVATING, ACTIVE, DRAINING -> true;
           case PASSIVE, STANDBY, FAILED -> false;
         };
-    if (!leads || (now.leadership() != null && now.leadership().isHeld())) {
-      return now.state();
+    if (!leads || (current.leadership() != null && current.leadership().isHeld())) {
+      return current.state();
     }
     return new LifecycleState(
         LifecycleState.Phase.PASSIVE,
@@ -72,16 +72,16 @@ final class StateBoard {
   }
 
   /** Sets the leadership to which the following inputs belong. */
-  void leads(Leadership now) {
+  void setLeadership(Leadership newLeadership) {
     synchronized (lock) {
-      leadership = now;
+      leadership = newLeadership;
     }
   }
 
   /** Posts a failure of the work, and returns whether its transition puts the cause in the log. */
   boolean fail(long token, String reason, Throwable cause) {
     return post(new LifecycleStateMachine.Input.StartFailed(token, reason), cause)
-        && transitions.showsFailures();
+        && transitions.logsFailures();
   }
 
   void post(LifecycleStateMachine.Input input) {
@@ -95,14 +95,14 @@ final class StateBoard {
       LifecycleStateMachine next = machine.on(input);
       boolean changed = next.phase() != machine.phase();
       hasFailed = changed && next.phase() == LifecycleState.Phase.FAILED;
-      boolean resting =
+      boolean isViewWhileIdle =
           input instanceof LifecycleStateMachine.Input.Seen && !next.held() && !next.ending();
-      LifecycleState before = shown.state();
+      LifecycleState before = published.state();
       if (changed) {
-        show(of(next, advice.complete(input.reason())));
-        pending.add(new Change(before, shown.state(), cause));
-      } else if (resting && next.phase() != LifecycleState.Phase.FAILED) {
-        show(withDetail(before, advice.complete(input.reason())));
+        publish(toState(next, advice.complete(input.reason())));
+        pending.add(new Change(before, published.state(), cause));
+      } else if (isViewWhileIdle && next.phase() != LifecycleState.Phase.FAILED) {
+        publish(withDetail(before, advice.complete(input.reason())));
       }
       machine = next; // Assigned last, so that the input can be repeated if memory runs out.
       if (notifying) {
@@ -125,19 +125,19 @@ final class StateBoard {
   LeaderWork.Reports reports(long token) {
     return new LeaderWork.Reports() {
       @Override
-      public void doing(String what) {
+      public void progress(String detail) {
         synchronized (lock) {
           if (machine.token() == token && machine.phase() != LifecycleState.Phase.FAILED) {
-            show(withDetail(shown.state(), what));
+            publish(withDetail(published.state(), detail));
           }
         }
       }
 
       @Override
-      public void stuck(String component, String what) {
-        post(new LifecycleStateMachine.Input.Stuck(component + " " + what));
+      public void stuck(String component, String detail) {
+        post(new LifecycleStateMachine.Input.Stuck(component + " " + detail));
         listeners.forEach(
-            listener -> Callbacks.runSafely(log, () -> listener.stuck(component, what)));
+            listener -> Callbacks.runSafely(log, () -> listener.stuck(component, detail)));
       }
 
       @Override
@@ -166,14 +166,15 @@ final class StateBoard {
     }
   }
 
-  private void show(LifecycleState state) {
-    shown = new Shown(state, leadership);
+  private void publish(LifecycleState state) {
+    published = new Shown(state, leadership);
   }
 
-  private LifecycleState of(LifecycleStateMachine now, String reason) {
-    boolean ofToken = now.held() || (now.phase() == LifecycleState.Phase.FAILED && now.token() > 0);
-    OptionalLong token = ofToken ? OptionalLong.of(now.token()) : OptionalLong.empty();
-    return new LifecycleState(now.phase(), token, clock.instant(), reason);
+  private LifecycleState toState(LifecycleStateMachine source, String reason) {
+    boolean hasToken =
+        source.held() || (source.phase() == LifecycleState.Phase.FAILED && source.token() > 0);
+    OptionalLong token = hasToken ? OptionalLong.of(source.token()) : OptionalLong.empty();
+    return new LifecycleState(source.phase(), token, clock.instant(), reason);
   }
 
   private static LifecycleState withDetail(LifecycleState state, String detail) {

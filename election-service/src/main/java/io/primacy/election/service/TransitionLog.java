@@ -39,7 +39,7 @@ final class TransitionLog {
     }
   }
 
-  boolean showsFailures() {
+  boolean logsFailures() {
     return log.isLoggable(Level.WARNING);
   }
 

@@ -26,9 +26,9 @@ final class WorkPlacement {
   private static final Logger LOG = System.getLogger(WorkPlacement.class.getName());
 
   /** How long candidates may have different work without a warning, as in a rolling deployment. */
-  static final Duration LONGEST_DEPLOYMENT = Duration.ofMinutes(30);
+  static final Duration MAX_DEPLOYMENT_TIME = Duration.ofMinutes(30);
 
-  private static final Duration WARN_EVERY = Duration.ofHours(1);
+  private static final Duration WARNING_INTERVAL = Duration.ofHours(1);
   private static final int MAX_NAMES = 20; // The most names that one message lists.
 
   private final Elections elections;
@@ -40,8 +40,8 @@ final class WorkPlacement {
 
   private Future<?> handover = CompletableFuture.completedFuture(null);
   private long nextHandover;
-  private long explainedToken;
-  private boolean differs;
+  private long lastLoggedToken;
+  private boolean workDiffers;
   private long nextWarning;
 
   WorkPlacement(
@@ -71,11 +71,11 @@ final class WorkPlacement {
 
   private void check(ElectionView view) {
     String self = elections.node();
-    candidacy.giveWay(rules.givesWayTo(view, self));
+    candidacy.keepPriorityBelow(rules.priorityToStayBelow(view, self));
     election
         .leadership()
         .ifPresent(led -> rules.successor(view, self).ifPresent(next -> handOver(led, next)));
-    warnIfLasting(rules.differing(view, self));
+    warnIfWorkKeepsDiffering(rules.nodesWithDifferentWork(view, self));
   }
 
   /*
@@ -87,8 +87,8 @@ final class WorkPlacement {
     if (!handover.isDone() || now - nextHandover < 0) {
       return;
     }
-    if (explainedToken != leadership.token().value()) {
-      explainedToken = leadership.token().value();
+    if (lastLoggedToken != leadership.token().value()) {
+      lastLoggedToken = leadership.token().value();
       LOG.log(
           Level.INFO,
           "{0} has no work for {1}, so it hands over to {2}, which has",
@@ -100,28 +100,28 @@ final class WorkPlacement {
     handover = election.handOver(successor).toCompletableFuture();
   }
 
-  private void warnIfLasting(List<String> others) {
+  private void warnIfWorkKeepsDiffering(List<String> others) {
     long now = time.nanoTime();
-    if (!differs) {
-      nextWarning = now + LONGEST_DEPLOYMENT.toNanos();
+    if (!workDiffers) {
+      nextWarning = now + MAX_DEPLOYMENT_TIME.toNanos();
     }
-    differs = !others.isEmpty();
-    if (differs && now - nextWarning >= 0) {
-      nextWarning = now + WARN_EVERY.toNanos();
+    workDiffers = !others.isEmpty();
+    if (workDiffers && now - nextWarning >= 0) {
+      nextWarning = now + WARNING_INTERVAL.toNanos();
       warnings.accept(
           ("The candidates of %s have had different jobs for more than %d minutes, and only those"
                   + " of the leader run. %s has %s, unlike %s. Finish the deployment, or give each"
                   + " set of jobs an election of its own.")
               .formatted(
                   election.name(),
-                  LONGEST_DEPLOYMENT.toMinutes(),
+                  MAX_DEPLOYMENT_TIME.toMinutes(),
                   elections.node(),
-                  listed(rules.names()),
-                  listed(others)));
+                  formatNames(rules.names()),
+                  formatNames(others)));
     }
   }
 
-  private static String listed(List<String> names) {
+  private static String formatNames(List<String> names) {
     int more = names.size() - MAX_NAMES;
     return more <= 0
         ? String.join(", ", names)

@@ -45,8 +45,8 @@ record WorkRules(Set<String> work) {
    * Returns the priority that this node must stay below if it has no work: the lowest among the
    * candidates that have work and may lead. Empty if this node has work, or there are none.
    */
-  OptionalInt givesWayTo(ElectionView view, String self) {
-    return better(view, self).mapToInt(Candidate::priority).min();
+  OptionalInt priorityToStayBelow(ElectionView view, String self) {
+    return candidatesToYieldTo(view, self).mapToInt(Candidate::priority).min();
   }
 
   /**
@@ -62,9 +62,9 @@ record WorkRules(Set<String> work) {
    * ranked this node higher.
    */
   Optional<String> successor(ElectionView view, String self) {
-    int own = view.directives().rank(self, Candidacy.LOWEST);
-    return better(view, self)
-        .filter(other -> view.directives().rank(other.node(), other.priority()) >= own)
+    int localRank = view.directives().rank(self, Candidacy.LOWEST);
+    return candidatesToYieldTo(view, self)
+        .filter(other -> view.directives().rank(other.node(), other.priority()) >= localRank)
         .map(Candidate::node)
         .findFirst();
   }
@@ -73,20 +73,20 @@ record WorkRules(Set<String> work) {
    * Returns the nodes whose work differs from this node's. Nodes without work do not count, because
    * they have no jobs that could be left undone.
    */
-  List<String> differing(ElectionView view, String self) {
+  List<String> nodesWithDifferentWork(ElectionView view, String self) {
     return work.isEmpty()
         ? List.of()
-        : withWork(view, self)
+        : othersWithWork(view, self)
             .filter(other -> !summary().equals(other.attributes().get(ATTRIBUTE)))
             .map(Candidate::node)
             .toList();
   }
 
-  private Stream<Candidate> better(ElectionView view, String self) {
-    return work.isEmpty() ? withWork(view, self).filter(view::mayLead) : Stream.empty();
+  private Stream<Candidate> candidatesToYieldTo(ElectionView view, String self) {
+    return work.isEmpty() ? othersWithWork(view, self).filter(view::mayLead) : Stream.empty();
   }
 
-  private static Stream<Candidate> withWork(ElectionView view, String self) {
+  private static Stream<Candidate> othersWithWork(ElectionView view, String self) {
     return view.candidates().stream()
         .filter(other -> !other.node().equals(self))
         .filter(other -> !other.attributes().getOrDefault(ATTRIBUTE, NONE).equals(NONE));

@@ -52,8 +52,8 @@ class CandidacyControllerTest {
 
   @Test
   void aNodeWithAFailedCheckDoesNotLeadAndReportsWhy() {
-    first.reject("disk", "1 GiB free, needs 5 GiB");
-    first.reject("clock", "no answer yet");
+    first.checkFailed("disk", "1 GiB free, needs 5 GiB");
+    first.checkFailed("clock", "no answer yet");
     first.campaign(Contender.withoutWork());
     time.advance(SOON);
 
@@ -63,10 +63,10 @@ class CandidacyControllerTest {
         Map.of("health", "clock: no answer yet; disk: 1 GiB free, needs 5 GiB"),
         candidate("n1").attributes());
 
-    first.accept("clock");
+    first.checkPassed("clock");
     time.advance(SOON);
     assertThat(n1.election("ledger").leadership()).isEmpty();
-    first.accept("disk");
+    first.checkPassed("disk");
     time.advance(SOON);
     assertThat(n1.election("ledger").leadership()).isPresent();
     assertEquals(Map.of(), candidate("n1").attributes());
@@ -85,7 +85,7 @@ class CandidacyControllerTest {
       Internals.log(n1).flush();
       assertThat(log.messages()).isEmpty();
 
-      first.reject("disk", "full");
+      first.checkFailed("disk", "full");
       first.boost("database", 5);
       time.advance(SOON);
       Internals.log(n1).flush();
@@ -103,7 +103,7 @@ class CandidacyControllerTest {
   void aLeaderWithAFailedCheckHandsOver() {
     firstLeadsSecondStands();
 
-    first.reject("disk", "full");
+    first.checkFailed("disk", "full");
 
     assertTrue(time.runUntil(() -> n2.election("ledger").leadership().isPresent(), SOON));
     assertThat(n1.election("ledger").leadership()).isEmpty();
@@ -116,7 +116,7 @@ class CandidacyControllerTest {
     time.advance(SOON);
     assertThat(n1.election("ledger").leadership()).isPresent();
 
-    first.reject("database", "no server is writable");
+    first.checkFailed("database", "no server is writable");
     time.advance(SOON);
 
     assertThat(n1.election("ledger").leadership()).isEmpty();
@@ -124,22 +124,22 @@ class CandidacyControllerTest {
 
   @Test
   void theStoreIsLeftAloneUntilTheSumChanges() {
-    first.reject("disk", "full");
-    first.reject("script", "ended with 1");
+    first.checkFailed("disk", "full");
+    first.checkFailed("script", "ended with 1");
     first.campaign(Contender.withoutWork());
     time.advance(SOON);
     n1.election("ledger").observe(seen::add);
     time.advance(SOON);
     int before = seen.size();
 
-    first.reject("disk", "full");
-    first.accept("nobody");
+    first.checkFailed("disk", "full");
+    first.checkPassed("nobody");
     first.boost("database", 0);
     first.configure(Candidacy.plain());
     time.advance(SOON);
     assertEquals(before, seen.size());
 
-    first.accept("disk");
+    first.checkPassed("disk");
     time.advance(SOON);
     assertEquals(before + 1, seen.size());
     assertFalse(candidate("n1").eligible());
@@ -167,8 +167,8 @@ class CandidacyControllerTest {
     time.advance(SOON);
     assertEquals(Optional.empty(), find("n1"));
 
-    first.reject("disk", "full");
-    first.accept("disk");
+    first.checkFailed("disk", "full");
+    first.checkPassed("disk");
     first.boost("database", 3);
     time.advance(SOON);
 
@@ -177,12 +177,12 @@ class CandidacyControllerTest {
 
   @Test
   void aLongReasonIsShortenedBetweenTwoCharacters() {
-    first.reject("script", "x".repeat(190) + "🙂".repeat(20) + "\n\ud83d");
+    first.checkFailed("script", "x".repeat(190) + "🙂".repeat(20) + "\n\ud83d");
 
     String health = first.candidacy().attributes().get("health");
 
     assertEquals("script: " + "x".repeat(190) + "…", health);
-    first.reject("script", "a\nb\ud83d");
+    first.checkFailed("script", "a\nb\ud83d");
     assertEquals("script: a b?", first.candidacy().attributes().get("health"));
   }
 

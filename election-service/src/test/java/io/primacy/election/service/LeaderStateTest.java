@@ -63,7 +63,7 @@ class LeaderStateTest {
             LifecycleState.Phase.STANDBY, OptionalLong.empty(), Instant.EPOCH, "n1 leads");
     Optional<ElectionView> view = Optional.of(view(true, true, Directives.NONE));
     ElectionStatus status = new ElectionStatus("ledger", standby, OptionalLong.empty(), view);
-    assertEquals(detail, status.with(leader).state().detail());
+    assertEquals(detail, status.withLeaderState(leader).state().detail());
   }
 
   @Test

@@ -109,7 +109,7 @@ class LifecycleStateMachineTest {
   @Test
   void onlyTheLatestLeadershipIsHeard() {
     LifecycleStateMachine second =
-        LifecycleStateMachine.FIRST.on(new LifecycleStateMachine.Input.Elected(2, ""));
+        LifecycleStateMachine.INITIAL.on(new LifecycleStateMachine.Input.Elected(2, ""));
     for (LifecycleStateMachine.Input late : ofLeadership(1)) {
       assertEquals(second, second.on(late), late::toString);
     }
@@ -168,7 +168,7 @@ class LifecycleStateMachineTest {
 
   private static Set<Way> walk() {
     Set<Way> ways = new HashSet<>();
-    Set<LifecycleStateMachine> known = new HashSet<>(Set.of(LifecycleStateMachine.FIRST));
+    Set<LifecycleStateMachine> known = new HashSet<>(Set.of(LifecycleStateMachine.INITIAL));
     ArrayDeque<LifecycleStateMachine> open = new ArrayDeque<>(known);
     while (!open.isEmpty()) {
       LifecycleStateMachine from = open.remove();
@@ -231,7 +231,7 @@ class LifecycleStateMachineTest {
 
   private static List<String> states(LifecycleStateMachine.Input... inputs) {
     List<String> states = new ArrayList<>();
-    LifecycleStateMachine phase = LifecycleStateMachine.FIRST;
+    LifecycleStateMachine phase = LifecycleStateMachine.INITIAL;
     for (LifecycleStateMachine.Input input : inputs) {
       phase = phase.on(input);
       states.add(phase.phase().name());

@@ -115,7 +115,7 @@ class WorkPlacementTest {
     start("web", priority(0));
     start("old", priority(0), "pay");
     start("new", priority(0), "pay", "remind");
-    time.advance(WorkPlacement.LONGEST_DEPLOYMENT.minusMinutes(1));
+    time.advance(WorkPlacement.MAX_DEPLOYMENT_TIME.minusMinutes(1));
     assertEquals(List.of(), warnings);
 
     time.advance(Duration.ofMinutes(5));
@@ -132,7 +132,7 @@ class WorkPlacementTest {
     start("new-2", priority(0), "remind", "pay");
     store.disconnect("old");
     var unused = nodes.get("old").closeAsync();
-    time.advance(WorkPlacement.LONGEST_DEPLOYMENT.plusMinutes(1));
+    time.advance(WorkPlacement.MAX_DEPLOYMENT_TIME.plusMinutes(1));
     assertEquals(List.of(), warnings.stream().filter(text -> !text.contains("old has")).toList());
   }
 
