@@ -38,10 +38,11 @@ final class ClockCheck implements HealthCheck {
    * The time span of one or more readings, and their lowest and highest offset. An offset is the
    * wall clock minus the monotonic clock, in milliseconds.
    */
-  private record Readings(long first, long last, long least, long most) {
+  private record Readings(long firstNanos, long lastNanos, long minOffset, long maxOffset) {
 
-    Readings and(long nanos, long ahead) {
-      return new Readings(first, nanos, Math.min(least, ahead), Math.max(most, ahead));
+    Readings merge(long nanos, long offset) {
+      return new Readings(
+          firstNanos, nanos, Math.min(minOffset, offset), Math.max(maxOffset, offset));
     }
   }
 
@@ -58,31 +59,32 @@ final class ClockCheck implements HealthCheck {
   }
 
   @Override
-  public HealthCheck.Result check(Duration limit) {
+  public HealthCheck.Result check(Duration timeout) {
     long now = time.nanoTime();
-    long ahead = time.wallMillis() - now / 1_000_000;
-    while (!readings.isEmpty() && now - readings.getFirst().last() > window) {
+    long offset = time.wallMillis() - now / 1_000_000;
+    while (!readings.isEmpty() && now - readings.getFirst().lastNanos() > window) {
       readings.removeFirst();
     }
     boolean merges =
-        !readings.isEmpty() && now - readings.getLast().first() < window / MAX_READINGS;
+        !readings.isEmpty() && now - readings.getLast().firstNanos() < window / MAX_READINGS;
     readings.addLast(
-        merges ? readings.removeLast().and(now, ahead) : new Readings(now, now, ahead, ahead));
-    long least = ahead;
-    long most = ahead;
-    for (Readings some : readings) {
-      least = Math.min(least, some.least());
-      most = Math.max(most, some.most());
+        merges ? readings.removeLast().merge(now, offset) : new Readings(now, now, offset, offset));
+    long minOffset = offset;
+    long maxOffset = offset;
+    for (Readings bucket : readings) {
+      minOffset = Math.min(minOffset, bucket.minOffset());
+      maxOffset = Math.max(maxOffset, bucket.maxOffset());
     }
-    long worst = ahead - least >= most - ahead ? ahead - least : ahead - most;
-    if (Math.abs(worst) <= drift) {
-      return HealthCheck.Result.healthy("parted by " + Math.abs(worst) + " ms at most");
+    long largestJump =
+        offset - minOffset >= maxOffset - offset ? offset - minOffset : offset - maxOffset;
+    if (Math.abs(largestJump) <= drift) {
+      return HealthCheck.Result.healthy("parted by " + Math.abs(largestJump) + " ms at most");
     }
     return HealthCheck.Result.unhealthy(
         "the wall clock went "
-            + Math.abs(worst)
+            + Math.abs(largestJump)
             + " ms "
-            + (worst > 0 ? "ahead of" : "behind")
+            + (largestJump > 0 ? "ahead of" : "behind")
             + " the monotonic clock, allowed "
             + drift
             + " ms");

@@ -24,12 +24,12 @@ public record DampedHealth(State state, int against) {
 
   /** Returns the damped result after the check has passed ({@code good}) or failed once more. */
   public DampedHealth after(boolean good, Schedule schedule) {
-    State says = good ? State.HEALTHY : State.UNHEALTHY;
-    if (state == State.UNKNOWN || state == says) {
-      return new DampedHealth(says, 0);
+    State observed = good ? State.HEALTHY : State.UNHEALTHY;
+    if (state == State.UNKNOWN || state == observed) {
+      return new DampedHealth(observed, 0);
     }
-    boolean enough = against + 1 >= (good ? schedule.rise() : schedule.fall());
-    return enough ? new DampedHealth(says, 0) : new DampedHealth(state, against + 1);
+    boolean reachesThreshold = against + 1 >= (good ? schedule.rise() : schedule.fall());
+    return reachesThreshold ? new DampedHealth(observed, 0) : new DampedHealth(state, against + 1);
   }
 
   /** Returns whether the damped result is healthy. */

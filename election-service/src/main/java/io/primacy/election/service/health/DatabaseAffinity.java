@@ -34,13 +34,13 @@ public final class DatabaseAffinity implements AutoCloseable {
   private final List<Watched> watched;
 
   // All confined to the loop.
-  private Decision affinity = Decision.UNKNOWN;
+  private Decision decision = Decision.UNKNOWN;
   private Instant since;
   // Tells a promotion of a near server from the mere discovery, at startup, that it is the primary.
-  private boolean wasAway;
+  private boolean wasKnownNotNear;
   private boolean isReporting; // Stays set if a report runs out of memory, so that it is repeated.
 
-  private volatile HealthCheck.Status view; // Written by the loop, read by anyone.
+  private volatile HealthCheck.Status latestStatus; // Written by the loop, read by anyone.
 
   /** Creates the monitor without contacting any server. */
   public DatabaseAffinity(DatabaseConfig config, Environment environment, Listener listener) {
@@ -50,7 +50,7 @@ public final class DatabaseAffinity implements AutoCloseable {
     this.listener = listener;
     this.watched = config.servers().stream().map(Watched::new).toList();
     this.since = now();
-    this.view = new HealthCheck.Status(NAME, false, affinity.why(statuses()), since);
+    this.latestStatus = new HealthCheck.Status(NAME, false, decision.describe(statuses()), since);
   }
 
   /**
@@ -58,13 +58,13 @@ public final class DatabaseAffinity implements AutoCloseable {
    * Call it once.
    */
   public void start() {
-    listener.unavailable(affinity.why(statuses()));
+    listener.unavailable(decision.describe(statuses()));
     loop.execute(() -> watched.forEach(each -> each.prober.start()));
   }
 
   /** Returns the latest result, in the form of a health check. */
   public HealthCheck.Status status() {
-    return view;
+    return latestStatus;
   }
 
   /** Stops polling, without notifying the listener or waiting for a running query. */
@@ -82,30 +82,31 @@ public final class DatabaseAffinity implements AutoCloseable {
   }
 
   private void decide() {
-    Decision before = affinity;
-    affinity = before.next(statuses());
-    boolean again = isReporting;
+    Decision before = decision;
+    decision = before.next(statuses());
+    boolean isRetry = isReporting;
     isReporting = true;
-    if (again || affinity.gate() != before.gate()) {
+    if (isRetry || decision.gate() != before.gate()) {
       since = now();
-      if (affinity.gate() == Decision.Gate.OPEN) {
+      if (decision.gate() == Decision.Gate.OPEN) {
         listener.available();
       } else {
-        listener.unavailable(affinity.why(statuses()));
+        listener.unavailable(decision.describe(statuses()));
       }
     } else if (keepsFailing() && listener instanceof ReasonListener reasons) {
-      reasons.stillFails(NAME, config.elections(), affinity.why(statuses()));
+      reasons.stillFails(NAME, config.elections(), decision.describe(statuses()));
     }
-    if (again || affinity.near() != before.near()) {
-      listener.moved(affinity.near());
+    if (isRetry || decision.near() != before.near()) {
+      listener.moved(decision.near());
     }
-    if (wasAway && affinity.near() && listener instanceof PromotionListener promotions) {
+    if (wasKnownNotNear && decision.near() && listener instanceof PromotionListener promotions) {
       promotions.promotedNearby();
     }
-    wasAway = !affinity.near() && statuses().stream().noneMatch(ServerStatus::isNearButUnknown);
+    wasKnownNotNear =
+        !decision.near() && statuses().stream().noneMatch(ServerStatus::isNearButUnknown);
     isReporting = false;
-    boolean open = affinity.gate() == Decision.Gate.OPEN;
-    view = new HealthCheck.Status(NAME, open, affinity.why(statuses()), since);
+    boolean open = decision.gate() == Decision.Gate.OPEN;
+    latestStatus = new HealthCheck.Status(NAME, open, decision.describe(statuses()), since);
   }
 
   /*
@@ -114,8 +115,8 @@ public final class DatabaseAffinity implements AutoCloseable {
    * decision.
    */
   private boolean keepsFailing() {
-    return affinity.gate() != Decision.Gate.OPEN
-        && affinity.gate() != Decision.Gate.UNKNOWN
+    return decision.gate() != Decision.Gate.OPEN
+        && decision.gate() != Decision.Gate.UNKNOWN
         && statuses().stream().allMatch(status -> status.writable().against() == 0);
   }
 
@@ -126,7 +127,7 @@ public final class DatabaseAffinity implements AutoCloseable {
   /** Polls one server and keeps its status. Confined to the loop. */
   private final class Watched {
 
-    private final Executor thread;
+    private final Executor executor;
     private final Prober<DatabaseConfig.Role> prober;
 
     private ServerStatus status;
@@ -139,19 +140,19 @@ public final class DatabaseAffinity implements AutoCloseable {
               DampedHealth.UNKNOWN,
               DatabaseConfig.Role.UNREACHABLE,
               "");
-      this.thread = environment.newCallbacks("database-" + server.name());
+      this.executor = environment.newCallbacks("database-" + server.name());
       this.prober =
           new Prober<>(
               server.access()::role,
               config.schedule(),
               loop,
               environment.time(),
-              thread,
+              executor,
               this::onResult);
       if (server.access() instanceof DatabaseConfig.Postgresql query) {
-        prober.lookUpFirst(query.access().servers(), environment);
+        prober.enableNameLookup(query.access().servers(), environment);
       } else if (server.access() instanceof DatabaseConfig.Mysql query) {
-        prober.lookUpFirst(query.access().servers(), environment);
+        prober.enableNameLookup(query.access().servers(), environment);
       }
       prober.warnOfTimeouts(
           "the query of the database server '" + server.name() + "'", "primacy.database.timeout");
@@ -169,7 +170,7 @@ public final class DatabaseAffinity implements AutoCloseable {
 
     private void close() {
       prober.close();
-      Prober.Threads.close(thread);
+      Prober.Threads.close(executor);
     }
   }
 
@@ -233,8 +234,8 @@ public final class DatabaseAffinity implements AutoCloseable {
 
       @Override
       public String toString() {
-        boolean asked = writable.state() != DampedHealth.State.UNKNOWN;
-        String role = asked ? last.name().toLowerCase(Locale.ROOT) : "not seen yet";
+        boolean hasResult = writable.state() != DampedHealth.State.UNKNOWN;
+        String role = hasResult ? last.name().toLowerCase(Locale.ROOT) : "not seen yet";
         // Keep only the first sentence, because drivers append advice after it.
         String reason = failure.lines().findFirst().orElse("").replaceFirst("\\. .*|\\.$", "");
         return name + " " + role + (reason.isEmpty() ? "" : " (" + reason + ")");
@@ -253,16 +254,17 @@ public final class DatabaseAffinity implements AutoCloseable {
       boolean several = writable > 1 && (primaries > 1 || gate == Gate.SEVERAL_WRITABLE);
       boolean unknown =
           statuses.stream().anyMatch(s -> s.writable().state() == DampedHealth.State.UNKNOWN);
-      Gate now =
+      Gate nextGate =
           several
               ? Gate.SEVERAL_WRITABLE
               : writable > 0 ? Gate.OPEN : unknown ? Gate.UNKNOWN : Gate.NONE_WRITABLE;
-      boolean beside = statuses.stream().anyMatch(s -> s.near() && s.writable().isHealthy());
-      return new Decision(now, now == Gate.OPEN && beside);
+      boolean isNearWritable =
+          statuses.stream().anyMatch(s -> s.near() && s.writable().isHealthy());
+      return new Decision(nextGate, nextGate == Gate.OPEN && isNearWritable);
     }
 
     /** Returns the reason for the decision, for display. */
-    String why(List<ServerStatus> statuses) {
+    String describe(List<ServerStatus> statuses) {
       String roles =
           statuses.stream().map(ServerStatus::toString).collect(Collectors.joining(", "));
       return switch (gate) {

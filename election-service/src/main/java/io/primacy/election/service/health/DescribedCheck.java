@@ -9,7 +9,7 @@ import java.util.List;
 interface DescribedCheck extends HealthCheck {
 
   /** Returns a phrase that completes "tried to", such as "connect to db1:5432", without secrets. */
-  String attempt();
+  String describeAttempt();
 
   /** Returns the servers that the check contacts, as URLs such as {@code socket://db1:5432}. */
   default List<String> servers() {

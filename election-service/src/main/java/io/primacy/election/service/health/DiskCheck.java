@@ -31,42 +31,43 @@ final class DiskCheck implements DescribedCheck {
           Schedule.DEFAULT,
           settings -> new DiskCheck(settings.get(DIRECTORY), settings.get(FREE)));
 
-  private static final int BLOCK = 4096;
+  private static final int PROBE_BYTES = 4096;
 
   private final Path directory;
-  private final long required;
+  private final long requiredBytes;
 
-  DiskCheck(Path directory, long required) {
+  DiskCheck(Path directory, long requiredBytes) {
     this.directory = directory;
-    this.required = required;
+    this.requiredBytes = requiredBytes;
   }
 
   @Override
-  public HealthCheck.Result check(Duration limit) throws IOException {
+  public HealthCheck.Result check(Duration timeout) throws IOException {
     if (!Files.isDirectory(directory)) {
       return HealthCheck.Result.unhealthy(
           directory + (Files.exists(directory) ? " is not a directory" : " does not exist"));
     }
     long free = Files.getFileStore(directory).getUsableSpace();
-    if (free < required) {
+    if (free < requiredBytes) {
       return HealthCheck.Result.unhealthy(
-          directory + " has " + Bytes.text(free) + " free, needs " + Bytes.text(required));
+          directory + " has " + Bytes.format(free) + " free, needs " + Bytes.format(requiredBytes));
     }
     try {
-      write();
+      writeProbeFile();
     } catch (IOException e) {
-      return HealthCheck.Result.unhealthy("cannot " + attempt() + ": " + FailureReason.of(e));
+      return HealthCheck.Result.unhealthy(
+          "cannot " + describeAttempt() + ": " + FailureReason.of(e));
     }
-    return HealthCheck.Result.healthy(Bytes.text(free) + " free");
+    return HealthCheck.Result.healthy(Bytes.format(free) + " free");
   }
 
   @Override
-  public String attempt() {
+  public String describeAttempt() {
     return "write to " + directory;
   }
 
   /* A process always uses the same file name, so that a crash leaves at most one file behind. */
-  private void write() throws IOException {
+  private void writeProbeFile() throws IOException {
     Path file = directory.resolve(".primacy-disk-check-" + ProcessHandle.current().pid());
     try (FileChannel channel =
         FileChannel.open(
@@ -74,7 +75,7 @@ final class DiskCheck implements DescribedCheck {
             StandardOpenOption.CREATE,
             StandardOpenOption.WRITE,
             StandardOpenOption.TRUNCATE_EXISTING)) {
-      channel.write(ByteBuffer.allocate(BLOCK));
+      channel.write(ByteBuffer.allocate(PROBE_BYTES));
       channel.force(true);
     } finally {
       Files.deleteIfExists(file);
@@ -102,7 +103,7 @@ final class DiskCheck implements DescribedCheck {
       return Long.parseLong(matcher.group(1)) << (10 * power);
     }
 
-    static String text(long bytes) {
+    static String format(long bytes) {
       int power = 0;
       double value = bytes;
       while (value >= 1024 && power < UNITS.size() - 1) {

@@ -25,8 +25,8 @@ final class FailureReason {
       return "unknown host";
     }
     return chain.stream()
-        .map(FailureReason::words)
-        .filter(words -> !words.isEmpty())
+        .map(FailureReason::describe)
+        .filter(description -> !description.isEmpty())
         .findFirst()
         .orElse(
             // This is how the HTTP client of the JDK reports a closed port.
@@ -35,7 +35,7 @@ final class FailureReason {
                 : failure.getClass().getSimpleName());
   }
 
-  private static String words(Throwable failure) {
+  private static String describe(Throwable failure) {
     String message = Objects.requireNonNullElse(failure.getMessage(), "").strip();
     if (failure instanceof UnknownHostException) {
       return "unknown host " + message;

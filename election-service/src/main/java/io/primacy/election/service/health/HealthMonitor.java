@@ -49,7 +49,7 @@ public final class HealthMonitor implements AutoCloseable {
 
   /** Returns the latest results, in the order in which the checks were given. */
   public List<HealthCheck.Status> checks() {
-    return watched.stream().map(each -> each.view).toList();
+    return watched.stream().map(each -> each.status).toList();
   }
 
   /** Stops the checks, without notifying the listener or waiting for a running check. */
@@ -81,54 +81,54 @@ public final class HealthMonitor implements AutoCloseable {
     private static final String NO_ANSWER = ElectionSnapshot.HEALTH_PENDING;
 
     private final NamedCheck named;
-    private final Executor thread;
+    private final Executor executor;
     private final Prober<HealthCheck.Result> prober;
 
-    private DampedHealth condition = DampedHealth.UNKNOWN;
+    private DampedHealth health = DampedHealth.UNKNOWN;
     // Stays set if the listener runs out of memory, so that the change is reported again.
     private boolean isUnreported;
     private Instant since = now();
-    private volatile HealthCheck.Status view; // Written by the loop, read by anyone.
+    private volatile HealthCheck.Status status; // Written by the loop, read by anyone.
 
     Watched(NamedCheck named) {
       this.named = named;
-      this.view = new HealthCheck.Status(named.name(), false, NO_ANSWER, since);
-      this.thread = environment.newCallbacks("health-" + named.name());
+      this.status = new HealthCheck.Status(named.name(), false, NO_ANSWER, since);
+      this.executor = environment.newCallbacks("health-" + named.name());
       this.prober =
           new Prober<>(
               named.check()::check,
               named.schedule(),
               loop,
               environment.time(),
-              thread,
-              answer -> onResult(answer.value().orElseGet(() -> failed(answer.failure()))));
+              executor,
+              answer -> onResult(answer.value().orElseGet(() -> failureResult(answer.failure()))));
       if (named.check() instanceof DescribedCheck described) {
-        prober.lookUpFirst(described.servers(), environment);
+        prober.enableNameLookup(described.servers(), environment);
       }
       prober.warnOfTimeouts(
           "the health check '" + named.name() + "'",
           "primacy.health.checks." + named.name() + ".timeout or the timeout of its Schedule");
     }
 
-    private HealthCheck.Result failed(String reason) {
+    private HealthCheck.Result failureResult(String reason) {
       return HealthCheck.Result.unhealthy(
           named.check() instanceof DescribedCheck described
-              ? reason + " (tried to " + described.attempt() + ")"
+              ? reason + " (tried to " + described.describeAttempt() + ")"
               : reason);
     }
 
     private void onResult(HealthCheck.Result result) {
-      DampedHealth before = condition;
-      condition = condition.after(result.healthy(), named.schedule());
-      boolean changed = condition.state() != before.state();
+      DampedHealth before = health;
+      health = health.after(result.healthy(), named.schedule());
+      boolean changed = health.state() != before.state();
       isUnreported |= changed;
       since = changed ? now() : since;
-      view = new HealthCheck.Status(named.name(), condition.isHealthy(), detail(result), since);
-      if (isUnreported && condition.isHealthy()) {
+      status = new HealthCheck.Status(named.name(), health.isHealthy(), detail(result), since);
+      if (isUnreported && health.isHealthy()) {
         listener.healthy(named);
       } else if (isUnreported) {
         listener.unhealthy(named, result.detail());
-      } else if (!condition.isHealthy()
+      } else if (!health.isHealthy()
           && !result.healthy()
           && listener instanceof ReasonListener reasons) {
         reasons.stillFails(named.name(), named.elections(), result.detail());
@@ -139,12 +139,12 @@ public final class HealthMonitor implements AutoCloseable {
     private String detail(HealthCheck.Result result) {
       // Redact failures, because the status page shows them without a login.
       String detail = result.healthy() ? result.detail() : FailureText.redact(result.detail());
-      if (condition.against() == 0) {
+      if (health.against() == 0) {
         return detail;
       }
-      int enough = result.healthy() ? named.schedule().rise() : named.schedule().fall();
+      int threshold = result.healthy() ? named.schedule().rise() : named.schedule().fall();
       String word = result.healthy() ? "well" : "failed";
-      return word + " " + condition.against() + " of " + enough + ": " + detail;
+      return word + " " + health.against() + " of " + threshold + ": " + detail;
     }
 
     private Instant now() {
@@ -153,8 +153,8 @@ public final class HealthMonitor implements AutoCloseable {
 
     private void close() {
       prober.close();
-      thread.execute(named.check()::close);
-      Prober.Threads.close(thread);
+      executor.execute(named.check()::close);
+      Prober.Threads.close(executor);
     }
   }
 

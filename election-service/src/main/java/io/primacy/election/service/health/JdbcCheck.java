@@ -33,9 +33,9 @@ final class JdbcCheck implements DescribedCheck {
   }
 
   @Override
-  public HealthCheck.Result check(Duration limit) {
+  public HealthCheck.Result check(Duration timeout) {
     try {
-      access.with(limit, statement -> statement.execute(query));
+      access.with(timeout, statement -> statement.execute(query));
       return HealthCheck.Result.healthy("ran '" + query + "'");
     } catch (SQLException e) {
       return HealthCheck.Result.unhealthy(FailureReason.of(e) + " (tried to " + action() + ")");
@@ -48,7 +48,7 @@ final class JdbcCheck implements DescribedCheck {
    * then pass on a node whose application, with the same driver and URL, cannot connect.
    */
   @Override
-  public String attempt() {
+  public String describeAttempt() {
     return access.hosts().filter(hosts -> hosts.contains(",")).isPresent()
         ? action()
             + "; a silent server leaves no time for the next, so list the nearest first, or with"

@@ -25,35 +25,35 @@ final class NameLookup {
    * How long the JVM caches an address by default. A check waits no longer than this, or the first
    * address that was resolved would expire.
    */
-  private static final Duration CACHED = Duration.ofSeconds(30);
+  private static final Duration CACHE_TTL = Duration.ofSeconds(30);
 
   private final Runnable resolve;
-  private final Duration limit;
+  private final Duration maxWait;
   private final EventLoop loop;
-  private final Executor thread;
+  private final Executor executor;
 
   private boolean isResolving;
-  private @Nullable Runnable waiting;
+  private @Nullable Runnable pendingCheck;
   private Registration timer = () -> {};
 
-  NameLookup(Runnable resolve, Schedule schedule, EventLoop loop, Executor thread) {
+  NameLookup(Runnable resolve, Schedule schedule, EventLoop loop, Executor executor) {
     this.resolve = resolve;
-    this.limit = limit(schedule);
+    this.maxWait = maxWait(schedule);
     this.loop = loop;
-    this.thread = thread;
+    this.executor = executor;
   }
 
   /**
    * Returns how long a check waits for its lookup. Returns zero if the schedule leaves no spare
    * time, or if the check runs often enough to become healthy while an address is cached.
    */
-  static Duration limit(Schedule schedule) {
+  static Duration maxWait(Schedule schedule) {
     Duration spare = schedule.every().minus(schedule.timeout());
     if (spare.isNegative()
-        || schedule.every().multipliedBy(schedule.rise() + 1L).compareTo(CACHED) <= 0) {
+        || schedule.every().multipliedBy(schedule.rise() + 1L).compareTo(CACHE_TTL) <= 0) {
       return Duration.ZERO;
     }
-    return spare.compareTo(CACHED) < 0 ? spare : CACHED;
+    return spare.compareTo(CACHE_TTL) < 0 ? spare : CACHE_TTL;
   }
 
   /** Resolves the hosts of these URLs, except those that a proxy resolves. */
@@ -75,32 +75,32 @@ final class NameLookup {
    * Runs a check once the lookup has finished or timed out, or at once if an earlier lookup is
    * still running.
    */
-  void before(Runnable check) {
+  void runAfterLookup(Runnable check) {
     if (isResolving) {
       check.run();
       return;
     }
-    waiting = check;
-    timer = loop.schedule(limit, this::release);
-    thread.execute(
+    pendingCheck = check;
+    timer = loop.schedule(maxWait, this::runPendingCheck);
+    executor.execute(
         () -> {
           try {
             resolve.run();
           } finally {
-            loop.execute(this::resolved);
+            loop.execute(this::onResolved);
           }
         });
     isResolving = true;
   }
 
-  private void resolved() {
+  private void onResolved() {
     isResolving = false;
-    release();
+    runPendingCheck();
   }
 
-  private void release() {
-    Runnable check = waiting;
-    waiting = null;
+  private void runPendingCheck() {
+    Runnable check = pendingCheck;
+    pendingCheck = null;
     timer.close();
     if (check != null) {
       check.run();
@@ -108,8 +108,8 @@ final class NameLookup {
   }
 
   void close() {
-    waiting = null;
+    pendingCheck = null;
     timer.close();
-    Prober.Threads.close(thread);
+    Prober.Threads.close(executor);
   }
 }

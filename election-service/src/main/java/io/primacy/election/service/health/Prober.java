@@ -45,7 +45,7 @@ public final class Prober<T> {
   private final Executor thread;
   private final Consumer<Answer<T>> listener;
 
-  private @Nullable Run run;
+  private @Nullable Run currentRun;
   private Optional<NameLookup> lookup = Optional.empty();
   private Registration timer = () -> {};
   private Runnable timeoutWarning = () -> {};
@@ -76,10 +76,10 @@ public final class Prober<T> {
   /**
    * Enables a warning for the first of each series of timeouts. Call this before {@link #start}.
    */
-  void warnOfTimeouts(String what, String setting) {
+  void warnOfTimeouts(String description, String setting) {
     String warning =
         "Interrupted %s, because it took longer than %s (%s ms)"
-            .formatted(what, setting, schedule.timeout().toMillis());
+            .formatted(description, setting, schedule.timeout().toMillis());
     LogWriter log = new LogWriter();
     timeoutWarning = () -> log.write(() -> LOG.log(Level.WARNING, warning));
   }
@@ -88,8 +88,8 @@ public final class Prober<T> {
    * Adds a {@link NameLookup} for these URLs, if the schedule needs one. Call this before {@link
    * #start}.
    */
-  void lookUpFirst(List<String> servers, Environment environment) {
-    if (!servers.isEmpty() && !NameLookup.limit(schedule).isZero()) {
+  void enableNameLookup(List<String> servers, Environment environment) {
+    if (!servers.isEmpty() && !NameLookup.maxWait(schedule).isZero()) {
       lookup =
           Optional.of(
               new NameLookup(
@@ -107,18 +107,19 @@ public final class Prober<T> {
           LowMemory.repeat(
               loop,
               schedule.every(),
-              () -> lookup.ifPresentOrElse(names -> names.before(this::probe), this::probe));
+              () ->
+                  lookup.ifPresentOrElse(names -> names.runAfterLookup(this::probe), this::probe));
     }
   }
 
   private void probe() {
-    if (run == null || run.isAnswerLost) {
+    if (currentRun == null || currentRun.isAnswerLost) {
       Run next = new Run();
       thread.execute(next);
       // Assign this last, or a failure of execute() would look like a call that never returns.
-      run = next;
+      currentRun = next;
     }
-    run.watchTimeout();
+    currentRun.scheduleTimeout();
   }
 
   /** Stops the calls and interrupts a running one. Call this on the loop. */
@@ -126,21 +127,21 @@ public final class Prober<T> {
     closed = true;
     timer.close();
     lookup.ifPresent(NameLookup::close);
-    if (run != null) {
-      run.interrupt();
+    if (currentRun != null) {
+      currentRun.interrupt();
     }
   }
 
   /** One call. */
   private final class Run implements Runnable {
 
-    private final long since = time.nanoTime();
+    private final long startNanos = time.nanoTime();
     // Set if an Error kept the result from reaching the loop, so that the next call may start.
     private volatile boolean isAnswerLost;
 
     // Both confined to the loop.
-    private Registration limit = () -> {};
-    private boolean late;
+    private Registration timeoutTimer = () -> {};
+    private boolean hasTimedOut;
 
     // Guarded by this.
     private @Nullable Thread caller;
@@ -149,25 +150,25 @@ public final class Prober<T> {
     @Override
     public void run() {
       try {
-        ask();
+        invoke();
       } catch (Error e) {
         isAnswerLost = true;
         throw e;
       }
     }
 
-    private void ask() {
-      Answer<T> answer = Answer.none("it ended without an answer");
+    private void invoke() {
+      Answer<T> answer = Answer.failed("it ended without an answer");
       try {
         begin();
         answer = Answer.of(question.ask(schedule.timeout()));
       } catch (Throwable e) {
         // Anything that application code throws counts as a failure.
-        answer = Answer.none(FailureReason.of(e));
+        answer = Answer.failed(FailureReason.of(e));
       } finally {
         end();
         Answer<T> found = answer;
-        loop.execute(() -> answered(found));
+        loop.execute(() -> onAnswer(found));
       }
     }
 
@@ -190,31 +191,31 @@ public final class Prober<T> {
     }
 
     /* Called once per interval, so a call that hangs counts as a failure in each interval. */
-    private void watchTimeout() {
-      limit = loop.schedule(schedule.timeout(), this::reportTimeout);
+    private void scheduleTimeout() {
+      timeoutTimer = loop.schedule(schedule.timeout(), this::reportTimeout);
     }
 
     private void reportTimeout() {
-      if (run != this || closed) {
+      if (currentRun != this || closed) {
         return;
       }
-      late = true;
+      hasTimedOut = true;
       interrupt();
-      long waited = TimeUnit.NANOSECONDS.toMillis(time.nanoTime() - since);
-      listener.accept(Answer.none("no answer within " + waited + " ms"));
+      long waited = TimeUnit.NANOSECONDS.toMillis(time.nanoTime() - startNanos);
+      listener.accept(Answer.failed("no answer within " + waited + " ms"));
       if (!hasWarned) {
         hasWarned = true;
         timeoutWarning.run();
       }
     }
 
-    private void answered(Answer<T> answer) {
-      if (run != this) {
+    private void onAnswer(Answer<T> answer) {
+      if (currentRun != this) {
         return;
       }
-      run = null;
-      limit.close();
-      if (!late && !closed) {
+      currentRun = null;
+      timeoutTimer.close();
+      if (!hasTimedOut && !closed) {
         hasWarned = false;
         listener.accept(answer);
       }
@@ -233,8 +234,8 @@ public final class Prober<T> {
       return new Answer<>(Optional.of(value), "");
     }
 
-    static <T> Answer<T> none(String why) {
-      return new Answer<>(Optional.empty(), why);
+    static <T> Answer<T> failed(String reason) {
+      return new Answer<>(Optional.empty(), reason);
     }
   }
 

@@ -32,9 +32,9 @@ public final class ProcessTree {
    * @return the killed children, without their descendants
    */
   public static List<ProcessHandle> killOrphans(List<ProcessHandle> children) {
-    List<ProcessHandle> left = new ArrayList<>(children);
-    left.removeIf(child -> !child.isAlive());
-    left.forEach(ProcessTree::kill);
-    return List.copyOf(left);
+    List<ProcessHandle> survivors = new ArrayList<>(children);
+    survivors.removeIf(child -> !child.isAlive());
+    survivors.forEach(ProcessTree::kill);
+    return List.copyOf(survivors);
   }
 }

@@ -17,9 +17,9 @@ import java.util.List;
  */
 public record Schedule(Duration every, Duration timeout, int fall, int rise) {
 
-  private static final Duration SHORTEST = Duration.ofMillis(10);
-  private static final Duration LONGEST = Duration.ofHours(1);
-  private static final int MOST = 100;
+  private static final Duration MIN_DURATION = Duration.ofMillis(10);
+  private static final Duration MAX_DURATION = Duration.ofHours(1);
+  private static final int MAX_COUNT = 100;
 
   /**
    * Runs every 5 s with a 2 s timeout. Three failures make it unhealthy, and two successes healthy
@@ -30,12 +30,13 @@ public record Schedule(Duration every, Duration timeout, int fall, int rise) {
 
   public Schedule {
     List<String> problems = new ArrayList<>();
-    length("every", every, problems);
-    length("timeout", timeout, problems);
-    count("fall", fall, problems);
-    count("rise", rise, problems);
+    checkDuration("every", every, problems);
+    checkDuration("timeout", timeout, problems);
+    checkCount("fall", fall, problems);
+    checkCount("rise", rise, problems);
     if (fall != 1 && timeout.compareTo(every) > 0) {
-      problems.add("timeout = " + text(timeout) + ": write at most every = " + text(every) + ".");
+      problems.add(
+          "timeout = " + format(timeout) + ": write at most every = " + format(every) + ".");
     }
     if (!problems.isEmpty()) {
       throw new ConfigurationException(problems);
@@ -60,20 +61,27 @@ public record Schedule(Duration every, Duration timeout, int fall, int rise) {
     return every.multipliedBy(fall).plus(timeout);
   }
 
-  private static void length(String name, Duration value, List<String> problems) {
-    if (value.compareTo(SHORTEST) < 0 || value.compareTo(LONGEST) > 0) {
+  private static void checkDuration(String name, Duration value, List<String> problems) {
+    if (value.compareTo(MIN_DURATION) < 0 || value.compareTo(MAX_DURATION) > 0) {
       problems.add(
-          name + " = " + text(value) + ": write " + text(SHORTEST) + " to " + text(LONGEST) + ".");
+          name
+              + " = "
+              + format(value)
+              + ": write "
+              + format(MIN_DURATION)
+              + " to "
+              + format(MAX_DURATION)
+              + ".");
     }
   }
 
-  private static void count(String name, int value, List<String> problems) {
-    if (value < 1 || value > MOST) {
-      problems.add(name + " = " + value + ": write a number from 1 to " + MOST + ".");
+  private static void checkCount(String name, int value, List<String> problems) {
+    if (value < 1 || value > MAX_COUNT) {
+      problems.add(name + " = " + value + ": write a number from 1 to " + MAX_COUNT + ".");
     }
   }
 
-  private static String text(Duration length) {
+  private static String format(Duration length) {
     boolean whole = length.toMillis() % 1000 == 0;
     return whole ? length.toSeconds() + "s" : length.toMillis() + "ms";
   }

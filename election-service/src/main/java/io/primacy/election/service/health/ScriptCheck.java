@@ -34,8 +34,8 @@ final class ScriptCheck implements DescribedCheck {
    * The pause between two polls of the output. A program blocks while the pipe is full (64 KB), so
    * the pause is short after output, and doubles while there is none.
    */
-  private static final long SHORTEST_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
-  private static final long LONGEST_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
+  private static final long MIN_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
+  private static final long MAX_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
   private final List<String> command;
 
@@ -44,20 +44,20 @@ final class ScriptCheck implements DescribedCheck {
   }
 
   @Override
-  public HealthCheck.Result check(Duration limit) throws IOException, InterruptedException {
+  public HealthCheck.Result check(Duration timeout) throws IOException, InterruptedException {
     Process process = Subprocess.start(new ProcessBuilder(command).redirectErrorStream(true));
     try {
       process.getOutputStream().close();
       Output output = new Output(process.getInputStream());
       // Poll instead of reading to the end, because an orphaned child process can keep the pipe
       // open forever.
-      long pause = SHORTEST_PAUSE_NANOS;
+      long pause = MIN_PAUSE_NANOS;
       while (process.isAlive()) {
         if (output.drain()) {
-          pause = SHORTEST_PAUSE_NANOS;
+          pause = MIN_PAUSE_NANOS;
         } else {
           process.waitFor(pause, TimeUnit.NANOSECONDS);
-          pause = Math.min(2 * pause, LONGEST_PAUSE_NANOS);
+          pause = Math.min(2 * pause, MAX_PAUSE_NANOS);
         }
         if (Thread.interrupted()) {
           throw new InterruptedException();
@@ -77,30 +77,30 @@ final class ScriptCheck implements DescribedCheck {
 
   /* Omits the arguments, which can contain a secret. */
   @Override
-  public String attempt() {
+  public String describeAttempt() {
     return "run " + command.get(0);
   }
 
   /** Collects a program's output up to a limit, without blocking. */
   private static final class Output {
 
-    private final InputStream from;
+    private final InputStream stream;
     private final byte[] kept = new byte[MAX_OUTPUT];
     private final byte[] dropped = new byte[1 << 16];
     private int length;
 
-    Output(InputStream from) {
-      this.from = from;
+    Output(InputStream stream) {
+      this.stream = stream;
     }
 
     /* Reads what is available, and returns whether there was anything. */
     boolean drain() throws IOException {
-      int ready = from.available();
+      int ready = stream.available();
       int room = Math.min(ready, MAX_OUTPUT - length);
       if (room > 0) {
-        length += Math.max(0, from.read(kept, length, room));
+        length += Math.max(0, stream.read(kept, length, room));
       } else if (ready > 0) {
-        from.read(dropped, 0, Math.min(ready, dropped.length));
+        stream.read(dropped, 0, Math.min(ready, dropped.length));
       }
       return ready > 0;
     }

@@ -33,15 +33,15 @@ final class StallCheck implements HealthCheck {
 
   private final TimeSource time;
   private final long limit;
-  private final AtomicLong latest = new AtomicLong(); // Since the last check.
+  private final AtomicLong maxDelayNanos = new AtomicLong(); // Since the last check.
 
-  private volatile long due; // Written by the heartbeat thread, read by check().
+  private volatile long nextBeatNanos; // Written by the heartbeat thread, read by check().
   private final CountDownLatch closed = new CountDownLatch(1);
 
   private StallCheck(TimeSource time, Duration limit) {
     this.time = time;
     this.limit = limit.toMillis();
-    this.due = time.nanoTime() + BEAT_NANOS;
+    this.nextBeatNanos = time.nanoTime() + BEAT_NANOS;
   }
 
   static StallCheck started(TimeSource time, Duration limit) {
@@ -54,12 +54,12 @@ final class StallCheck implements HealthCheck {
 
   @Override
   public HealthCheck.Result check(Duration timeout) {
-    long overdue = Math.max(latest.getAndSet(0), time.nanoTime() - due);
-    long late = TimeUnit.NANOSECONDS.toMillis(Math.max(0, overdue));
-    return late <= limit
-        ? HealthCheck.Result.healthy("at most " + late + " ms late")
+    long overdue = Math.max(maxDelayNanos.getAndSet(0), time.nanoTime() - nextBeatNanos);
+    long delayMillis = TimeUnit.NANOSECONDS.toMillis(Math.max(0, overdue));
+    return delayMillis <= limit
+        ? HealthCheck.Result.healthy("at most " + delayMillis + " ms late")
         : HealthCheck.Result.unhealthy(
-            "the process did not run for " + late + " ms, allowed " + limit + " ms");
+            "the process did not run for " + delayMillis + " ms, allowed " + limit + " ms");
   }
 
   @Override
@@ -72,8 +72,8 @@ final class StallCheck implements HealthCheck {
       while (!closed.await(BEAT_NANOS, TimeUnit.NANOSECONDS)) {
         // Read the clock only once, or a pause between two readings would go unnoticed.
         long now = time.nanoTime();
-        latest.accumulateAndGet(now - due, Math::max);
-        due = now + BEAT_NANOS;
+        maxDelayNanos.accumulateAndGet(now - nextBeatNanos, Math::max);
+        nextBeatNanos = now + BEAT_NANOS;
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();

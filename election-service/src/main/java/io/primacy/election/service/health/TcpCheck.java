@@ -29,27 +29,29 @@ final class TcpCheck implements DescribedCheck {
 
   @Override
   public List<String> servers() {
-    return List.of("socket://" + Addresses.text(address));
+    return List.of("socket://" + Addresses.format(address));
   }
 
   @Override
-  public HealthCheck.Result check(Duration limit) throws IOException {
+  public HealthCheck.Result check(Duration timeout) throws IOException {
     try (Socket socket = new Socket()) {
-      InetSocketAddress now = new InetSocketAddress(address.getHostString(), address.getPort());
-      if (now.isUnresolved()) {
-        return HealthCheck.Result.unhealthy("cannot " + attempt() + ": unknown host");
+      InetSocketAddress resolved =
+          new InetSocketAddress(address.getHostString(), address.getPort());
+      if (resolved.isUnresolved()) {
+        return HealthCheck.Result.unhealthy("cannot " + describeAttempt() + ": unknown host");
       }
-      socket.connect(now, (int) limit.toMillis());
-      return HealthCheck.Result.healthy(Addresses.text(address) + " accepts");
+      socket.connect(resolved, (int) timeout.toMillis());
+      return HealthCheck.Result.healthy(Addresses.format(address) + " accepts");
     } catch (IOException e) {
-      return HealthCheck.Result.unhealthy("cannot " + attempt() + ": " + FailureReason.of(e));
+      return HealthCheck.Result.unhealthy(
+          "cannot " + describeAttempt() + ": " + FailureReason.of(e));
     }
   }
 
   @Override
-  public String attempt() {
+  public String describeAttempt() {
     return "connect to "
-        + Addresses.text(address)
-        + JvmProxy.describe("socket://" + Addresses.text(address));
+        + Addresses.format(address)
+        + JvmProxy.describe("socket://" + Addresses.format(address));
   }
 }

@@ -175,7 +175,7 @@ class CheckTest {
   })
   void jdbcShowsOnlyTheHostsOfItsUrl(String url, String shown) {
     JdbcAccess access = new JdbcAccess(url, Optional.empty(), Optional.empty(), Map.of());
-    assertEquals("run 'select 1'" + shown, new JdbcCheck(access, "select 1").attempt());
+    assertEquals("run 'select 1'" + shown, new JdbcCheck(access, "select 1").describeAttempt());
   }
 
   @Test
@@ -183,7 +183,7 @@ class CheckTest {
     JdbcAccess access =
         new JdbcAccess(
             "jdbc:postgresql://db1,db2/app", Optional.empty(), Optional.empty(), Map.of());
-    assertThat(new JdbcCheck(access, "select 1").attempt())
+    assertThat(new JdbcCheck(access, "select 1").describeAttempt())
         .contains("on db1,db2", "list the nearest first", "loadBalanceHosts");
   }
 

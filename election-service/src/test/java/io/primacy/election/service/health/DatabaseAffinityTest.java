@@ -41,7 +41,7 @@ class DatabaseAffinityTest {
     assertEquals(new DatabaseAffinity.Decision(Gate.NONE_WRITABLE, false), affinity);
     assertEquals(
         "no server is writable: pg1 standby, pg2 standby",
-        affinity.why(statuses(near(UNHEALTHY), far(UNHEALTHY))));
+        affinity.describe(statuses(near(UNHEALTHY), far(UNHEALTHY))));
   }
 
   @Test

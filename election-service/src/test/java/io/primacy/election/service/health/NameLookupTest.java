@@ -26,7 +26,7 @@ class NameLookupTest {
 
   @Test
   void theCheckRunsOnceAfterASlowLookup() {
-    lookup.before(this::check);
+    lookup.runAfterLookup(this::check);
     time.advance(Duration.ofSeconds(5));
     pending.get(0).run();
     time.advance(Duration.ofSeconds(1));
@@ -38,9 +38,9 @@ class NameLookupTest {
 
   @Test
   void aLookupThatHangsDelaysOnlyOneCheck() {
-    lookup.before(this::check);
+    lookup.runAfterLookup(this::check);
     time.advance(Duration.ofSeconds(31));
-    lookup.before(this::check);
+    lookup.runAfterLookup(this::check);
 
     assertThat(calls).containsExactly("check", "check");
     assertThat(pending).hasSize(1);
@@ -48,7 +48,7 @@ class NameLookupTest {
 
   @Test
   void noCheckRunsAfterClosing() {
-    lookup.before(this::check);
+    lookup.runAfterLookup(this::check);
     lookup.close();
     pending.get(0).run();
     time.advance(Duration.ofMinutes(1));
@@ -59,7 +59,7 @@ class NameLookupTest {
   @ParameterizedTest
   @CsvSource({"PT5S, PT0S", "PT10S, PT0S", "PT20S, PT18S", "PT1H, PT30S"})
   void onlyRareChecksWait(Duration every, Duration limit) {
-    assertThat(NameLookup.limit(Schedule.DEFAULT.withEvery(every))).isEqualTo(limit);
+    assertThat(NameLookup.maxWait(Schedule.DEFAULT.withEvery(every))).isEqualTo(limit);
   }
 
   @ParameterizedTest
