@@ -65,7 +65,7 @@ final class Snapshots {
    *     always expected to have a leader
    */
   ClusterSnapshot everything(Collection<String> elections, Collection<String> named) {
-    return toSnapshot(store.await(reader.everything(elections)), named);
+    return toSnapshot(store.await(reader.readAll(elections)), named);
   }
 
   /** Reads elections with their sessions, but without shards and jobs. */
@@ -79,7 +79,7 @@ final class Snapshots {
     SnapshotReader.Records records = store.await(reader.elections(names));
     Set<String> nodes = new TreeSet<>(records.nodes());
     nodes.addAll(SnapshotReader.nodesOf(earlier));
-    return records.judge(names, sessions(nodes, records::addDamaged), Instant.now());
+    return records.toSnapshot(names, sessions(nodes, records::addDamaged), Instant.now());
   }
 
   /** Reads one election. Fails if its record is damaged, but tolerates a damaged session record. */
@@ -102,12 +102,12 @@ final class Snapshots {
 
   private ClusterSnapshot toSnapshot(SnapshotReader.Records records, Collection<String> named) {
     Map<String, NodeView> sessions = sessions(records.nodes(), records::addDamaged);
-    return records.judge(named, sessions, Instant.now());
+    return records.toSnapshot(named, sessions, Instant.now());
   }
 
   Map<String, NodeView> sessions(
       Collection<String> nodes, Consumer<DamagedRecordException> unreadable) {
-    return readUntil(RenewalTimes::areSure, nodes, unreadable);
+    return readUntil(RenewalTimes::isLivenessKnown, nodes, unreadable);
   }
 
   /** Reads sessions once, without waiting to find out which nodes are alive. */

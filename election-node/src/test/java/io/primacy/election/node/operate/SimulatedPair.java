@@ -112,12 +112,12 @@ final class SimulatedPair implements AutoCloseable {
     List<String> names = List.of("ledger");
     var read =
         reader
-            .everything(names)
+            .readAll(names)
             .thenCompose(
                 records ->
                     reader
                         .sessions(records.nodes(), records::addDamaged)
-                        .thenApply(sessions -> records.judge(names, sessions, now.instant())))
+                        .thenApply(sessions -> records.toSnapshot(names, sessions, now.instant())))
             .toCompletableFuture();
     assertThat(time.runUntil(read::isDone, Duration.ofSeconds(5))).isTrue();
     return read.join();

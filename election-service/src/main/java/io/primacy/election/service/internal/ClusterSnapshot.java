@@ -45,9 +45,9 @@ public record ClusterSnapshot(
     this(elections, sessions, groups, List.of(), List.of(), voters, damaged, readAt);
   }
 
-  public ClusterSnapshot withVoters(List<VoterGroup> found) {
+  public ClusterSnapshot withVoters(List<VoterGroup> voterGroups) {
     return new ClusterSnapshot(
-        elections, sessions, groups, troubledShards, pausedShards, found, damaged, readAt);
+        elections, sessions, groups, troubledShards, pausedShards, voterGroups, damaged, readAt);
   }
 
   public List<ElectionView> views() {
@@ -69,8 +69,8 @@ public record ClusterSnapshot(
         .toList();
   }
 
-  private List<ElectionSnapshot> shardsOf(ShardGroupView group, List<ElectionSnapshot> among) {
-    return among.stream().filter(shard -> groupOf(shard).equals(group.group())).toList();
+  private List<ElectionSnapshot> shardsOf(ShardGroupView group, List<ElectionSnapshot> shards) {
+    return shards.stream().filter(shard -> groupOf(shard).equals(group.group())).toList();
   }
 
   /*
@@ -104,7 +104,7 @@ public record ClusterSnapshot(
    * Returns whether all records can be read, and everything that needs a leader or an owner has
    * one.
    */
-  public boolean isWell() {
+  public boolean isHealthy() {
     return damaged.isEmpty()
         && elections.stream().allMatch(election -> election.isLed() || !election.needsLeader())
         && groups.stream()

@@ -15,7 +15,7 @@ final class Fields {
 
   /** Adds a field. An empty optional becomes null. Times and enum constants become text. */
   Fields put(String key, @Nullable Object value) {
-    values.put(key, plain(value));
+    values.put(key, toJsonValue(value));
     return this;
   }
 
@@ -27,12 +27,12 @@ final class Fields {
     return values;
   }
 
-  private static @Nullable Object plain(@Nullable Object value) {
+  private static @Nullable Object toJsonValue(@Nullable Object value) {
     if (value instanceof Optional<?> optional) {
-      return plain(optional.orElse(null));
+      return toJsonValue(optional.orElse(null));
     }
     if (value instanceof Stream<?> stream) {
-      return stream.map(Fields::plain).toList();
+      return stream.map(Fields::toJsonValue).toList();
     }
     if (value instanceof Enum<?> constant) {
       return constant.name().toLowerCase(Locale.ROOT).replace('_', '-');

@@ -27,7 +27,7 @@ public record JobSnapshot(
    */
   public JobRun.Result result() {
     boolean abandoned =
-        isOpen(run.result()) && leading.filter(token -> token.value() == run.token()).isEmpty();
+        isRunning(run.result()) && leading.filter(token -> token.value() == run.token()).isEmpty();
     return run.interrupted() || abandoned ? JobRun.Result.UNFINISHED : run.result();
   }
 
@@ -44,7 +44,7 @@ public record JobSnapshot(
   public Optional<Instant> nextRun() {
     return isRetired
             || run.nextAt() == 0
-            || (isOpen(result()) && run.schedule().startsWith("delay-"))
+            || (isRunning(result()) && run.schedule().startsWith("delay-"))
         ? Optional.empty()
         : Optional.of(StoredTime.instant(run.nextAt()));
   }
@@ -75,7 +75,7 @@ public record JobSnapshot(
     }
     if (isOverdue()) {
       return Optional.of(
-          isOpen(result()) ? "is overdue, because it is still running" : "is overdue");
+          isRunning(result()) ? "is overdue, because it is still running" : "is overdue");
     }
     return switch (result()) {
       case FAILED -> Optional.of("failed in its last run");
@@ -84,7 +84,7 @@ public record JobSnapshot(
     };
   }
 
-  private static boolean isOpen(JobRun.Result result) {
+  private static boolean isRunning(JobRun.Result result) {
     return result == JobRun.Result.RUNNING || result == JobRun.Result.REPEATING;
   }
 }

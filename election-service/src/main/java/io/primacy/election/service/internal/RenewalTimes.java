@@ -22,21 +22,21 @@ public final class RenewalTimes {
   /**
    * The observations of one session so far.
    *
-   * @param since when this version was first read, on the monotonic clock
-   * @param readAt when this version was last read
-   * @param behind how far the node's clock is behind this machine's
+   * @param firstReadNanos when this version was first read, on the monotonic clock
+   * @param lastReadNanos when this version was last read
+   * @param behindMillis how far the node's clock is behind this machine's
    * @param plausible whether the first timestamp agreed with this machine's clock
-   * @param measured whether the version has changed between two reads
-   * @param missed whether the version has stayed the same although a renewal was due
+   * @param renewalSeen whether the version has changed between two reads
+   * @param renewalMissed whether the version has stayed the same although a renewal was due
    */
   private record Seen(
       long version,
-      long since,
-      long readAt,
-      long behind,
+      long firstReadNanos,
+      long lastReadNanos,
+      long behindMillis,
       boolean plausible,
-      boolean measured,
-      boolean missed) {}
+      boolean renewalSeen,
+      boolean renewalMissed) {}
 
   private final Map<String, Seen> seen = new HashMap<>();
 
@@ -46,42 +46,44 @@ public final class RenewalTimes {
    * @param nanos the monotonic clock of this machine
    * @param wallMillis the wall clock of this machine
    */
-  public NodeView correct(NodeView read, long nanos, long wallMillis) {
-    if (!read.open() || read.renewedAt().isEmpty()) {
-      seen.remove(read.node());
-      return read;
+  public NodeView correct(NodeView session, long nanos, long wallMillis) {
+    if (!session.open() || session.renewedAt().isEmpty()) {
+      seen.remove(session.node());
+      return session;
     }
-    Seen before = seen.get(read.node());
-    long renewedAt = read.renewedAt().getAsLong();
+    Seen before = seen.get(session.node());
+    long renewedAt = session.renewedAt().getAsLong();
     long age = wallMillis - renewedAt;
-    long lease = read.lease().toMillis();
-    Seen now;
+    long lease = session.lease().toMillis();
+    Seen updated;
     if (before == null) {
       boolean plausible = age >= -TOLERANCE_MILLIS && age < lease;
-      now = new Seen(read.version(), nanos, nanos, 0, plausible, false, false);
-    } else if (before.version() != read.version()) {
-      long most = millis(nanos - before.readAt());
-      boolean agrees = age >= -TOLERANCE_MILLIS && age <= most + TOLERANCE_MILLIS;
-      long behind = agrees ? 0 : age;
-      now = new Seen(read.version(), nanos, nanos, behind, before.plausible(), true, false);
+      updated = new Seen(session.version(), nanos, nanos, 0, plausible, false, false);
+    } else if (before.version() != session.version()) {
+      long maxAge = millis(nanos - before.lastReadNanos());
+      boolean agrees = age >= -TOLERANCE_MILLIS && age <= maxAge + TOLERANCE_MILLIS;
+      long behindMillis = agrees ? 0 : age;
+      updated =
+          new Seen(session.version(), nanos, nanos, behindMillis, before.plausible(), true, false);
     } else {
       // A node renews its session several times per lease. If its clock is ahead, though, it takes
       // a whole lease to be sure that it has stopped.
-      long patience = age < -TOLERANCE_MILLIS ? lease : lease / 2;
-      now =
+      long missedAfterMillis = age < -TOLERANCE_MILLIS ? lease : lease / 2;
+      updated =
           new Seen(
-              read.version(),
-              before.since(),
+              session.version(),
+              before.firstReadNanos(),
               nanos,
-              before.behind(),
+              before.behindMillis(),
               before.plausible(),
-              before.measured(),
-              millis(nanos - before.since()) >= patience);
+              before.renewalSeen(),
+              millis(nanos - before.firstReadNanos()) >= missedAfterMillis);
     }
-    seen.put(read.node(), now);
+    seen.put(session.node(), updated);
     // The record cannot have been written after it was first read.
-    long latest = wallMillis - millis(nanos - now.since());
-    return read.withRenewedAt(OptionalLong.of(Math.min(renewedAt + now.behind(), latest)));
+    long latest = wallMillis - millis(nanos - updated.firstReadNanos());
+    return session.withRenewedAt(
+        OptionalLong.of(Math.min(renewedAt + updated.behindMillis(), latest)));
   }
 
   /** Forgets all nodes except the given ones. */
@@ -90,14 +92,14 @@ public final class RenewalTimes {
   }
 
   /** Returns whether the sessions of all nodes are known well enough to say who is alive. */
-  public boolean areSure() {
+  public boolean isLivenessKnown() {
     return seen.values().stream()
-        .allMatch(known -> known.plausible() || known.measured() || known.missed());
+        .allMatch(known -> known.plausible() || known.renewalSeen() || known.renewalMissed());
   }
 
   /** Returns whether every node has been seen either to renew its session or to miss a renewal. */
   public boolean areMeasured() {
-    return seen.values().stream().allMatch(known -> known.measured() || known.missed());
+    return seen.values().stream().allMatch(known -> known.renewalSeen() || known.renewalMissed());
   }
 
   /**
@@ -106,8 +108,8 @@ public final class RenewalTimes {
    */
   public Optional<Duration> behind(String node) {
     return Optional.ofNullable(seen.get(node))
-        .filter(Seen::measured)
-        .map(known -> Duration.ofMillis(known.behind()));
+        .filter(Seen::renewalSeen)
+        .map(known -> Duration.ofMillis(known.behindMillis()));
   }
 
   private static long millis(long nanos) {

@@ -30,7 +30,7 @@ public record ShardGroupSnapshot(
   /** Returns the members that are alive. */
   public List<Candidate> members() {
     return election.stream()
-        .flatMap(own -> own.view().candidates().stream().filter(own.succession()::isAlive))
+        .flatMap(group -> group.view().candidates().stream().filter(group.succession()::isAlive))
         .toList();
   }
 

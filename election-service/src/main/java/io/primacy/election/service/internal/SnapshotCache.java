@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class SnapshotCache {
 
-  private static final Duration SHORTEST_INTERVAL = Duration.ofSeconds(1);
+  private static final Duration MIN_INTERVAL = Duration.ofSeconds(1);
 
   /** The pause between reads, as a multiple of their duration. */
   private static final int PAUSE_FACTOR = 3;
@@ -33,44 +33,45 @@ public final class SnapshotCache {
   private static final int READS_AT_ONCE = 1;
 
   private final Elections elections;
-  private final List<String> named;
+  private final List<String> configuredElections;
   private final Supplier<CompletionStage<List<String>>> discover;
   private final SnapshotReader reader;
   private final Clock clock;
-  private final LongSupplier nanos;
+  private final LongSupplier nanoClock;
 
   // All guarded by this.
   private Optional<Map<String, Object>> status = Optional.empty();
   private Optional<String> problem = Optional.empty();
   private CompletableFuture<Void> reading = CompletableFuture.completedFuture(null);
   private long readAt;
-  private long took;
-  private long nextRead;
+  private long readDurationNanos;
+  private long nextReadNanos;
 
-  public SnapshotCache(NodeStatus node, Clock clock, LongSupplier nanos) {
-    this(node.elections(), node.names(), node.elections().operations()::elections, clock, nanos);
+  public SnapshotCache(NodeStatus node, Clock clock, LongSupplier nanoClock) {
+    this(
+        node.elections(), node.names(), node.elections().operations()::elections, clock, nanoClock);
   }
 
   /**
    * Creates an empty cache.
    *
-   * @param named the configured elections, which come first
+   * @param configuredElections the configured elections, which come first
    * @param discover finds the other elections in the store
    */
   public SnapshotCache(
       Elections elections,
-      List<String> named,
+      List<String> configuredElections,
       Supplier<CompletionStage<List<String>>> discover,
       Clock clock,
-      LongSupplier nanos) {
+      LongSupplier nanoClock) {
     this.elections = elections;
-    this.named = named;
+    this.configuredElections = configuredElections;
     this.discover = discover;
     this.reader =
-        new SnapshotReader(elections, SnapshotReader.Calls.PLAIN, READS_AT_ONCE, clock, nanos);
+        new SnapshotReader(elections, SnapshotReader.Calls.PLAIN, READS_AT_ONCE, clock, nanoClock);
     this.clock = clock;
-    this.nanos = nanos;
-    this.nextRead = nanos.getAsLong();
+    this.nanoClock = nanoClock;
+    this.nextReadNanos = nanoClock.getAsLong();
   }
 
   /**
@@ -78,9 +79,9 @@ public final class SnapshotCache {
    */
   public CompletionStage<Void> refresh() {
     CompletableFuture<Void> done = new CompletableFuture<>();
-    long begun = nanos.getAsLong();
+    long startNanos = nanoClock.getAsLong();
     synchronized (this) {
-      if (!reading.isDone() || begun - nextRead < 0) {
+      if (!reading.isDone() || startNanos - nextReadNanos < 0) {
         return reading.minimalCompletionStage();
       }
       reading = done;
@@ -88,7 +89,7 @@ public final class SnapshotCache {
     read()
         .whenComplete(
             (fields, failure) -> {
-              ended(begun, fields);
+              onReadFinished(startNanos, fields);
               done.complete(null);
             });
     return done.minimalCompletionStage();
@@ -102,9 +103,9 @@ public final class SnapshotCache {
       status.ifPresent(
           fields ->
               document
-                  .put("age_ms", Duration.ofNanos(nanos.getAsLong() - readAt).toMillis())
+                  .put("age_ms", Duration.ofNanos(nanoClock.getAsLong() - readAt).toMillis())
                   .put("refresh_ms", Duration.ofNanos(interval()).toMillis())
-                  .put("checking", !reader.renewals(RenewalTimes::areSure))
+                  .put("checking", !reader.renewals(RenewalTimes::isLivenessKnown))
                   .put("status", fields));
       return document.toMap();
     }
@@ -113,13 +114,17 @@ public final class SnapshotCache {
   private CompletionStage<Map<String, Object>> read() {
     return CompletableFuture.completedFuture(discover)
         .thenCompose(Supplier::get)
-        .thenApply(found -> Stream.concat(named.stream(), found.stream()).distinct().toList())
-        .thenCompose(reader::everything)
+        .thenApply(
+            found ->
+                Stream.concat(configuredElections.stream(), found.stream()).distinct().toList())
+        .thenCompose(reader::readAll)
         .thenCompose(
             records ->
                 reader
                     .sessions(records.nodes(), records::addDamaged)
-                    .thenApply(sessions -> records.judge(named, sessions, clock.instant())))
+                    .thenApply(
+                        sessions ->
+                            records.toSnapshot(configuredElections, sessions, clock.instant())))
         .thenCompose(snapshot -> voters().thenApply(snapshot::withVoters))
         .thenApply(snapshot -> StatusFields.of(elections.config(), snapshot));
   }
@@ -137,10 +142,10 @@ public final class SnapshotCache {
   }
 
   /* The fields are null if the read has failed. */
-  private synchronized void ended(long begun, @Nullable Map<String, Object> fields) {
-    long now = nanos.getAsLong();
+  private synchronized void onReadFinished(long startNanos, @Nullable Map<String, Object> fields) {
+    long now = nanoClock.getAsLong();
     if (fields == null) {
-      nextRead = now + SHORTEST_INTERVAL.toNanos();
+      nextReadNanos = now + MIN_INTERVAL.toNanos();
       problem =
           Optional.of(
               "the store ("
@@ -151,12 +156,12 @@ public final class SnapshotCache {
     }
     status = Optional.of(fields);
     problem = Optional.empty();
-    readAt = begun;
-    took = now - begun;
-    nextRead = begun + interval();
+    readAt = startNanos;
+    readDurationNanos = now - startNanos;
+    nextReadNanos = startNanos + interval();
   }
 
   private long interval() {
-    return Math.max(SHORTEST_INTERVAL.toNanos(), took * (1 + PAUSE_FACTOR));
+    return Math.max(MIN_INTERVAL.toNanos(), readDurationNanos * (1 + PAUSE_FACTOR));
   }
 }

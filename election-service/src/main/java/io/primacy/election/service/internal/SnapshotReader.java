@@ -46,7 +46,8 @@ public final class SnapshotReader {
     Calls PLAIN =
         new Calls() {
           @Override
-          public <T> CompletionStage<T> call(String what, Supplier<CompletionStage<T>> read) {
+          public <T> CompletionStage<T> call(
+              String description, Supplier<CompletionStage<T>> read) {
             return read.get();
           }
         };
@@ -54,9 +55,9 @@ public final class SnapshotReader {
     /**
      * Performs one read.
      *
-     * @param what names the read in an error message, for example "read ledger"
+     * @param description names the read in an error message, for example "read ledger"
      */
-    <T> CompletionStage<T> call(String what, Supplier<CompletionStage<T>> read);
+    <T> CompletionStage<T> call(String description, Supplier<CompletionStage<T>> read);
   }
 
   /**
@@ -104,7 +105,7 @@ public final class SnapshotReader {
      *
      * @param named the elections that the command line or the configuration names
      */
-    public ClusterSnapshot judge(
+    public ClusterSnapshot toSnapshot(
         Collection<String> named, Map<String, NodeView> read, Instant readAt) {
       Map<String, NodeView> sessions = Map.copyOf(read);
       List<ElectionSnapshot> judged = new ArrayList<>();
@@ -145,11 +146,11 @@ public final class SnapshotReader {
 
     private static List<ElectionSnapshot> shardsOf(
         ShardPlan plan,
-        Map<String, ElectionDetails> among,
+        Map<String, ElectionDetails> detailsByName,
         Map<String, NodeView> sessions,
         Instant readAt) {
       return plan.elections().stream()
-          .map(among::get)
+          .map(detailsByName::get)
           .filter(Objects::nonNull)
           .map(shard -> new ElectionSnapshot(shard, true, Map.of(), sessions, readAt))
           .toList();
@@ -160,16 +161,16 @@ public final class SnapshotReader {
   private final Calls calls;
   private final int readsAtOnce;
   private final Clock clock;
-  private final LongSupplier nanos;
+  private final LongSupplier nanoClock;
   private final RenewalTimes renewals = new RenewalTimes(); // Guarded by this.
 
   public SnapshotReader(
-      Elections elections, Calls calls, int readsAtOnce, Clock clock, LongSupplier nanos) {
+      Elections elections, Calls calls, int readsAtOnce, Clock clock, LongSupplier nanoClock) {
     this.store = Internals.administration(elections);
     this.calls = calls;
     this.readsAtOnce = readsAtOnce;
     this.clock = clock;
-    this.nanos = nanos;
+    this.nanoClock = nanoClock;
   }
 
   /** Reads elections without their shards and jobs. */
@@ -181,7 +182,7 @@ public final class SnapshotReader {
    * Reads elections with their shards and jobs. The elections come last so that they are fresh,
    * because reading the shards can take longer than a lease.
    */
-  public CompletionStage<Records> everything(Collection<String> names) {
+  public CompletionStage<Records> readAll(Collection<String> names) {
     Records found = new Records(names);
     return read("read the shards of ", names, store::plan, found.plans::put, found::addDamaged)
         .thenApply(
@@ -216,13 +217,13 @@ public final class SnapshotReader {
   private synchronized Map<String, NodeView> corrected(Map<String, NodeView> sessions) {
     renewals.retain(sessions.keySet());
     sessions.replaceAll(
-        (node, session) -> renewals.correct(session, nanos.getAsLong(), clock.millis()));
+        (node, session) -> renewals.correct(session, nanoClock.getAsLong(), clock.millis()));
     return sessions;
   }
 
   /** Queries the renewal times observed so far, while holding the lock that guards them. */
-  public synchronized <T> T renewals(Function<RenewalTimes, T> question) {
-    return question.apply(renewals);
+  public synchronized <T> T renewals(Function<RenewalTimes, T> query) {
+    return query.apply(renewals);
   }
 
   /** Returns the names of the leaders and candidates of the given elections. */
@@ -237,7 +238,7 @@ public final class SnapshotReader {
 
   /** Reads records in batches. A damaged record is reported, and does not fail the other reads. */
   private <T> CompletionStage<Void> read(
-      String what,
+      String description,
       Collection<String> names,
       Function<String, CompletionStage<T>> read,
       BiConsumer<String, T> found,
@@ -245,7 +246,7 @@ public final class SnapshotReader {
     Function<String, CompletableFuture<Void>> readOne =
         name ->
             calls
-                .call(what + name, () -> read.apply(name))
+                .call(description + name, () -> read.apply(name))
                 .thenAccept(record -> found.accept(name, record))
                 .exceptionally(
                     failure -> {

@@ -9,8 +9,8 @@ import java.time.Instant;
 public final class StoredTime {
 
   /* The range is a day shorter at each end, to allow for time zones. */
-  private static final long FIRST = Instant.parse("0001-01-02T00:00:00Z").toEpochMilli();
-  private static final long LAST = Instant.parse("9999-12-30T00:00:00Z").toEpochMilli();
+  private static final long MIN_MILLIS = Instant.parse("0001-01-02T00:00:00Z").toEpochMilli();
+  private static final long MAX_MILLIS = Instant.parse("9999-12-30T00:00:00Z").toEpochMilli();
 
   private StoredTime() {}
 
@@ -23,6 +23,6 @@ public final class StoredTime {
    * overflow.
    */
   public static long millis(long wallMillis) {
-    return Math.max(FIRST, Math.min(LAST, wallMillis));
+    return Math.max(MIN_MILLIS, Math.min(MAX_MILLIS, wallMillis));
   }
 }

@@ -50,10 +50,10 @@ class ClusterSnapshotTest {
     assertThat(silent.groups().get(0).owned()).isEqualTo(Map.of("n1", 0, "n2", 0));
     assertThat(get(operator.operations().shards("flows"))).isEqualTo(silent.groups().get(0));
     assertThat(silent.elections().get(0).work()).isEmpty();
-    assertThat(silent.isWell()).isFalse();
+    assertThat(silent.isHealthy()).isFalse();
 
     get(Internals.administration(operator).retire(silent.views().get(0), ALICE));
-    assertThat(read().isWell()).isTrue();
+    assertThat(read().isHealthy()).isTrue();
 
     store.reconnect("n1");
     time.advance(SOON);
@@ -98,10 +98,10 @@ class ClusterSnapshotTest {
   void anElectionOfSingleRunsIsAProblemOnlyWhileARunIsBlocked() {
     LeaderElection election = store.elections("n1").election("flows");
     get(election.campaign(ineligibleRun(ElectionSnapshot.HEALTH_PENDING)));
-    assertThat(read().isWell()).isTrue();
+    assertThat(read().isHealthy()).isTrue();
 
     get(election.change(ineligibleRun("the disk is full")));
-    assertThat(read().isWell()).isFalse();
+    assertThat(read().isHealthy()).isFalse();
 
     get(election.withdraw());
     assertThat(read().elections().get(0).idle()).contains(ElectionSnapshot.Idle.BETWEEN_RUNS);
@@ -125,8 +125,8 @@ class ClusterSnapshotTest {
             3,
             wall.withZone(ZoneOffset.UTC),
             time.time()::nanoTime);
-    SnapshotReader.Records records = get(reader.everything(List.of("flows")));
-    return records.judge(
+    SnapshotReader.Records records = get(reader.readAll(List.of("flows")));
+    return records.toSnapshot(
         List.of(), get(reader.sessions(records.nodes(), records::addDamaged)), wall.instant());
   }
 

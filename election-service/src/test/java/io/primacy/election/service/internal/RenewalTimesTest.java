@@ -29,7 +29,7 @@ class RenewalTimesTest {
   @Test
   void aPlausibleTimeIsBelievedAtOnce() {
     assertEquals(SessionState.RENEWED, read(1, now - 9_000));
-    assertTrue(times.areSure());
+    assertTrue(times.isLivenessKnown());
     assertEquals(Optional.empty(), times.behind("n2"));
     long renewedAt = now - 9_000;
     now += 1_000;
@@ -39,13 +39,13 @@ class RenewalTimesTest {
   @Test
   void aNodeWhoseClockIsAMinuteBehindIsAlive() {
     read(1, now - 61_000);
-    assertFalse(times.areSure());
+    assertFalse(times.isLivenessKnown());
     now += 500;
     read(1, now - 61_500);
-    assertFalse(times.areSure());
+    assertFalse(times.isLivenessKnown());
     now += 2_000;
     assertEquals(SessionState.RENEWED, read(2, now - 60_000));
-    assertTrue(times.areSure());
+    assertTrue(times.isLivenessKnown());
     assertEquals(Optional.of(Duration.ofMinutes(1)), times.behind("n2"));
     long last = now - 60_000;
     now += 9_999;
@@ -60,21 +60,21 @@ class RenewalTimesTest {
     read(1, renewedAt);
     now += 4_999;
     read(1, renewedAt);
-    assertFalse(times.areSure());
+    assertFalse(times.isLivenessKnown());
     now += 1;
     assertEquals(SessionState.SILENT, read(1, renewedAt));
-    assertTrue(times.areSure());
+    assertTrue(times.isLivenessKnown());
   }
 
   @Test
   void aDeadNodeWhoseClockWasAheadIsDeadAfterItsLease() {
     long renewedAt = now + 3_600_000;
     assertEquals(SessionState.RENEWED, read(1, renewedAt));
-    assertFalse(times.areSure());
+    assertFalse(times.isLivenessKnown());
     now += 9_999;
     assertEquals(SessionState.RENEWED, read(1, renewedAt));
     now += 1;
     assertEquals(SessionState.SILENT, read(1, renewedAt));
-    assertTrue(times.areSure());
+    assertTrue(times.isLivenessKnown());
   }
 }
