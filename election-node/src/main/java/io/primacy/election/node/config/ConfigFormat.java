@@ -169,7 +169,7 @@ final class ConfigFormat {
                         + NodeConfigReader.APPLICATION_FILE_ADVICE);
               } else if (LOOKS_INTERPRETED.matcher(value.toString()).find()
                   && !key.contains("command[") // A shell may interpret a command.
-                  && FlatSettings.misreadDirectory(key, value.toString()).isEmpty()) {
+                  && FlatSettings.directorySyntaxWarning(key, value.toString()).isEmpty()) {
                 problems.warn(
                     key,
                     origins.get(key),

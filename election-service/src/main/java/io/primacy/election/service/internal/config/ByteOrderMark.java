@@ -108,15 +108,15 @@ public final class ByteOrderMark {
     boolean isVoter =
         !value.apply(store + ".role").equalsIgnoreCase("client")
             && ("," + value.apply(store + ".members")).replace(" ", "").contains("," + id + "=");
-    boolean liftsRefusal =
+    boolean hidesSafetyOverride =
         hides.test(store + ".allow-two-voters") || hides.test(store + ".insecure");
     return (hides.test("node") && lacks.test("application"))
-        || (liftsRefusal && isHidden("true"))
+        || (hidesSafetyOverride && hiddenValueEquals("true"))
         || (hides.test("raft.members") && lacks.test("raft.connect"))
         || (isVoter && (hides.test("raft.log-dir") || hides.test("atomix.data-dir")));
   }
 
-  private boolean isHidden(String text) {
+  private boolean hiddenValueEquals(String text) {
     return hidden.values().stream()
         .allMatch(each -> each.toString().strip().equalsIgnoreCase(text));
   }

@@ -28,7 +28,7 @@ public final class CandidacyReader {
 
   private static final String LIST = "elections";
   private static final String KEY = "primacy.elections";
-  private static final Pattern NO_INDEX =
+  private static final Pattern KEY_WITHOUT_INDEX =
       Pattern.compile("elections(\\.(?!\\d{1,9}(\\.|$))|\\[(?!\\d{1,9}]$))");
 
   private final Section primacy;
@@ -50,7 +50,7 @@ public final class CandidacyReader {
     primacy.tree(LIST).ifPresent(reader::collect);
     if (primacy.isFlat()) {
       primacy.values().keySet().stream()
-          .filter(key -> NO_INDEX.matcher(key).lookingAt())
+          .filter(key -> KEY_WITHOUT_INDEX.matcher(key).lookingAt())
           .forEach(
               key ->
                   primacy.problem(
@@ -62,8 +62,10 @@ public final class CandidacyReader {
         (index, entry) ->
             primacy
                 .element(LIST, index, entry, "for example { name = ledger }")
-                .map(section -> section.naming((key, written, number) -> key.equals(NAME.name())))
-                .ifPresent(reader::candidacy));
+                .map(
+                    section ->
+                        section.withNameRule((key, written, number) -> key.equals(NAME.name())))
+                .ifPresent(reader::readCandidacy));
     return Collections.unmodifiableMap(reader.candidacies);
   }
 
@@ -123,10 +125,10 @@ public final class CandidacyReader {
         });
   }
 
-  private void candidacy(Section section) {
+  private void readCandidacy(Section section) {
     section.refuseUnknownKeys(List.of("name", "priority", "eligible", "attributes", "failback"));
     Optional<String> name = section.read(NAME);
-    name.ifPresent(read -> refuseRepeated(section, read));
+    name.ifPresent(read -> reportIfDuplicate(section, read));
     int priority = section.read(PRIORITY).orElse(0);
     boolean eligible = section.read(ELIGIBLE).orElse(true);
     Map<String, String> attributes =
@@ -136,8 +138,8 @@ public final class CandidacyReader {
     name.ifPresent(read -> candidacies.putIfAbsent(read, candidacy));
   }
 
-  private void refuseRepeated(Section section, String name) {
-    String written = section.retyped(NAME.name()).orElse(name);
+  private void reportIfDuplicate(Section section, String name) {
+    String written = section.originalSpelling(NAME.name()).orElse(name);
     String other = spellings.putIfAbsent(name, written);
     if (other != null) {
       String advice =
@@ -159,20 +161,20 @@ public final class CandidacyReader {
               each ->
                   !areValid(
                       Map.ofEntries(each),
-                      why ->
+                      reason ->
                           section.problem(
-                              each.getKey(), section.key() + "." + each.getKey() + ": " + why)));
+                              each.getKey(), section.key() + "." + each.getKey() + ": " + reason)));
     }
-    return areValid(all, why -> section.problem(section.key() + ": " + why)) ? all : Map.of();
+    return areValid(all, reason -> section.problem(section.key() + ": " + reason)) ? all : Map.of();
   }
 
-  private static boolean areValid(Map<String, String> attributes, Consumer<String> whyNot) {
+  private static boolean areValid(Map<String, String> attributes, Consumer<String> onInvalid) {
     try {
       CandidacySettings.checkAttributes(attributes);
       Candidacy.plain().withAttributes(attributes);
       return true;
     } catch (IllegalArgumentException e) {
-      whyNot.accept(String.valueOf(e.getMessage()));
+      onInvalid.accept(String.valueOf(e.getMessage()));
       return false;
     }
   }
@@ -193,7 +195,7 @@ public final class CandidacyReader {
                     .read(List.of(HOLD_OFF, MOVES_PER_HOUR))
                     .flatMap(
                         read ->
-                            section.make(
+                            section.tryBuild(
                                 () -> new Failback(read.get(HOLD_OFF), read.get(MOVES_PER_HOUR)))));
   }
 }

@@ -29,11 +29,12 @@ public final class FlatSettings {
   private static final Pattern ELEMENT = Pattern.compile("(.+)\\[(\\d{1,9})]");
 
   /** The sections whose keys are names chosen by the user, which must not be split at dots. */
-  private static final Set<String> NAMED =
+  private static final Set<String> SECTIONS_WITH_NAMED_ENTRIES =
       Set.of("primacy.health.checks", "primacy.database.servers");
 
   /** Matches quotes, variables, "~/" and trailing comments, which properties take literally. */
-  private static final Pattern SYNTAX = Pattern.compile("^\\s*([\"'$]|~/)|\\$\\{|\\s(#|!|//)");
+  private static final Pattern UNINTERPRETED_SYNTAX =
+      Pattern.compile("^\\s*([\"'$]|~/)|\\$\\{|\\s(#|!|//)");
 
   private final Map<String, Object> values = new TreeMap<>();
   private final SettingTree root = new SettingTree(null);
@@ -49,7 +50,7 @@ public final class FlatSettings {
     settings.forEach(
         (key, value) -> {
           if (isIn(ROOT, key)) {
-            add(key, below(root, key, key), value, 0);
+            add(key, descend(root, key, key), value, 0);
           }
         });
     if (!problems.isEmpty()) {
@@ -69,10 +70,10 @@ public final class FlatSettings {
       map.forEach(
           (name, inner) -> {
             String path = String.valueOf(name);
-            boolean isName = NAMED.contains(key) && inner instanceof Map;
+            boolean isName = SECTIONS_WITH_NAMED_ENTRIES.contains(key) && inner instanceof Map;
             add(
                 key + "." + path,
-                isName ? field(tree, path, key) : below(tree, path, key),
+                isName ? field(tree, path, key) : descend(tree, path, key),
                 inner,
                 depth + 1);
           });
@@ -93,7 +94,7 @@ public final class FlatSettings {
     }
   }
 
-  private SettingTree below(SettingTree start, String path, String key) {
+  private SettingTree descend(SettingTree start, String path, String key) {
     SettingTree tree = start;
     for (String name : path.split("\\.", MAX_DEPTH)) {
       Matcher indexed = ELEMENT.matcher(name);
@@ -148,13 +149,14 @@ public final class FlatSettings {
   }
 
   /** Returns a warning if a value contains syntax that Java properties take literally. */
-  public static Optional<String> misread(String key, String value) {
-    return misreadDirectory(key, value).or(() -> TrailingComment.warning(key, value));
+  public static Optional<String> syntaxWarning(String key, String value) {
+    return directorySyntaxWarning(key, value).or(() -> TrailingComment.warning(key, value));
   }
 
   /** Returns a warning if a directory path contains syntax that Java properties take literally. */
-  public static Optional<String> misreadDirectory(String key, String value) {
-    return (key.endsWith("-dir") || key.endsWith(".directory")) && SYNTAX.matcher(value).find()
+  public static Optional<String> directorySyntaxWarning(String key, String value) {
+    return (key.endsWith("-dir") || key.endsWith(".directory"))
+            && UNINTERPRETED_SYNTAX.matcher(value).find()
         ? Optional.of(
             key
                 + ": the quotes, variable or comment in this value are taken literally, so the path"

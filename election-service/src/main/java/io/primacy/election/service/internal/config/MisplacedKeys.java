@@ -42,7 +42,7 @@ public final class MisplacedKeys {
 
   /** Receives a misplaced key, the key that was probably meant, and what to do. */
   public interface Listener {
-    void found(String key, String meant, String sentence);
+    void found(String key, String intended, String message);
   }
 
   private MisplacedKeys() {}
@@ -56,30 +56,30 @@ public final class MisplacedKeys {
       Map<String, ?> values, Supplier<List<ElectionProvider>> stores, Listener listener) {
     values.forEach(
         (key, value) ->
-            meant(key, stores)
-                .filter(meant -> !Objects.equals(value, values.get(meant)))
-                .ifPresent(meant -> listener.found(key, meant, warning(key, meant))));
+            intendedKey(key, stores)
+                .filter(intended -> !Objects.equals(value, values.get(intended)))
+                .ifPresent(intended -> listener.found(key, intended, warning(key, intended))));
   }
 
-  public static String warning(String key, String meant) {
+  public static String warning(String key, String intended) {
     return Excerpt.of(key)
         + " has no effect on Primacy. Write "
-        + Excerpt.of(meant)
+        + Excerpt.of(intended)
         + "."
         + CAUTION;
   }
 
   /** Returns the correct key for a Primacy setting whose prefix is missing, misspelt or nested. */
-  public static Optional<String> meant(String key, Supplier<List<ElectionProvider>> stores) {
+  public static Optional<String> intendedKey(String key, Supplier<List<ElectionProvider>> stores) {
     String[] parts = key.split("\\.", 2);
     boolean isMisspelt = Nearest.to(parts[0], List.of(FlatSettings.ROOT)).isPresent();
     String bare = isMisspelt ? parts[parts.length - 1] : key.replaceFirst("^.*\\.primacy\\.", "");
-    return !parts[0].equals(FlatSettings.ROOT) && isOurs(Section.withoutIndex(bare), stores)
+    return !parts[0].equals(FlatSettings.ROOT) && isPrimacyKey(Section.withoutIndex(bare), stores)
         ? Optional.of("primacy." + bare)
         : Optional.empty();
   }
 
-  private static boolean isOurs(String key, Supplier<List<ElectionProvider>> stores) {
+  private static boolean isPrimacyKey(String key, Supplier<List<ElectionProvider>> stores) {
     if (!key.startsWith("election.")) {
       return key.equals("elections") || OTHER_SECTIONS.matcher(key).matches();
     }

@@ -48,10 +48,10 @@ public final class Section {
    * and is null for a missing key.
    */
   public interface Problems {
-    void add(String key, @Nullable Object origin, String sentence);
+    void add(String key, @Nullable Object origin, String message);
 
     /** Reports a value that is valid but probably a mistake. */
-    void warn(String key, @Nullable Object origin, String sentence);
+    void warn(String key, @Nullable Object origin, String message);
 
     /**
      * Returns the given advice on quoting, or a substitute if it may not suit the file's format.
@@ -75,26 +75,27 @@ public final class Section {
   private final String key;
   private final SettingTree object;
   // Whether this is one of several like objects, such as one health check or one election.
-  private final boolean entry;
+  private final boolean isEntry;
   private final Problems problems;
-  private final NameRule names;
+  private final NameRule nameRule;
   private final Map<String, String> values = new TreeMap<>();
   private final Map<String, @Nullable Object> origins = new TreeMap<>();
   private final Map<String, String> numbers = new TreeMap<>(); // In HOCON's normalized form.
-  private final Map<String, String> retyped = new TreeMap<>();
-  private final Set<String> nested = new TreeSet<>(); // Lists that contain a list or an object.
+  private final Map<String, String> originalSpellings = new TreeMap<>();
+  private final Set<String> nestedLists =
+      new TreeSet<>(); // Lists that contain a list or an object.
 
-  private Section(String key, SettingTree object, boolean entry, Problems problems) {
-    this(key, object, entry, problems, (setting, written, number) -> false);
+  private Section(String key, SettingTree object, boolean isEntry, Problems problems) {
+    this(key, object, isEntry, problems, (setting, written, number) -> false);
   }
 
   private Section(
-      String key, SettingTree object, boolean entry, Problems problems, NameRule names) {
+      String key, SettingTree object, boolean isEntry, Problems problems, NameRule nameRule) {
     this.key = key;
     this.object = object;
-    this.entry = entry;
+    this.isEntry = isEntry;
     this.problems = problems;
-    this.names = names;
+    this.nameRule = nameRule;
   }
 
   /** Returns the section that represents the whole file. */
@@ -160,14 +161,14 @@ public final class Section {
 
   /** Returns a list element as a section, or reports that it is not an object. */
   Optional<Section> element(String list, int index, SettingTree value, String example) {
-    return section(full(list) + "[" + index + "]", value, example, true);
+    return section(qualify(list) + "[" + index + "]", value, example, true);
   }
 
   /** Returns a copy of this section without one of its keys, which is read in another way. */
   Section without(String name) {
     SettingTree rest = SettingTree.object(object.fields, object.origin);
     rest.fields.remove(name);
-    return new Section(key, rest, entry, problems, names);
+    return new Section(key, rest, isEntry, problems, nameRule);
   }
 
   /**
@@ -176,17 +177,17 @@ public final class Section {
    * 1.1. If this changed, two nodes of different versions could both lead, each under its own name.
    * Each such name causes a warning.
    */
-  public Section naming(NameRule rule) {
-    return new Section(key, object, entry, problems, rule);
+  public Section withNameRule(NameRule rule) {
+    return new Section(key, object, isEntry, problems, rule);
   }
 
   /**
    * Returns the original text of a name that was read as a different number; empty if it was read
    * as written.
    */
-  public Optional<String> retyped(String name) {
+  public Optional<String> originalSpelling(String name) {
     values();
-    return Optional.ofNullable(retyped.get(name));
+    return Optional.ofNullable(originalSpellings.get(name));
   }
 
   /** Reports every key that is not known. */
@@ -201,9 +202,9 @@ public final class Section {
   public void refuseUnknownKeys(Collection<String> known, String explanation) {
     for (String name : names()) {
       if (!known.contains(name)) {
-        String unknown = full(Excerpt.of(name)) + " is not a setting.";
-        String why = Nearest.to(name, known).isPresent() ? "" : explanation;
-        problem(name, unknown + nearest(name, known, full("")) + why);
+        String unknown = qualify(Excerpt.of(name)) + " is not a setting.";
+        String suffix = Nearest.to(name, known).isPresent() ? "" : explanation;
+        problem(name, unknown + nearest(name, known, qualify("")) + suffix);
       }
     }
   }
@@ -224,18 +225,18 @@ public final class Section {
 
   /** Returns the values of the declared settings. Invalid values are reported and left out. */
   public Settings readAll(List<Setting<?>> declared) {
-    return Settings.check(full(""), declared, given(declared), this::report);
+    return Settings.check(qualify(""), declared, rawValues(declared), this::report);
   }
 
   /** Returns the value of one setting; empty if it is invalid, or missing without a default. */
   public <T> Optional<T> read(Setting<T> setting) {
     if (tree(setting.name()).filter(value -> value.isObject).isPresent()) {
-      problem(setting.name(), full(setting.name()) + ": write a value, not an object.");
+      problem(setting.name(), qualify(setting.name()) + ": write a value, not an object.");
       return Optional.empty();
     }
-    Map<String, String> given = given(List.of(setting));
+    Map<String, String> given = rawValues(List.of(setting));
     given.keySet().removeIf(name -> !withoutIndex(name).equals(setting.name()));
-    return Settings.check(full(""), List.of(setting), given, this::report).find(setting);
+    return Settings.check(qualify(""), List.of(setting), given, this::report).find(setting);
   }
 
   /**
@@ -246,28 +247,29 @@ public final class Section {
    * @param name the key of the setting in this section
    */
   public void checkText(String name, Setting<?> setting) {
-    String only = values().get(name);
-    List<String> written = only == null ? elements(name) : List.of(only);
+    String scalar = values().get(name);
+    List<String> written = scalar == null ? elements(name) : List.of(scalar);
     List<String> stripped = written.stream().map(String::strip).toList();
-    boolean isIgnored = only == null ? areEqual(setting, written, stripped) : !setting.isVerbatim();
+    boolean isIgnored =
+        scalar == null ? parseToSameValue(setting, written, stripped) : !setting.isVerbatim();
     if (isIgnored && !written.equals(stripped)) {
-      String sentence = ": spaces and line ends around this value are ignored. Remove them.";
-      problems.warn(full(name), origins.get(name), full(name) + sentence);
+      String message = ": spaces and line ends around this value are ignored. Remove them.";
+      problems.warn(qualify(name), origins.get(name), qualify(name) + message);
       values.replaceAll((key, value) -> withoutIndex(key).equals(name) ? value.strip() : value);
     }
-    if (only != null && setting.isVerbatim() && isFlat()) {
+    if (scalar != null && setting.isVerbatim() && isFlat()) {
       FlatSettings.checkVerbatim(
-          full(name),
-          tree(name).map(value -> value.parsed).orElse(only),
+          qualify(name),
+          tree(name).map(value -> value.parsed).orElse(scalar),
           origins.get(name),
           problems);
     }
     if (isFlat() && hasParsedElement(name) && keepsEveryCharacter(setting, written)) {
-      String sentence = ": put each value in quotes. Without them, 0755 or 1.10 loses its zero.";
-      problems.warn(full(name), origins.get(name), full(name) + sentence);
+      String message = ": put each value in quotes. Without them, 0755 or 1.10 loses its zero.";
+      problems.warn(qualify(name), origins.get(name), qualify(name) + message);
     }
-    if (nested.contains(name)) {
-      problem(name, full(name) + ": write strings in this list, not lists or objects.");
+    if (nestedLists.contains(name)) {
+      problem(name, qualify(name) + ": write strings in this list, not lists or objects.");
     }
   }
 
@@ -282,7 +284,7 @@ public final class Section {
   }
 
   private static boolean keepsEveryCharacter(Setting<?> setting, List<String> list) {
-    return !areEqual(setting, list, list.stream().map(each -> each + " ").toList());
+    return !parseToSameValue(setting, list, list.stream().map(each -> each + " ").toList());
   }
 
   private List<String> elements(String list) {
@@ -295,7 +297,8 @@ public final class Section {
   /*
    * Used to find out whether whitespace matters to a setting, as it does for a program's arguments.
    */
-  private static boolean areEqual(Setting<?> setting, List<String> some, List<String> others) {
+  private static boolean parseToSameValue(
+      Setting<?> setting, List<String> some, List<String> others) {
     try {
       return setting.parse(some).equals(setting.parse(others));
     } catch (IllegalArgumentException e) {
@@ -307,7 +310,7 @@ public final class Section {
    * Returns the texts for the settings to parse. HOCON has notations for an integer that a setting
    * rejects, such as 1e6, so those are replaced with the normalized form.
    */
-  private Map<String, String> given(List<Setting<?>> declared) {
+  private Map<String, String> rawValues(List<Setting<?>> declared) {
     Map<String, String> given = new TreeMap<>(values());
     for (Setting<?> setting : declared) {
       checkText(setting.name(), setting);
@@ -341,9 +344,9 @@ public final class Section {
     if (list.isEmpty() || !list.stream().allMatch(SettingTree::isText)) {
       String example =
           isFlat()
-              ? "%1$s[0] = java and %1$s[1] = -jar".formatted(full(name))
+              ? "%1$s[0] = java and %1$s[1] = -jar".formatted(qualify(name))
               : "[java, -jar, node.jar]";
-      problem(name, full(name) + ": write a list, for example " + example + ".");
+      problem(name, qualify(name) + ": write a list, for example " + example + ".");
       return List.of();
     }
     return list.stream().map(SettingTree::asText).toList();
@@ -362,7 +365,7 @@ public final class Section {
     if (parts.stream().allMatch(part -> part.written != null)) {
       texts.put(name, String.join(",", parts.stream().map(SettingTree::asText).toList()));
     } else if (value.fields.isEmpty()) {
-      problem(name, full(name) + ": write a text.");
+      problem(name, qualify(name) + ": write a text.");
     }
   }
 
@@ -370,54 +373,55 @@ public final class Section {
    * Builds an object from this section's values. If they are inconsistent, reports that and returns
    * empty.
    */
-  <T> Optional<T> make(Supplier<T> maker) {
+  <T> Optional<T> tryBuild(Supplier<T> maker) {
     try {
       return Optional.of(maker.get());
     } catch (ConfigurationException e) {
-      e.problems().forEach(problem -> problem(full(problem)));
+      e.problems().forEach(problem -> problem(qualify(problem)));
       return Optional.empty();
     }
   }
 
   /** Reports a key that is missing or empty, and must be an object with content. */
-  void objectMissing(String name, String example) {
-    problem(name, full(name) + ": write an object, " + example + ".");
+  void reportMissingObject(String name, String example) {
+    problem(name, qualify(name) + ": write an object, " + example + ".");
   }
 
   /** Reports a problem with this section. */
-  public void problem(String sentence) {
-    problems.add(key, object.origin, sentence);
+  public void problem(String message) {
+    problems.add(key, object.origin, message);
   }
 
   /** Reports a problem with one key of this section, at the section if the key is missing. */
-  public void problem(String name, String sentence) {
+  public void problem(String name, String message) {
     SettingTree value = object.fields.get(name);
     Object origin = origins.getOrDefault(name, value == null ? null : value.origin);
-    problems.add(full(name), origin == null ? object.origin : origin, sentence);
+    problems.add(qualify(name), origin == null ? object.origin : origin, message);
   }
 
   /**
    * Reports a problem by its full key. A missing key is reported at the line of the entry that
    * needs it.
    */
-  public void report(String fullKey, String sentence) {
-    String name = fullKey.startsWith(full("")) ? fullKey.substring(full("").length()) : fullKey;
+  public void report(String fullKey, String message) {
+    String name =
+        fullKey.startsWith(qualify("")) ? fullKey.substring(qualify("").length()) : fullKey;
     SettingTree value = object.fields.get(name); // An object may be in an included file.
-    Object fallback = entry ? object.origin : value == null ? null : value.origin;
-    problems.add(fullKey, origins.getOrDefault(name, fallback), sentence);
+    Object fallback = isEntry ? object.origin : value == null ? null : value.origin;
+    problems.add(fullKey, origins.getOrDefault(name, fallback), message);
   }
 
-  private String full(String name) {
+  private String qualify(String name) {
     return key.isEmpty() ? name : key + "." + name;
   }
 
   private Section empty(String name) {
-    return new Section(full(name), SettingTree.object(Map.of(), null), false, problems);
+    return new Section(qualify(name), SettingTree.object(Map.of(), null), false, problems);
   }
 
   private Optional<Section> object(String name, String example, boolean asEntry) {
     SettingTree value = object.fields.get(name);
-    return value == null ? Optional.empty() : section(full(name), value, example, asEntry);
+    return value == null ? Optional.empty() : section(qualify(name), value, example, asEntry);
   }
 
   private Optional<Section> section(
@@ -435,7 +439,7 @@ public final class Section {
       return;
     }
     if (value.isText() && value.parsed == null) {
-      String fullKey = full(name);
+      String fullKey = qualify(name);
       problems.add(fullKey, value.origin, fullKey + " is null. Give it a value or leave it out.");
     }
     origins.put(name, value.origin);
@@ -445,24 +449,24 @@ public final class Section {
           values.put(name + "[" + index + "]", read(name, element));
           warnIfMisread(name + "[" + index + "]", element);
           if (!element.isText()) {
-            nested.add(name);
+            nestedLists.add(name);
           }
         });
     if (value.elements.isEmpty()) {
       values.put(name, value.isList ? "" : read(name, value));
     } else if (value.written != null) {
-      String sentence =
+      String message =
           " is set both as one value and as a list, which wins. Remove one of the two.";
-      problems.warn(full(name), value.origin, full(name) + sentence);
+      problems.warn(qualify(name), value.origin, qualify(name) + message);
     }
   }
 
   private void warnIfMisread(String name, SettingTree value) {
     if (isFlat() && value.written != null) {
-      FlatSettings.misread(full(name), value.written)
-          .ifPresent(sentence -> problems.warn(full(name), value.origin, sentence));
+      FlatSettings.syntaxWarning(qualify(name), value.written)
+          .ifPresent(message -> problems.warn(qualify(name), value.origin, message));
       if (name.contains("command[")) { // A program gets its arguments unchanged.
-        FlatSettings.checkVerbatim(full(name), value.written, value.origin, problems);
+        FlatSettings.checkVerbatim(qualify(name), value.written, value.origin, problems);
       }
     }
   }
@@ -474,16 +478,16 @@ public final class Section {
     if (written.equals(number)) {
       return written;
     }
-    if (!names.isName(name, written, number)) {
+    if (!nameRule.isName(name, written, number)) {
       numbers.put(name, number);
       return written;
     }
-    retyped.put(name, written);
+    originalSpellings.put(name, written);
     String found = "%s = %s without quotes is the number %s, and the name is read as such. ";
     String advice = "To keep it, write \"%3$s\". To change it to \"%2$s\", stop all nodes first.";
-    String sentence =
-        (found + problems.quoting(advice)).formatted(full(name), Excerpt.of(written), number);
-    problems.warn(full(name), value.origin, sentence);
+    String message =
+        (found + problems.quoting(advice)).formatted(qualify(name), Excerpt.of(written), number);
+    problems.warn(qualify(name), value.origin, message);
     return number;
   }
 
@@ -492,9 +496,8 @@ public final class Section {
   }
 
   /** Reports a duration that is out of bounds. */
-  public void requireWithin(
-      Setting<Duration> setting, Duration found, Duration least, Duration most) {
-    if (found.compareTo(least) < 0 || found.compareTo(most) > 0) {
+  public void requireWithin(Setting<Duration> setting, Duration found, Duration min, Duration max) {
+    if (found.compareTo(min) < 0 || found.compareTo(max) > 0) {
       problem(
           setting.name(),
           key()
@@ -503,9 +506,9 @@ public final class Section {
               + " = "
               + found.toMillis()
               + "ms: write "
-              + least.toMillis()
+              + min.toMillis()
               + "ms to "
-              + most.toMillis()
+              + max.toMillis()
               + "ms.");
     }
   }
@@ -520,8 +523,8 @@ public final class Section {
     };
   }
 
-  public static void require(boolean holds, String form) {
-    if (!holds) {
+  public static void require(boolean condition, String form) {
+    if (!condition) {
       throw new IllegalArgumentException(form);
     }
   }

@@ -104,7 +104,7 @@ final class PropertyWarnings {
         bare.replaceAll("(?<=[a-z])(?=[A-Z])", "-")
             .replace('_', bare.contains(".") ? '-' : '.')
             .toLowerCase(Locale.ROOT);
-    return MisplacedKeys.meant(key, Elections::providers)
+    return MisplacedKeys.intendedKey(key, Elections::providers)
         .filter(meant -> KNOWN.matcher(meant).matches() && !key.startsWith("spring.primacy."))
         .filter(
             meant ->
@@ -134,7 +134,7 @@ final class PropertyWarnings {
           key + ": a placeholder ${...} in this value has no value. Set its variable or property.");
     }
     if (TrailingComment.warning(key, value).isPresent()) {
-      return FlatSettings.misread(key, value);
+      return FlatSettings.syntaxWarning(key, value);
     }
     if (isMisread(value)) {
       return Optional.of(
@@ -156,7 +156,7 @@ final class PropertyWarnings {
             key
                 + ": the quotes around this value belong to it, because a properties file"
                 + " needs none. Remove them if you did not mean them.")
-        : FlatSettings.misreadDirectory(key, value);
+        : FlatSettings.directorySyntaxWarning(key, value);
   }
 
   /*
