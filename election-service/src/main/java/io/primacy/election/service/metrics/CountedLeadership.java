@@ -14,10 +14,10 @@ import org.jspecify.annotations.Nullable;
  * Wraps a leadership to count the calls of {@link #whileHeld} that throw {@link
  * NotLeadingException}.
  *
- * @param before counts actions that did not run
- * @param during counts actions that were still running when the leadership ended
+ * @param refusedBeforeRun counts actions that did not run
+ * @param endedDuringRun counts actions that were still running when the leadership ended
  */
-record CountedLeadership(Leadership leadership, Counter before, Counter during)
+record CountedLeadership(Leadership leadership, Counter refusedBeforeRun, Counter endedDuringRun)
     implements Leadership {
 
   @Override
@@ -45,7 +45,7 @@ record CountedLeadership(Leadership leadership, Counter before, Counter during)
     try {
       return leadership.whileHeld(action);
     } catch (NotLeadingException e) {
-      (e.actionRan() ? during : before).increment();
+      (e.actionRan() ? endedDuringRun : refusedBeforeRun).increment();
       throw e;
     }
   }

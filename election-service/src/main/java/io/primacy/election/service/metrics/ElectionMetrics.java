@@ -62,7 +62,7 @@ public final class ElectionMetrics implements NodeExtension {
   private final List<Registration> observers = new ArrayList<>();
   private final Set<String> elections = new HashSet<>();
   private Optional<NodeStatus> opened = Optional.empty();
-  private String name = "";
+  private String nodeName = "";
 
   /** Creates the extension. The meters are registered when the service opens it. */
   public ElectionMetrics(MeterRegistry registry) {
@@ -73,11 +73,11 @@ public final class ElectionMetrics implements NodeExtension {
   @Override
   public synchronized void open(NodeStatus node) {
     opened = Optional.of(node);
-    name = node.elections().node();
-    labels = Tags.of("namespace", node.elections().config().namespace(), "node", name);
+    nodeName = node.elections().node();
+    labels = Tags.of("namespace", node.elections().config().namespace(), "node", nodeName);
     registerSession(node);
     new StoreMeters(node.elections(), labels).bindTo(registry);
-    observers.add(LockMeters.follow(node.elections(), registry, labels));
+    observers.add(LockMeters.observe(node.elections(), registry, labels));
     node.checks().forEach(check -> registerCheck(node, check.name()));
     elections.addAll(node.names());
     for (String election : node.names()) {
@@ -88,7 +88,7 @@ public final class ElectionMetrics implements NodeExtension {
       timers.register(election);
       TransitionMeters transitions =
           new TransitionMeters(
-              registry, tags(election), System::nanoTime, view -> silence(node, view));
+              registry, tags(election), System::nanoTime, view -> leaderSilenceMillis(node, view));
       observers.add(node.elections().election(election).observe(transitions));
     }
   }
@@ -97,7 +97,7 @@ public final class ElectionMetrics implements NodeExtension {
    * Returns how long ago the recorded leader last renewed its session, in milliseconds; empty while
    * it is alive, or if this node does not watch it.
    */
-  private static OptionalLong silence(NodeStatus node, ElectionView view) {
+  private static OptionalLong leaderSilenceMillis(NodeStatus node, ElectionView view) {
     Optional<NodeView> session =
         view.leader().flatMap(leader -> node.elections().watched(leader.node()));
     long now = node.elections().wallMillis();
@@ -115,9 +115,9 @@ public final class ElectionMetrics implements NodeExtension {
    * Registers the meters again after a rename. A node picks a free name with its first session,
    * before it first leads.
    */
-  private synchronized void followName() {
+  private synchronized void reregisterIfRenamed() {
     opened
-        .filter(node -> !node.elections().node().equals(name))
+        .filter(node -> !node.elections().node().equals(nodeName))
         .ifPresent(
             renamed -> {
               close();
@@ -127,8 +127,8 @@ public final class ElectionMetrics implements NodeExtension {
 
   @Override
   public void phaseChanged(String election, LifecycleState before, LifecycleState now) {
-    followName();
-    timers.changed(election, before, now);
+    reregisterIfRenamed();
+    timers.onPhaseChanged(election, before, now);
   }
 
   /**
@@ -140,7 +140,7 @@ public final class ElectionMetrics implements NodeExtension {
     opened = Optional.empty();
     observers.forEach(Registration::close);
     observers.clear();
-    registry.getMeters().stream().filter(this::isOwn).forEach(registry::remove);
+    registry.getMeters().stream().filter(this::wasRegisteredHere).forEach(registry::remove);
     elections.clear();
   }
 
@@ -148,9 +148,10 @@ public final class ElectionMetrics implements NodeExtension {
    * Matches by labels and name, because the application's registry can also hold the meters of
    * other elections and of shard groups.
    */
-  private boolean isOwn(Meter meter) {
+  private boolean wasRegisteredHere(Meter meter) {
     Meter.Id id = meter.getId();
-    if (labels.stream().anyMatch(label -> isOther(label.getValue(), id.getTag(label.getKey())))) {
+    if (labels.stream()
+        .anyMatch(label -> labelDiffers(label.getValue(), id.getTag(label.getKey())))) {
       return false;
     }
     String election = id.getTag("election");
@@ -160,8 +161,8 @@ public final class ElectionMetrics implements NodeExtension {
   }
 
   /* A missing label is no difference, because an application's meter filter may have removed it. */
-  private static boolean isOther(String own, @Nullable String found) {
-    return found != null && !found.equals(own);
+  private static boolean labelDiffers(String expected, @Nullable String found) {
+    return found != null && !found.equals(expected);
   }
 
   private void registerSession(NodeStatus node) {
@@ -181,35 +182,35 @@ public final class ElectionMetrics implements NodeExtension {
                 + " example a permission: 1 or 0.")
         .register(registry);
     ElectionsConfig config = node.elections().config();
-    seconds(
+    registerSessionGauge(
         node,
         "primacy.session.lease",
         "The lease in the last confirmed renewal, or the configured one without a session.",
         session -> session.lease().isZero() ? config.timing().lease() : session.lease());
-    seconds(
+    registerSessionGauge(
         node,
         "primacy.session.remaining",
         "How long the session lasts without another renewal.",
         SessionView::remaining);
-    seconds(
+    registerSessionGauge(
         node,
         "primacy.session.least.headroom",
         "The least lease time that remained when a renewal was confirmed, over the last "
             + Renewals.REMEMBERED
             + " renewals or more.",
         session -> session.renewals().leastHeadroom());
-    seconds(
+    registerSessionGauge(
         node,
         "primacy.session.last.renewal",
         "How long the last renewal took, from sending it until it was confirmed.",
         session -> session.renewals().last());
-    seconds(
+    registerSessionGauge(
         node,
         "primacy.session.longest.interruption",
         "The longest time from when a renewal was due until one was confirmed, over two"
             + " weeks, on this node and the nodes that it watches.",
         session -> session.interruptions().longest());
-    seconds(
+    registerSessionGauge(
         node,
         "primacy.session.suitable.lease",
         "The length that an adaptive lease would have with these interruptions.",
@@ -217,8 +218,8 @@ public final class ElectionMetrics implements NodeExtension {
     FunctionTimer.builder(
             "primacy.session.renewal",
             node,
-            asked -> asked.session().renewals().count(),
-            asked -> asked.session().renewals().total().toNanos(),
+            source -> source.session().renewals().count(),
+            source -> source.session().renewals().total().toNanos(),
             TimeUnit.NANOSECONDS)
         .tags(labels)
         .description("Confirmed renewals since the session was opened.")
@@ -229,7 +230,7 @@ public final class ElectionMetrics implements NodeExtension {
     return session.state() == SessionView.State.OPEN && !session.remaining().isZero();
   }
 
-  private void seconds(
+  private void registerSessionGauge(
       NodeStatus node, String name, String description, Function<SessionView, Duration> value) {
     Gauge.builder(name, () -> value.apply(node.session()).toNanos() / 1e9)
         .tags(labels)
@@ -252,25 +253,25 @@ public final class ElectionMetrics implements NodeExtension {
   }
 
   private void registerElection(NodeStatus node, String election) {
-    gauge(
+    registerElectionGauge(
         node,
         election,
         "primacy.leader",
         "Whether this node leads, as isHeld() says at this moment: 1 or 0.",
         status -> status.held().isPresent() ? 1 : 0);
-    gauge(
+    registerElectionGauge(
         node,
         election,
         "primacy.active",
         "Whether this node leads and its components have started, as /leader says: 1 or 0.",
         status -> status.isActive() ? 1 : 0);
-    gauge(
+    registerElectionGauge(
         node,
         election,
         "primacy.fencing.token",
         "The highest fencing token that this node saw in the record; 0 before the first.",
         status -> status.view().flatMap(ElectionView::token).map(FencingToken::value).orElse(0L));
-    gauge(
+    registerElectionGauge(
         node,
         election,
         "primacy.candidates",
@@ -286,10 +287,10 @@ public final class ElectionMetrics implements NodeExtension {
   }
 
   private void registerFailures(NodeStatus node, String election) {
-    Optional<ManagedElection> own = Internals.election(node.elections(), election);
+    Optional<ManagedElection> managed = Internals.election(node.elections(), election);
     Gauge.builder(
             "primacy.work.failures",
-            () -> own.flatMap(ManagedElection::failure).map(WorkFailure::count).orElse(0L))
+            () -> managed.flatMap(ManagedElection::failure).map(WorkFailure::count).orElse(0L))
         .description(
             "How often in a row the work of this node has failed; 0 after a minute of work.")
         .tags(tags(election))
@@ -297,7 +298,8 @@ public final class ElectionMetrics implements NodeExtension {
     Gauge.builder(
             "primacy.work.failed.recently",
             () ->
-                own.flatMap(ManagedElection::failure)
+                managed
+                        .flatMap(ManagedElection::failure)
                         .filter(WorkFailure::delaysFailback)
                         .isPresent()
                     ? 1
@@ -319,7 +321,7 @@ public final class ElectionMetrics implements NodeExtension {
         .register(registry);
   }
 
-  private void gauge(
+  private void registerElectionGauge(
       NodeStatus node,
       String election,
       String name,
@@ -336,11 +338,11 @@ public final class ElectionMetrics implements NodeExtension {
   }
 
   private void registerCounters(String election) {
-    begun(election);
-    refused(election, false);
-    refused(election, true);
+    begunCounter(election);
+    refusedCounter(election, false);
+    refusedCounter(election, true);
     for (EndReason reason : EndReason.values()) {
-      ended(election, reason);
+      endedCounter(election, reason);
     }
   }
 
@@ -350,19 +352,19 @@ public final class ElectionMetrics implements NodeExtension {
     return new Contender() {
       @Override
       public void granted(Leadership leadership) throws Exception {
-        followName();
-        begun(election).increment();
+        reregisterIfRenamed();
+        begunCounter(election).increment();
         contender.granted(counted(leadership));
       }
 
       @Override
       public void revoked(Leadership leadership, EndReason reason) throws Exception {
-        Leadership known = leadership;
+        Leadership forwarded = leadership;
         try {
-          ended(election, reason).increment();
-          known = counted(leadership);
+          endedCounter(election, reason).increment();
+          forwarded = counted(leadership);
         } finally {
-          contender.revoked(known, reason); // The work must stop even if the registry throws.
+          contender.revoked(forwarded, reason); // The work must stop even if the registry throws.
         }
       }
     };
@@ -370,24 +372,26 @@ public final class ElectionMetrics implements NodeExtension {
 
   private Leadership counted(Leadership leadership) {
     return new CountedLeadership(
-        leadership, refused(leadership.election(), false), refused(leadership.election(), true));
+        leadership,
+        refusedCounter(leadership.election(), false),
+        refusedCounter(leadership.election(), true));
   }
 
-  private Counter begun(String election) {
+  private Counter begunCounter(String election) {
     return Counter.builder("primacy.leaderships.begun")
         .description("Leaderships that were granted to this node.")
         .tags(tags(election))
         .register(registry);
   }
 
-  private Counter ended(String election, EndReason reason) {
+  private Counter endedCounter(String election, EndReason reason) {
     return Counter.builder("primacy.leaderships.ended")
         .description("Leaderships of this node that ended, by reason.")
         .tags(tags(election, "reason", reason.name().toLowerCase(Locale.ROOT)))
         .register(registry);
   }
 
-  private Counter refused(String election, boolean ran) {
+  private Counter refusedCounter(String election, boolean ran) {
     return Counter.builder("primacy.refused.actions")
         .description(
             "Calls of whileHeld() that ended with NotLeadingException: the action did not run, or"

@@ -27,7 +27,7 @@ final class LockMeters {
    * Registers meters for each set of locks until the returned registration is closed. The caller is
    * responsible for removing the meters.
    */
-  static Registration follow(Elections elections, MeterRegistry registry, Tags labels) {
+  static Registration observe(Elections elections, MeterRegistry registry, Tags labels) {
     LockMeters meters = new LockMeters(registry, labels);
     Registration observing = elections.observeLocks(meters::register);
     return () -> {

@@ -36,31 +36,31 @@ final class TransitionMeters implements ElectionObserver {
 
   private final MeterRegistry registry;
   private final Tags tags;
-  private final LongSupplier nanos;
-  private final Function<ElectionView, OptionalLong> silence;
+  private final LongSupplier nanoClock;
+  private final Function<ElectionView, OptionalLong> leaderSilenceMillis;
   private final Counter leaderless;
 
   // These two fields are used only by changed().
-  private List<Transition> known = List.of();
-  private boolean begun;
+  private List<Transition> knownTransitions = List.of();
+  private boolean hasFirstView;
 
   // These two fields are written by changed(), and read by the gauge.
   private volatile OptionalLong leaderlessSince = OptionalLong.empty();
   private volatile Optional<ElectionView> latest = Optional.empty();
 
   /**
-   * @param silence returns the milliseconds since the recorded leader last renewed its session;
-   *     empty while that leader is alive
+   * @param leaderSilenceMillis returns the milliseconds since the recorded leader last renewed its
+   *     session; empty while that leader is alive
    */
   TransitionMeters(
       MeterRegistry registry,
       Tags tags,
-      LongSupplier nanos,
-      Function<ElectionView, OptionalLong> silence) {
+      LongSupplier nanoClock,
+      Function<ElectionView, OptionalLong> leaderSilenceMillis) {
     this.registry = registry;
     this.tags = tags;
-    this.nanos = nanos;
-    this.silence = silence;
+    this.nanoClock = nanoClock;
+    this.leaderSilenceMillis = leaderSilenceMillis;
     this.leaderless =
         Counter.builder("primacy.leaderless")
             .baseUnit("seconds")
@@ -68,7 +68,7 @@ final class TransitionMeters implements ElectionObserver {
             .tags(tags)
             .register(registry);
     CAUSES.forEach(this::counter);
-    Gauge.builder("primacy.leader.absence", this::absence)
+    Gauge.builder("primacy.leader.absence", this::leaderAbsenceSeconds)
         .baseUnit("seconds")
         .description(
             "How long there has been no leader, as seen by this node: the record names none, or"
@@ -83,16 +83,18 @@ final class TransitionMeters implements ElectionObserver {
     if (view.leader().isPresent()) {
       leaderlessSince = OptionalLong.empty();
     } else if (leaderlessSince.isEmpty()) {
-      leaderlessSince = OptionalLong.of(nanos.getAsLong());
+      leaderlessSince = OptionalLong.of(nanoClock.getAsLong());
     }
     // The record keeps only the last few transitions. Any that have dropped out were counted
     // earlier.
     List<Transition> listed = view.transitions();
-    if (begun) {
-      listed.stream().filter(transition -> !known.contains(transition)).forEach(this::count);
+    if (hasFirstView) {
+      listed.stream()
+          .filter(transition -> !knownTransitions.contains(transition))
+          .forEach(this::count);
     }
-    begun = true;
-    known = listed;
+    hasFirstView = true;
+    knownTransitions = listed;
   }
 
   private void count(Transition transition) {
@@ -110,10 +112,10 @@ final class TransitionMeters implements ElectionObserver {
         .register(registry);
   }
 
-  private double absence() {
+  private double leaderAbsenceSeconds() {
     OptionalLong since = leaderlessSince;
     return since.isPresent()
-        ? (nanos.getAsLong() - since.getAsLong()) / 1e9
-        : latest.map(silence).orElse(OptionalLong.empty()).orElse(0) / 1e3;
+        ? (nanoClock.getAsLong() - since.getAsLong()) / 1e9
+        : latest.map(leaderSilenceMillis).orElse(OptionalLong.empty()).orElse(0) / 1e3;
   }
 }

@@ -15,40 +15,40 @@ final class WorkTimers {
 
   private final MeterRegistry registry;
   private final Function<String, Tags> tags; // By election.
-  private final LongSupplier nanos;
+  private final LongSupplier nanoClock;
   private final Map<String, Long> changedAt = new ConcurrentHashMap<>();
 
-  WorkTimers(MeterRegistry registry, Function<String, Tags> tags, LongSupplier nanos) {
+  WorkTimers(MeterRegistry registry, Function<String, Tags> tags, LongSupplier nanoClock) {
     this.registry = registry;
     this.tags = tags;
-    this.nanos = nanos;
+    this.nanoClock = nanoClock;
   }
 
   /** Registers the timers for the normal outcomes, so that they exist before the first event. */
   void register(String election) {
-    start(election, LifecycleState.Phase.ACTIVE);
-    stop(election, LifecycleState.Phase.STANDBY);
+    activationTimer(election, LifecycleState.Phase.ACTIVE);
+    drainTimer(election, LifecycleState.Phase.STANDBY);
   }
 
-  void changed(String election, LifecycleState before, LifecycleState now) {
-    long at = nanos.getAsLong();
-    Long since = changedAt.put(election, at);
-    if (since == null || before.phase() == now.phase()) {
+  void onPhaseChanged(String election, LifecycleState before, LifecycleState after) {
+    long nowNanos = nanoClock.getAsLong();
+    Long since = changedAt.put(election, nowNanos);
+    if (since == null || before.phase() == after.phase()) {
       return;
     }
     if (before.phase() == LifecycleState.Phase.ACTIVATING) {
-      start(election, now.phase()).record(at - since, TimeUnit.NANOSECONDS);
+      activationTimer(election, after.phase()).record(nowNanos - since, TimeUnit.NANOSECONDS);
     } else if (before.phase() == LifecycleState.Phase.DRAINING) {
-      stop(election, now.phase()).record(at - since, TimeUnit.NANOSECONDS);
+      drainTimer(election, after.phase()).record(nowNanos - since, TimeUnit.NANOSECONDS);
     }
   }
 
-  private Timer start(String election, LifecycleState.Phase next) {
+  private Timer activationTimer(String election, LifecycleState.Phase next) {
     String outcome = next == LifecycleState.Phase.ACTIVE ? "active" : "given_up";
     return timer("primacy.activation", "Starting the components of a leader.", election, outcome);
   }
 
-  private Timer stop(String election, LifecycleState.Phase next) {
+  private Timer drainTimer(String election, LifecycleState.Phase next) {
     String outcome = next == LifecycleState.Phase.FAILED ? "given_up" : "stopped";
     return timer("primacy.drain", "Stopping the components of a leader.", election, outcome);
   }

@@ -51,7 +51,7 @@ class WorkTimersTest {
 
   private void turn(long at, LifecycleState.Phase next) {
     millis = at;
-    times.changed("ledger", state(state), state(next));
+    times.onPhaseChanged("ledger", state(state), state(next));
     state = next;
   }
 
