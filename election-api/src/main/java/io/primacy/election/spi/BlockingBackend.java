@@ -125,7 +125,7 @@ public final class BlockingBackend implements ElectionBackend {
   private final BackendContext context;
   /* Present only in a backend created by patient(), whose worker is never replaced. */
   private final Optional<Supplier<String>> vendorState;
-  private final CallQueue queue = new CallQueue(this::state);
+  private final CallQueue queue = new CallQueue(this::describeState);
   private final Watchers watchers = new Watchers();
   private final BlockingStore store;
   private final Calls calls;
@@ -186,15 +186,15 @@ public final class BlockingBackend implements ElectionBackend {
             watchers,
             this::needsRecovery,
             new AtomicLong(System.nanoTime()));
-    this.calls = new Calls(context.callTimeout(), loop, this::state);
+    this.calls = new Calls(context.callTimeout(), loop, this::describeState);
     this.supervisor = new WorkerSupervisor(this.store);
     if (vendorState.isEmpty()) {
-      supervisor.watchForHangs();
+      supervisor.scheduleHangCheck();
     }
   }
 
-  private String state() {
-    return store.named(vendorState.map(Supplier::get).orElseGet(supervisor::state));
+  private String describeState() {
+    return store.withStoreName(vendorState.map(Supplier::get).orElseGet(supervisor::describeState));
   }
 
   @Override
@@ -203,13 +203,13 @@ public final class BlockingBackend implements ElectionBackend {
   }
 
   CompletionStage<Optional<StoredRecord>> readPath(String name, String path) {
-    return answerOrFail("read " + name, queue.read(path));
+    return trackCall("read " + name, queue.read(path));
   }
 
-  private <T> CompletionStage<T> answerOrFail(String request, CompletableFuture<T> answer) {
+  private <T> CompletionStage<T> trackCall(String request, CompletableFuture<T> response) {
     return calls.follow(
         request,
-        answer,
+        response,
         Function.identity(),
         failure -> {
           throw failure;
@@ -218,7 +218,7 @@ public final class BlockingBackend implements ElectionBackend {
 
   @Override
   public CompletionStage<WriteOutcome> write(RecordKey key, long expectedVersion, byte[] value) {
-    return write(key, expectedVersion, value, PurposeRelay.of(key));
+    return write(key, expectedVersion, value, PurposeRelay.currentPurpose(key));
   }
 
   @Override
@@ -234,7 +234,7 @@ public final class BlockingBackend implements ElectionBackend {
 
   @Override
   public CompletionStage<List<String>> warnings(String node) {
-    return answerOrFail("check the configuration", queue.check(node));
+    return trackCall("check the configuration", queue.checkConfig(node));
   }
 
   /**
@@ -260,7 +260,7 @@ public final class BlockingBackend implements ElectionBackend {
 
   CompletionStage<Map<String, StoredRecord>> openSessionsAfter(String node, int limit) {
     String after = path(new RecordKey(RecordKinds.SESSIONS, node));
-    return answerOrFail("read the open sessions", queue.scan(after, limit));
+    return trackCall("read the open sessions", queue.scan(after, limit));
   }
 
   private boolean needsRecovery() {
@@ -269,7 +269,7 @@ public final class BlockingBackend implements ElectionBackend {
 
   @Override
   public CompletionStage<Optional<Set<String>>> listRecords(int limit) {
-    return answerOrFail("list the records", queue.list(limit));
+    return trackCall("list the records", queue.list(limit));
   }
 
   @Override

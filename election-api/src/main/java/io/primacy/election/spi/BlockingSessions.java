@@ -30,9 +30,9 @@ record BlockingSessions(BlockingBackend backend) implements SharedSessions {
             found ->
                 found
                         .filter(
-                            now ->
-                                now.version() == seen.version()
-                                    && Arrays.equals(now.value(), seen.value()))
+                            current ->
+                                current.version() == seen.version()
+                                    && Arrays.equals(current.value(), seen.value()))
                         .isPresent()
                     ? backend.enqueue(path, write).thenCompose(BlockingSessions::isCommitted)
                     : completedFuture(false));

@@ -24,7 +24,7 @@ record BlockingStore(
     AtomicLong leaseEnd) {
 
   /** Prefixes a message with the store's name, unless it already starts with that name. */
-  String named(String problem) {
+  String withStoreName(String problem) {
     return problem.startsWith(name) ? problem : name + ": " + problem;
   }
 }

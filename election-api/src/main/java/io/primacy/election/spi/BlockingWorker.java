@@ -43,7 +43,7 @@ final class BlockingWorker implements CallQueue.Consumer {
   private final Thread thread;
 
   /** Keeps the thread from starting work until the previous worker's calls have been failed. */
-  private final Semaphore turn = new Semaphore(0);
+  private final Semaphore startGate = new Semaphore(0);
 
   /** Holds at most one signal, which means that there is a new call or the backend is closing. */
   private final BlockingQueue<Boolean> wakeUps = new ArrayBlockingQueue<>(1);
@@ -51,7 +51,7 @@ final class BlockingWorker implements CallQueue.Consumer {
   private volatile String problem = "no connection yet";
 
   /* Why this worker replaced its predecessor. Cleared once the store has responded. */
-  private volatile String reason;
+  private volatile String replacementReason;
 
   /*
    * Whether the thread is inside the client library, and how many of the supervisor's hang checks
@@ -60,20 +60,20 @@ final class BlockingWorker implements CallQueue.Consumer {
   private volatile boolean isCalling;
   private final AtomicInteger checksDuringCall = new AtomicInteger();
 
-  private @Nullable RecordConnection open; // Guarded by this.
+  private @Nullable RecordConnection openConnection; // Guarded by this.
 
   /* The latest known versions, and the time of the next poll. Confined to the worker thread. */
-  private final Map<String, Long> seen = new HashMap<>();
-  private long nextComparison = System.nanoTime();
+  private final Map<String, Long> knownVersions = new HashMap<>();
+  private long nextPollNanos = System.nanoTime();
 
   private final ReconnectPause backoff = new ReconnectPause(FIRST_BACKOFF);
-  private final SlowWrites slow;
+  private final SlowWrites slowWrites;
 
-  private BlockingWorker(BlockingStore store, String reason) {
+  private BlockingWorker(BlockingStore store, String replacementReason) {
     this.store = store;
     this.queue = store.queue();
-    this.reason = reason;
-    this.slow = new SlowWrites(store.context().lease());
+    this.replacementReason = replacementReason;
+    this.slowWrites = new SlowWrites(store.context().lease());
     this.thread =
         Threads.newEssential(
             ThreadNames.storeWorker(store.context().node()),
@@ -84,16 +84,16 @@ final class BlockingWorker implements CallQueue.Consumer {
   /**
    * Starts a thread that waits for {@link #proceed}.
    *
-   * @param reason why the new worker replaces another one; empty for the first worker
+   * @param replacementReason why the new worker replaces another one; empty for the first worker
    */
-  static BlockingWorker start(BlockingStore store, String reason) {
-    BlockingWorker worker = new BlockingWorker(store, reason);
+  static BlockingWorker start(BlockingStore store, String replacementReason) {
+    BlockingWorker worker = new BlockingWorker(store, replacementReason);
     worker.thread.start();
     return worker;
   }
 
   void proceed() {
-    turn.release();
+    startGate.release();
   }
 
   Thread thread() {
@@ -108,15 +108,15 @@ final class BlockingWorker implements CallQueue.Consumer {
     problem = text;
   }
 
-  String reason() {
-    return reason;
+  String replacementReason() {
+    return replacementReason;
   }
 
   /**
    * Counts a hang check by the supervisor, and returns how many checks have seen the current call
    * into the client library. Returns 0 if no call is in progress.
    */
-  int countCheck() {
+  int countHangCheck() {
     return isCalling ? checksDuringCall.incrementAndGet() : 0;
   }
 
@@ -128,46 +128,50 @@ final class BlockingWorker implements CallQueue.Consumer {
     throw new AssertionError("The thread that uses " + store.name() + " has ended", error);
   }
 
-  private boolean isNeeded() {
-    return queue.needs(this);
+  private boolean isActive() {
+    return queue.isActiveConsumer(this);
   }
 
   @SuppressWarnings("try") // An InterruptedException is handled like any other exception.
   private void work() {
-    turn.acquireUninterruptibly();
-    while (isNeeded()) {
+    startGate.acquireUninterruptibly();
+    while (isActive()) {
       boolean isConnected = false;
       try {
         begin(List.of());
         RecordConnection connection = store.connector().call();
         isConnected = true;
         synchronized (this) {
-          open = connection;
+          openConnection = connection;
         }
         problem = "no answer yet";
-        while (isNeeded()) {
+        while (isActive()) {
           executeWrites(connection);
           executeReads(connection); // After the writes, so that no read returns an older version.
-          if (System.nanoTime() - nextComparison >= 0) {
-            findChanges(connection);
+          if (System.nanoTime() - nextPollNanos >= 0) {
+            pollForChanges(connection);
             readChangesBeforeASlowWrite(connection);
-            nextComparison = System.nanoTime() + store.pollNanos();
+            nextPollNanos = System.nanoTime() + store.pollNanos();
           }
-          check(connection);
-          list(connection);
-          scan(connection);
+          executeConfigChecks(connection);
+          executeListings(connection);
+          executeScans(connection);
           isCalling = false;
-          reason = "";
+          replacementReason = "";
           awaitCalls();
         }
       } catch (Exception e) {
         problem = String.valueOf(e.getMessage());
         LOG.log(Level.DEBUG, "Cannot use " + store.name(), e);
         // Only a refused connection proves that no call has had an effect.
-        failWaiting(e, !isConnected && e instanceof BackendException why && why.isRefusal());
+        failWaiting(
+            e,
+            !isConnected
+                && e instanceof BackendException backendFailure
+                && backendFailure.isRefusal());
       }
       checksDuringCall.set(0);
-      close();
+      closeConnection();
       isCalling = false;
       backOff();
     }
@@ -187,15 +191,15 @@ final class BlockingWorker implements CallQueue.Consumer {
   /* Called by another thread. Closing the connection usually ends a call that does not return. */
   void abort() {
     thread.interrupt();
-    close();
+    closeConnection();
   }
 
   /* Closes the connection once, although two threads can call this method. */
-  private void close() {
+  private void closeConnection() {
     RecordConnection closing;
     synchronized (this) {
-      closing = open;
-      open = null;
+      closing = openConnection;
+      openConnection = null;
     }
     if (closing != null) {
       try {
@@ -208,9 +212,9 @@ final class BlockingWorker implements CallQueue.Consumer {
 
   /* On a slow store, briefly holds back other writes until the next session renewal is queued. */
   private void awaitRenewal() {
-    while (isNeeded()) {
+    while (isActive()) {
       long now = System.nanoTime();
-      long delay = queue.writeDelayNanos(slow, now);
+      long delay = queue.writeDelayNanos(slowWrites, now);
       if (delay <= 0) {
         return;
       }
@@ -220,7 +224,7 @@ final class BlockingWorker implements CallQueue.Consumer {
 
   private void executeWrites(RecordConnection connection) throws Exception {
     awaitRenewal();
-    Optional<CallQueue.WriteBatch> next = queue.beginWrites(this, slow);
+    Optional<CallQueue.WriteBatch> next = queue.beginWrites(this, slowWrites);
     if (next.isEmpty()) {
       return;
     }
@@ -228,16 +232,18 @@ final class BlockingWorker implements CallQueue.Consumer {
     Map<String, QueuedWrite> batch = next.get().writes();
     Map<String, CompletableFuture<WriteOutcome>> results = next.get().results();
     Map<String, Long> versions;
-    long began = System.nanoTime();
+    long startNanos = System.nanoTime();
     try {
       versions = QueuedWrite.execute(batch.values(), connection);
-      slow.batchEnded(batch.values(), versions, began, System.nanoTime());
+      slowWrites.batchEnded(batch.values(), versions, startNanos, System.nanoTime());
     } catch (Exception e) {
-      slow.batchFailed(batch.values(), began, System.nanoTime());
-      if (!(e instanceof BackendException why) || !why.isRefusal() || batch.size() > 1) {
+      slowWrites.batchFailed(batch.values(), startNanos, System.nanoTime());
+      if (!(e instanceof BackendException backendFailure)
+          || !backendFailure.isRefusal()
+          || batch.size() > 1) {
         throw e; // In a batch, some of the writes may have taken effect.
       }
-      results.values().forEach(result -> result.complete(new WriteOutcome.Unknown(why)));
+      results.values().forEach(result -> result.complete(new WriteOutcome.Unknown(backendFailure)));
       return;
     }
     if (!versions.isEmpty()) {
@@ -251,25 +257,25 @@ final class BlockingWorker implements CallQueue.Consumer {
             conflicts.put(path, result);
           } else {
             result.complete(new WriteOutcome.Committed(version));
-            notice(path, version);
+            hintIfChanged(path, version);
           }
         });
     if (!conflicts.isEmpty()) {
       begin(conflicts.values());
       Map<String, StoredRecord> current = connection.read(conflicts.keySet());
       // The connection may skip a locked record. Such a write had no effect, so it stays queued.
-      boolean hasSkipped = conflicts.keySet().removeAll(skipped(batch.values(), current));
+      boolean hasSkipped = conflicts.keySet().removeAll(skippedPaths(batch.values(), current));
       conflicts.forEach(
           (path, result) ->
               result.complete(new WriteOutcome.Conflict(Optional.ofNullable(current.get(path)))));
-      current.forEach((path, record) -> notice(path, record.version()));
+      current.forEach((path, record) -> hintIfChanged(path, record.version()));
       if (hasSkipped) {
         awaitWakeUp(System.nanoTime() + LOCKED_BACKOFF.toNanos());
       }
     }
   }
 
-  private static Set<String> skipped(
+  private static Set<String> skippedPaths(
       Collection<QueuedWrite> batch, Map<String, StoredRecord> current) {
     Set<String> paths = new HashSet<>();
     for (QueuedWrite write : batch) {
@@ -287,39 +293,40 @@ final class BlockingWorker implements CallQueue.Consumer {
       begin(batch.keySet());
       Map<String, StoredRecord> found = connection.read(Set.copyOf(batch.values()));
       batch.forEach((result, path) -> result.complete(Optional.ofNullable(found.get(path))));
-      found.forEach((path, record) -> notice(path, record.version()));
+      found.forEach((path, record) -> hintIfChanged(path, record.version()));
     }
   }
 
-  private void check(RecordConnection connection) throws Exception {
-    List<CompletableFuture<List<String>>> asked = queue.checks();
-    if (!asked.isEmpty()) {
-      begin(asked);
+  private void executeConfigChecks(RecordConnection connection) throws Exception {
+    List<CompletableFuture<List<String>>> pending = queue.configChecks();
+    if (!pending.isEmpty()) {
+      begin(pending);
       List<String> warnings = List.copyOf(connection.warnings());
-      asked.forEach(result -> result.complete(warnings));
+      pending.forEach(result -> result.complete(warnings));
     }
   }
 
-  private void list(RecordConnection connection) throws Exception {
-    Map<CompletableFuture<Optional<Set<String>>>, Integer> asked = queue.listings();
-    if (asked.isEmpty()) {
+  private void executeListings(RecordConnection connection) throws Exception {
+    Map<CompletableFuture<Optional<Set<String>>>, Integer> pending = queue.listings();
+    if (pending.isEmpty()) {
       return;
     }
-    begin(asked.keySet());
+    begin(pending.keySet());
     Optional<Set<String>> paths =
         connection
-            .list(Collections.max(asked.values()))
+            .list(Collections.max(pending.values()))
             // Set.copyOf takes quadratic time for numbered names, whose hash codes are adjacent.
             .map(listed -> Collections.unmodifiableSet(new HashSet<>(listed)));
-    asked.keySet().forEach(result -> result.complete(paths));
+    pending.keySet().forEach(result -> result.complete(paths));
   }
 
-  private void scan(RecordConnection connection) throws Exception {
+  private void executeScans(RecordConnection connection) throws Exception {
     for (var call : queue.scans().entrySet()) {
-      if (slow.isSlow()) {
+      if (slowWrites.isSlow()) {
         call.getKey()
             .completeExceptionally(
-                new BackendException(store.named("too slow to spare time between renewals")));
+                new BackendException(
+                    store.withStoreName("too slow to spare time between renewals")));
       } else {
         begin(List.of(call.getKey()));
         call.getKey()
@@ -329,13 +336,13 @@ final class BlockingWorker implements CallQueue.Consumer {
     }
   }
 
-  private void findChanges(RecordConnection connection) throws Exception {
+  private void pollForChanges(RecordConnection connection) throws Exception {
     List<String> watched = store.watchers().paths();
-    seen.keySet().retainAll(Set.copyOf(watched));
+    knownVersions.keySet().retainAll(Set.copyOf(watched));
     if (!watched.isEmpty()) {
       begin(List.of());
       Map<String, Long> versions = connection.versions(watched);
-      watched.forEach(path -> notice(path, versions.getOrDefault(path, Hint.UNKNOWN)));
+      watched.forEach(path -> hintIfChanged(path, versions.getOrDefault(path, Hint.UNKNOWN)));
     }
   }
 
@@ -345,10 +352,10 @@ final class BlockingWorker implements CallQueue.Consumer {
    * consider those peers dead.
    */
   private void readChangesBeforeASlowWrite(RecordConnection connection) throws Exception {
-    if (slow.isSlow()) {
-      long end = System.nanoTime() + store.context().lease().toNanos() / 200;
-      while (isNeeded() && System.nanoTime() - end < 0) {
-        awaitWakeUp(end);
+    if (slowWrites.isSlow()) {
+      long deadlineNanos = System.nanoTime() + store.context().lease().toNanos() / 200;
+      while (isActive() && System.nanoTime() - deadlineNanos < 0) {
+        awaitWakeUp(deadlineNanos);
       }
       executeReads(connection);
     }
@@ -359,14 +366,14 @@ final class BlockingWorker implements CallQueue.Consumer {
    * pass through here too, so that a record that is created and deleted between two polls is
    * noticed.
    */
-  private void notice(String path, long version) {
-    Long before = seen.put(path, version);
+  private void hintIfChanged(String path, long version) {
+    Long before = knownVersions.put(path, version);
     if (before == null || before != version) {
       store
           .loop()
           .execute(
               () -> {
-                if (isNeeded()) { // A replaced worker may report an old version.
+                if (isActive()) { // A replaced worker may report an old version.
                   store.watchers().hint(path, version);
                 }
               });
@@ -374,8 +381,8 @@ final class BlockingWorker implements CallQueue.Consumer {
   }
 
   private void awaitCalls() {
-    if (queue.isEmpty() && isNeeded()) {
-      awaitWakeUp(nextComparison);
+    if (queue.isEmpty() && isActive()) {
+      awaitWakeUp(nextPollNanos);
     }
   }
 
@@ -383,20 +390,23 @@ final class BlockingWorker implements CallQueue.Consumer {
     BackendException failure =
         isRefused
             ? BackendException.refused(problem, cause)
-            : new BackendException(store.named(problem), cause);
+            : new BackendException(store.withStoreName(problem), cause);
     queue.failAll(this, failure);
   }
 
   private void backOff() {
     long now = System.nanoTime();
-    long end = now + backoff.begin(now, store.leaseEnd().get() - now > 0).toNanos();
+    long deadlineNanos = now + backoff.begin(now, store.leaseEnd().get() - now > 0).toNanos();
     boolean awaitsRecovery = store.needsRecovery().getAsBoolean();
-    while (isNeeded()
-        && System.nanoTime() - end < 0
+    while (isActive()
+        && System.nanoTime() - deadlineNanos < 0
         && (!awaitsRecovery || store.needsRecovery().getAsBoolean())) {
       // New calls wake the thread, but the end of a recovery does not, so it has to be polled.
-      long soon = System.nanoTime() + RECOVERY_POLL.toNanos();
-      awaitWakeUp(awaitsRecovery && soon - end < 0 ? soon : end);
+      long nextRecoveryPoll = System.nanoTime() + RECOVERY_POLL.toNanos();
+      awaitWakeUp(
+          awaitsRecovery && nextRecoveryPoll - deadlineNanos < 0
+              ? nextRecoveryPoll
+              : deadlineNanos);
     }
   }
 
@@ -406,9 +416,9 @@ final class BlockingWorker implements CallQueue.Consumer {
   }
 
   /** Waits for {@link #wakeUp}, at most until a time on the monotonic clock. */
-  private void awaitWakeUp(long end) {
+  private void awaitWakeUp(long deadlineNanos) {
     try {
-      wakeUps.poll(end - System.nanoTime(), TimeUnit.NANOSECONDS);
+      wakeUps.poll(deadlineNanos - System.nanoTime(), TimeUnit.NANOSECONDS);
     } catch (InterruptedException e) {
       // Only abort() interrupts this thread, and the caller then finds that isActive() is false.
     }

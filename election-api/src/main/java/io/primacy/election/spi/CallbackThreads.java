@@ -28,7 +28,7 @@ final class CallbackThreads implements Executor, AutoCloseable {
 
   private static final Logger LOG = System.getLogger(CallbackThreads.class.getName());
 
-  private static final int WORKERS = 2;
+  private static final int CORE_WORKERS = 2;
 
   /** Once this many callbacks are blocked, later ones wait. */
   private static final int MAX_WORKERS = 512;
@@ -41,15 +41,15 @@ final class CallbackThreads implements Executor, AutoCloseable {
   private final ThreadFactory factory;
 
   // These are allocated up front, because memory may have run out by the time a thread starts.
-  private final Supplier<@Nullable Runnable> workerTasks = this::next;
-  private final Supplier<@Nullable Runnable> watcherTasks = this::overdue;
+  private final Supplier<@Nullable Runnable> workerTasks = this::nextWorkerTask;
+  private final Supplier<@Nullable Runnable> watcherTasks = this::nextWatcherTask;
 
   private final Object lock = new Object();
   private final ArrayDeque<Runnable> queue = new ArrayDeque<>(); // Guarded by lock.
   private int workers; // Guarded by lock.
-  private int idle; // Guarded by lock.
-  private int started; // Guarded by lock.
-  private long lastTaken; // Guarded by lock.
+  private int idleWorkers; // Guarded by lock.
+  private int startedWorkers; // Guarded by lock.
+  private long lastTakenNanos; // Guarded by lock.
   private boolean watcherRunning; // Guarded by lock.
   private @Nullable Thread idleWatcher; // Guarded by lock.
   private boolean closed; // Guarded by lock.
@@ -79,12 +79,13 @@ final class CallbackThreads implements Executor, AutoCloseable {
   public void execute(Runnable task) {
     synchronized (lock) {
       if (queue.isEmpty()) {
-        lastTaken = time.nanoTime();
+        lastTakenNanos = time.nanoTime();
       }
       queue.add(task);
       // The watcher may have exited after close().
-      watcherRunning = watcherRunning || start(ThreadNames.callbackWatcher(name), this::watch);
-      if (idle < queue.size() && workers < WORKERS) {
+      watcherRunning =
+          watcherRunning || tryStartThread(ThreadNames.callbackWatcher(name), this::watch);
+      if (idleWorkers < queue.size() && workers < CORE_WORKERS) {
         startWorker();
       }
       if (workers == 0 && !watcherRunning) {
@@ -92,7 +93,7 @@ final class CallbackThreads implements Executor, AutoCloseable {
         throw new RejectedExecutionException("The threads " + name + " have ended");
       }
       lock.notify(); // Not notifyAll: each needless wake-up delays the thread that does the work.
-      if (idle < queue.size()) {
+      if (idleWorkers < queue.size()) {
         wakeWatcher();
       }
     }
@@ -120,14 +121,15 @@ final class CallbackThreads implements Executor, AutoCloseable {
 
   /* Called with the lock held. Returns whether a worker was started. */
   private boolean startWorker() {
-    boolean one = start(ThreadNames.callbackWorker(name, started + 1), this::work);
-    started += one ? 1 : 0;
-    workers += one ? 1 : 0;
-    return one;
+    boolean isStarted =
+        tryStartThread(ThreadNames.callbackWorker(name, startedWorkers + 1), this::work);
+    startedWorkers += isStarted ? 1 : 0;
+    workers += isStarted ? 1 : 0;
+    return isStarted;
   }
 
   /* Called with the lock held. Returns whether the thread was started. */
-  private boolean start(String threadName, Runnable body) {
+  private boolean tryStartThread(String threadName, Runnable body) {
     try {
       Threads.newDaemon(factory, threadName, body).start();
       warned = false;
@@ -154,18 +156,18 @@ final class CallbackThreads implements Executor, AutoCloseable {
   }
 
   /* Returns the next task, or null if the worker should exit. A worker exits in no other way. */
-  private @Nullable Runnable next() {
+  private @Nullable Runnable nextWorkerTask() {
     synchronized (lock) {
       while (queue.isEmpty()) {
-        if (closed || workers > WORKERS) {
+        if (closed || workers > CORE_WORKERS) {
           workers--;
           return null;
         }
-        idle++;
+        idleWorkers++;
         await();
-        idle--;
+        idleWorkers--;
       }
-      lastTaken = time.nanoTime();
+      lastTakenNanos = time.nanoTime();
       return queue.poll();
     }
   }
@@ -174,7 +176,7 @@ final class CallbackThreads implements Executor, AutoCloseable {
    * Adds workers while all are blocked. Returns a task for the watcher to run itself if no worker
    * can be started, or null once the pool is closed.
    */
-  private @Nullable Runnable overdue() {
+  private @Nullable Runnable nextWatcherTask() {
     while (true) {
       boolean isIdle;
       synchronized (lock) {
@@ -184,9 +186,10 @@ final class CallbackThreads implements Executor, AutoCloseable {
           watcherRunning = false;
           return null;
         }
-        boolean stuck = !isIdle && idle == 0 && time.nanoTime() - lastTaken >= BLOCKED_AFTER_NANOS;
+        boolean stuck =
+            !isIdle && idleWorkers == 0 && time.nanoTime() - lastTakenNanos >= BLOCKED_AFTER_NANOS;
         if (stuck && workers < MAX_WORKERS) {
-          lastTaken = time.nanoTime();
+          lastTakenNanos = time.nanoTime();
           if (!startWorker()) {
             return queue.poll();
           }

@@ -23,7 +23,7 @@ public final class Calls {
   private final Duration timeout;
   private final EventLoop loop;
   private final Supplier<String> serviceState;
-  private final Set<End> open = ConcurrentHashMap.newKeySet();
+  private final Set<End> pendingCalls = ConcurrentHashMap.newKeySet();
 
   private final AtomicBoolean closed = new AtomicBoolean();
 
@@ -46,7 +46,7 @@ public final class Calls {
    */
   public <T> CompletableFuture<T> begin(String request, Function<BackendException, T> unanswered) {
     CompletableFuture<T> call = new CompletableFuture<>();
-    limit(call, request, unanswered);
+    trackWithTimeout(call, request, unanswered);
     return call;
   }
 
@@ -66,14 +66,14 @@ public final class Calls {
       Function<S, T> result,
       Function<BackendException, T> unanswered) {
     CompletableFuture<T> call = new CompletableFuture<>();
-    End end = limit(call, request, unanswered);
+    End end = trackWithTimeout(call, request, unanswered);
     call.whenComplete((value, error) -> source.cancel(false));
     source.whenComplete(
         (value, error) -> {
           if (error == null) {
             loop.execute(() -> complete(call, () -> result.apply(value)));
           } else {
-            loop.execute(() -> end.because(String.valueOf(error.getMessage()), error));
+            loop.execute(() -> end.abort(String.valueOf(error.getMessage()), error));
           }
         });
     return call;
@@ -90,7 +90,7 @@ public final class Calls {
     if (closed.getAndSet(true)) {
       return;
     }
-    open.forEach(Calls::endAsClosed);
+    pendingCalls.forEach(Calls::endAsClosed);
     Thread closer = Threads.newDaemon(thread, release);
     try {
       closer.start();
@@ -107,21 +107,22 @@ public final class Calls {
     }
   }
 
-  private <T> End limit(
+  private <T> End trackWithTimeout(
       CompletableFuture<T> call, String request, Function<BackendException, T> unanswered) {
     End end =
         new End(
-            (why, cause) -> complete(call, () -> unanswered.apply(failure(request, why, cause))));
-    open.add(end);
+            (reason, cause) ->
+                complete(call, () -> unanswered.apply(failure(request, reason, cause))));
+    pendingCalls.add(end);
     Registration timer =
         loop.schedule(
             timeout,
             () ->
-                end.because(
+                end.abort(
                     "no answer within " + timeout.toMillis() + " ms; " + serviceState.get(), null));
     call.whenComplete(
         (value, error) -> {
-          open.remove(end);
+          pendingCalls.remove(end);
           timer.close();
         });
     if (closed.get()) {
@@ -139,11 +140,12 @@ public final class Calls {
   }
 
   private static void endAsClosed(End end) {
-    end.because("this backend is closed. Open a new one.", null);
+    end.abort("this backend is closed. Open a new one.", null);
   }
 
-  private static BackendException failure(String request, String why, @Nullable Throwable cause) {
-    String message = "Request '" + request + "' failed: " + why;
+  private static BackendException failure(
+      String request, String reason, @Nullable Throwable cause) {
+    String message = "Request '" + request + "' failed: " + reason;
     if (cause == null) {
       return new BackendException(message);
     }
@@ -153,7 +155,7 @@ public final class Calls {
   }
 
   private interface Ending {
-    void because(String why, @Nullable Throwable cause);
+    void abort(String reason, @Nullable Throwable cause);
   }
 
   /** Ends an unanswered call. Compared by identity. */
@@ -165,8 +167,8 @@ public final class Calls {
       this.action = action;
     }
 
-    void because(String why, @Nullable Throwable cause) {
-      action.because(why, cause);
+    void abort(String reason, @Nullable Throwable cause) {
+      action.abort(reason, cause);
     }
   }
 }

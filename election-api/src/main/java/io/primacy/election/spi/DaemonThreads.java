@@ -32,9 +32,9 @@ public final class DaemonThreads {
     try {
       System.getLogger(logger).log(Level.ERROR, "Thread " + thread.getName() + " failed", failure);
     } finally {
-      Thread.UncaughtExceptionHandler ofApplication = Thread.getDefaultUncaughtExceptionHandler();
-      if (ofApplication != null) {
-        ofApplication.uncaughtException(thread, failure);
+      Thread.UncaughtExceptionHandler defaultHandler = Thread.getDefaultUncaughtExceptionHandler();
+      if (defaultHandler != null) {
+        defaultHandler.uncaughtException(thread, failure);
       }
     }
   }

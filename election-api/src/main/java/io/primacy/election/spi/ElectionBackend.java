@@ -67,7 +67,7 @@ public interface ElectionBackend extends AutoCloseable {
    */
   default CompletionStage<WriteOutcome> write(
       RecordKey key, long expectedVersion, byte[] value, WritePurpose purpose) {
-    return PurposeRelay.during(key, purpose, () -> write(key, expectedVersion, value));
+    return PurposeRelay.callWithPurpose(key, purpose, () -> write(key, expectedVersion, value));
   }
 
   /**

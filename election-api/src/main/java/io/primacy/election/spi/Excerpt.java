@@ -8,8 +8,8 @@ package io.primacy.election.spi;
 @SuppressWarnings("InvalidBlockTag") // Error Prone does not know that types can be hidden.
 public final class Excerpt {
 
-  private static final int LONGEST = 200;
-  private static final int KEPT = 60;
+  private static final int MAX_LENGTH = 200;
+  private static final int PREFIX_LENGTH = 60;
 
   private Excerpt() {}
 
@@ -23,10 +23,13 @@ public final class Excerpt {
   }
 
   private static String shortened(String text) {
-    if (text.length() <= LONGEST) {
+    if (text.length() <= MAX_LENGTH) {
       return text;
     }
-    int end = Character.isHighSurrogate(text.charAt(KEPT - 1)) ? KEPT - 1 : KEPT;
+    int end =
+        Character.isHighSurrogate(text.charAt(PREFIX_LENGTH - 1))
+            ? PREFIX_LENGTH - 1
+            : PREFIX_LENGTH;
     int characters = text.codePointCount(0, text.length());
     return text.substring(0, end) + "... (" + characters + " characters)";
   }

@@ -26,13 +26,18 @@ public final class JvmProxy {
    */
   public static String describe(String target) {
     ProxySelector selector = ProxySelector.getDefault();
-    Proxy.Type used = target.startsWith("socket:") ? Proxy.Type.SOCKS : Proxy.Type.HTTP;
+    Proxy.Type proxyType = target.startsWith("socket:") ? Proxy.Type.SOCKS : Proxy.Type.HTTP;
     try {
       List<Proxy> chosen = selector == null ? List.of() : selector.select(URI.create(target));
       return !chosen.isEmpty()
-              && chosen.get(0).type() == used
+              && chosen.get(0).type() == proxyType
               && chosen.get(0).address() instanceof InetSocketAddress proxy
-          ? " through the JVM's " + used + " proxy " + proxy.getHostString() + ":" + proxy.getPort()
+          ? " through the JVM's "
+              + proxyType
+              + " proxy "
+              + proxy.getHostString()
+              + ":"
+              + proxy.getPort()
           : "";
     } catch (IllegalArgumentException noHost) {
       return "";

@@ -17,7 +17,7 @@ final class PurposeRelay {
 
   private PurposeRelay() {}
 
-  static <T> T during(RecordKey key, WritePurpose purpose, Supplier<T> write) {
+  static <T> T callWithPurpose(RecordKey key, WritePurpose purpose, Supplier<T> write) {
     Relayed outer = CURRENT.get();
     CURRENT.set(new Relayed(key, purpose));
     try {
@@ -28,7 +28,7 @@ final class PurposeRelay {
   }
 
   /** Returns the purpose for which the calling thread is writing this record. */
-  static WritePurpose of(RecordKey key) {
+  static WritePurpose currentPurpose(RecordKey key) {
     Relayed current = CURRENT.get();
     return current != null && current.key.equals(key) ? current.purpose : WritePurpose.OTHER;
   }

@@ -12,16 +12,16 @@ import java.util.concurrent.ThreadLocalRandom;
 public final class ReconnectPause {
 
   /** The maximum pause including jitter, unless the first pause is already longer. */
-  static final Duration LONGEST = Duration.ofSeconds(4);
+  static final Duration MAX_PAUSE = Duration.ofSeconds(4);
 
   private static final int MAX_DOUBLINGS = 16;
 
   /* The backoff starts over once this much time has passed after a pause without a failure. */
-  private static final long LASTING_NANOS = Duration.ofSeconds(5).toNanos();
+  private static final long RESET_AFTER_NANOS = Duration.ofSeconds(5).toNanos();
 
   private final Duration first;
-  private int failures;
-  private long end;
+  private int consecutiveFailures;
+  private long pauseEndNanos;
 
   /**
    * @param first the length of the first pause
@@ -37,20 +37,24 @@ public final class ReconnectPause {
    * @param mayHaveLease whether a pause longer than the first one could cost this node a leadership
    */
   public Duration begin(long now, boolean mayHaveLease) {
-    failures = failures > 0 && now - end > LASTING_NANOS ? 0 : failures;
+    consecutiveFailures =
+        consecutiveFailures > 0 && now - pauseEndNanos > RESET_AFTER_NANOS
+            ? 0
+            : consecutiveFailures;
     double random = ThreadLocalRandom.current().nextDouble();
-    Duration pause = mayHaveLease ? first : after(first, failures, random);
-    failures = Math.min(failures + 1, MAX_DOUBLINGS);
-    end = now + pause.toNanos();
+    Duration pause = mayHaveLease ? first : pauseAfter(first, consecutiveFailures, random);
+    consecutiveFailures = Math.min(consecutiveFailures + 1, MAX_DOUBLINGS);
+    pauseEndNanos = now + pause.toNanos();
     return pause;
   }
 
   /*
    * Doubles the first pause per failure, and adds up to 25 % of jitter as random goes from 0 to 1.
    */
-  static Duration after(Duration first, int failures, double random) {
-    long most = Math.max(first.toNanos(), LONGEST.toNanos() * 4 / 5);
-    long pause = Math.min(first.toNanos() << Math.min(failures, MAX_DOUBLINGS), most);
+  static Duration pauseAfter(Duration first, int consecutiveFailures, double random) {
+    long maxBeforeJitter = Math.max(first.toNanos(), MAX_PAUSE.toNanos() * 4 / 5);
+    long pause =
+        Math.min(first.toNanos() << Math.min(consecutiveFailures, MAX_DOUBLINGS), maxBeforeJitter);
     return Duration.ofNanos(pause + (long) (pause * random / 4));
   }
 }

@@ -43,10 +43,10 @@ public final class Setting<T> {
   /**
    * Parses a configured value.
    *
-   * @param ofText parses a single string
-   * @param ofList parses the elements of a list
+   * @param textParser parses a single string
+   * @param listParser parses the elements of a list
    */
-  private record Parser<T>(Function<String, T> ofText, Function<List<String>, T> ofList) {
+  private record Parser<T>(Function<String, T> textParser, Function<List<String>, T> listParser) {
 
     /** Returns a parser that treats a list like a comma-separated string. */
     static <T> Parser<T> joining(Function<String, T> parser) {
@@ -55,7 +55,8 @@ public final class Setting<T> {
 
     Parser<T> checked(Consumer<T> check) {
       return new Parser<>(
-          text -> checked(ofText.apply(text), check), list -> checked(ofList.apply(list), check));
+          text -> checked(textParser.apply(text), check),
+          list -> checked(listParser.apply(list), check));
     }
 
     private static <T> T checked(T value, Consumer<T> check) {
@@ -95,7 +96,7 @@ public final class Setting<T> {
    * seconds}.
    */
   public static Setting<Duration> duration(String name, String meaning) {
-    return of(name, meaning, SettingForms.DURATION, SettingForms::duration);
+    return of(name, meaning, SettingForms.DURATION_HINT, SettingForms::duration);
   }
 
   /** Declares a whole number. */
@@ -120,7 +121,7 @@ public final class Setting<T> {
   public static Setting<List<String>> command(String name, String meaning) {
     Parser<List<String>> parser = new Parser<>(SettingForms::list, SettingForms::command);
     return new Setting<>(
-        name, meaning, SettingForms.COMMAND, parser, null, true, false, Kind.VALUE);
+        name, meaning, SettingForms.COMMAND_HINT, parser, null, true, false, Kind.VALUE);
   }
 
   /**
@@ -238,7 +239,7 @@ public final class Setting<T> {
    *     instead
    */
   public T parse(String raw) {
-    return parse(() -> parser.ofText().apply(isVerbatim() ? withoutLineEnd(raw) : raw.strip()));
+    return parse(() -> parser.textParser().apply(isVerbatim() ? withoutLineEnd(raw) : raw.strip()));
   }
 
   /**
@@ -249,7 +250,7 @@ public final class Setting<T> {
    */
   public T parse(List<String> values) {
     if (kind == Kind.VALUE) {
-      return parse(() -> parser.ofList().apply(values));
+      return parse(() -> parser.listParser().apply(values));
     }
     if (values.size() != 1) {
       throw new IllegalArgumentException("write one text, not a list");

@@ -14,13 +14,13 @@ import java.util.regex.Pattern;
  */
 final class SettingForms {
 
-  static final String DURATION = "write a number followed by ms, s, m or h, for example 500ms";
+  static final String DURATION_HINT = "write a number followed by ms, s, m or h, for example 500ms";
 
-  static final String COMMAND =
+  static final String COMMAND_HINT =
       "write a program and its arguments as a list, for example [df, /var]";
 
   /* Eleven years, which cannot overflow when converted to nanoseconds. */
-  private static final Duration LONGEST = Duration.ofHours(100_000);
+  private static final Duration MAX_DURATION = Duration.ofHours(100_000);
 
   private static final Pattern NUMBER_AND_UNIT = Pattern.compile("(\\d{1,18})\\s*([a-zA-Z]+)");
 
@@ -35,7 +35,7 @@ final class SettingForms {
 
   static List<String> command(List<String> values) {
     if (values.isEmpty() || values.get(0).isBlank()) {
-      throw new IllegalArgumentException(COMMAND);
+      throw new IllegalArgumentException(COMMAND_HINT);
     }
     return List.copyOf(values);
   }
@@ -45,7 +45,7 @@ final class SettingForms {
     if (!matcher.matches()) {
       boolean isFraction = raw.matches("\\d*[.,]\\d.*");
       throw new IllegalArgumentException(
-          isFraction ? DURATION.replace("number", "whole number") : DURATION);
+          isFraction ? DURATION_HINT.replace("number", "whole number") : DURATION_HINT);
     }
     long number = Long.parseLong(matcher.group(1));
     ChronoUnit unit =
@@ -55,10 +55,10 @@ final class SettingForms {
           case "m", "min", "mins", "minute", "minutes" -> ChronoUnit.MINUTES;
           case "h", "hour", "hours" -> ChronoUnit.HOURS;
           case "d", "day", "days" -> ChronoUnit.DAYS;
-          default -> throw new IllegalArgumentException(DURATION);
+          default -> throw new IllegalArgumentException(DURATION_HINT);
         };
-    if (number > LONGEST.dividedBy(unit.getDuration())) {
-      throw new IllegalArgumentException("write at most " + LONGEST.toHours() + "h");
+    if (number > MAX_DURATION.dividedBy(unit.getDuration())) {
+      throw new IllegalArgumentException("write at most " + MAX_DURATION.toHours() + "h");
     }
     return Duration.of(number, unit);
   }

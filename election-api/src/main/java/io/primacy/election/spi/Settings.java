@@ -19,7 +19,7 @@ import java.util.regex.Pattern;
  */
 public final class Settings {
 
-  private static final Pattern ELEMENT = Pattern.compile("(.+)\\[(\\d{1,9})]");
+  private static final Pattern LIST_ELEMENT_KEY = Pattern.compile("(.+)\\[(\\d{1,9})]");
 
   private final Map<String, Setting<?>> declared;
   private final Map<String, Object> values;
@@ -49,7 +49,7 @@ public final class Settings {
       List<Setting<?>> declarations,
       Map<String, String> raw,
       List<String> problems) {
-    return check(prefix, declarations, raw, (key, sentence) -> problems.add(sentence));
+    return check(prefix, declarations, raw, (key, message) -> problems.add(message));
   }
 
   /**
@@ -66,7 +66,7 @@ public final class Settings {
     declarations.forEach(setting -> declared.put(setting.name(), setting));
     Map<String, Object> values = new TreeMap<>();
     Map<String, String> passedThrough = new TreeMap<>();
-    Map<String, Written> written = written(raw);
+    Map<String, Written> written = groupListElements(raw);
     written.forEach(
         (key, value) -> {
           Setting<?> setting = declared.get(key);
@@ -77,7 +77,7 @@ public final class Settings {
           } else if (isBelowPassThrough(key, declarations)) {
             passedThrough.put(key, value.text());
           } else {
-            problems.accept(prefix + key, unknown(prefix, key, declared));
+            problems.accept(prefix + key, unknownKeyMessage(prefix, key, declared));
           }
         });
     for (Setting<?> setting : declarations) {
@@ -144,12 +144,12 @@ public final class Settings {
     }
   }
 
-  private static Map<String, Written> written(Map<String, String> raw) {
+  private static Map<String, Written> groupListElements(Map<String, String> raw) {
     Map<String, Written> written = new TreeMap<>();
     Map<String, Map<Integer, String>> lists = new TreeMap<>();
     raw.forEach(
         (key, value) -> {
-          Matcher element = ELEMENT.matcher(key);
+          Matcher element = LIST_ELEMENT_KEY.matcher(key);
           if (element.matches()) {
             lists
                 .computeIfAbsent(element.group(1), list -> new TreeMap<>())
@@ -175,10 +175,10 @@ public final class Settings {
       String raw = written.text();
       boolean isSecret = setting.isSecret() || !Secrets.redactValue(raw).equals(raw);
       String shown = isSecret ? "***" : "'" + Excerpt.of(raw.strip()) + "'";
-      String what = String.valueOf(e.getMessage());
-      String end = what.endsWith(".") ? "" : ".";
+      String reason = String.valueOf(e.getMessage());
+      String fullStop = reason.endsWith(".") ? "" : ".";
       String key = prefix + setting.name();
-      problems.accept(key, key + " = " + shown + ": " + what + end);
+      problems.accept(key, key + " = " + shown + ": " + reason + fullStop);
     }
   }
 
@@ -191,7 +191,8 @@ public final class Settings {
                     && key.length() > setting.name().length() + 1);
   }
 
-  private static String unknown(String prefix, String key, Map<String, Setting<?>> declared) {
+  private static String unknownKeyMessage(
+      String prefix, String key, Map<String, Setting<?>> declared) {
     List<String> known =
         declared.values().stream()
             .map(setting -> setting.name() + (setting.isPassThrough() ? ".<key>" : ""))

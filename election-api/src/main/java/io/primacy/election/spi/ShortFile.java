@@ -27,7 +27,7 @@ public final class ShortFile {
     try (InputStream in = Files.newInputStream(file)) {
       byte[] content = in.readNBytes(most + 1);
       if (content.length > most) { // The file has grown, or is a device.
-        throw tooLong(file, "more than " + most, most);
+        throw tooLarge(file, "more than " + most, most);
       }
       return content;
     }
@@ -42,17 +42,17 @@ public final class ShortFile {
   public static void require(Path file, int most) throws IOException {
     long size = Files.isRegularFile(file) ? Files.size(file) : 0;
     if (size > most) {
-      throw tooLong(file, Long.toString(size), most);
+      throw tooLarge(file, Long.toString(size), most);
     }
   }
 
-  private static IOException tooLong(Path file, String size, int most) {
+  private static IOException tooLarge(Path file, String size, int maxBytes) {
     return new IOException(
         file
             + " has "
             + size
             + " bytes; at most "
-            + most
+            + maxBytes
             + " are read. Check that this is the right file");
   }
 }

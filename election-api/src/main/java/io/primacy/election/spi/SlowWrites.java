@@ -35,10 +35,10 @@ final class SlowWrites {
 
   private static final int RENEWALS_BETWEEN_SLOW_ROWS = 2;
 
-  private static final int MAX_SERVED = 64;
+  private static final int MAX_RECENT_PATHS = 64;
 
-  private static final int MAX_DOUBTS = 4;
-  private static final long MAX_GROWTH = 3;
+  private static final int MAX_PER_ROW_EVIDENCE = 4;
+  private static final long MAX_GROWTH_FACTOR = 3;
 
   private final long leaseNanos;
 
@@ -47,18 +47,18 @@ final class SlowWrites {
    * queue's order is not enough: waiting writes time out and queue again, so a busy record would
    * get every turn.
    */
-  private final List<String> served = new ArrayList<>();
+  private final List<String> recentPaths = new ArrayList<>();
 
   // The version of this node's session; 0 until this worker has written it.
   private long sessionVersion;
-  private long tookNanos; // The duration of the last batch that changed a record.
-  private int tookRows; // The number of records that the same batch changed.
+  private long lastBatchNanos; // The duration of the last batch that changed a record.
+  private int lastBatchRows; // The number of records that the same batch changed.
   private long oneRowNanos; // The duration of the last batch that changed a single record.
-  private long sharedRows = 2; // The size limit of a batch while the cost is per batch.
+  private long maxSharedRows = 2; // The size limit of a batch while the cost is per batch.
   private long renewalExpectedBy;
   private Cost cost = Cost.UNKNOWN;
   // Rises each time that two rows are much slower than one, and falls each time they are not.
-  private int doubts;
+  private int perRowEvidence;
   // How many renewals must precede the next ordinary write while the cost is per row.
   private int renewalsOwed;
   private boolean hasSharedBatchFailed;
@@ -70,21 +70,23 @@ final class SlowWrites {
   /** Returns the writes to execute next, at most one per record. Session writes come first. */
   List<QueuedWrite> nextBatch(Collection<QueuedWrite> waiting, int limit) {
     Set<String> paths = new HashSet<>();
-    List<QueuedWrite> all =
+    List<QueuedWrite> candidates =
         waiting.stream()
             .filter(write -> paths.add(write.path()))
             .sorted(Comparator.comparing(write -> !write.isUrgent()))
             .toList();
-    List<QueuedWrite> repeated = all.stream().filter(this::repeatsStoredRenewal).limit(1).toList();
+    List<QueuedWrite> repeated =
+        candidates.stream().filter(this::repeatsStoredRenewal).limit(1).toList();
     if (isSlow() && !repeated.isEmpty()) {
       return repeated;
     }
     if (cost == Cost.PER_ROW) {
       boolean isTurnOfRenewal = renewalsOwed > 0;
-      return all.stream()
+      return candidates.stream()
           .min(
               Comparator.comparing((QueuedWrite write) -> write.grantsLease() != isTurnOfRenewal)
-                  .thenComparingInt(write -> write.isUrgent() ? -1 : served.indexOf(write.path())))
+                  .thenComparingInt(
+                      write -> write.isUrgent() ? -1 : recentPaths.indexOf(write.path())))
           .stream()
           .toList();
     }
@@ -92,10 +94,11 @@ final class SlowWrites {
     // time for another like it. After a shared batch has failed, for example on a locked row, the
     // write at fault must not make the renewal fail again.
     boolean onlySessions =
-        (tookHalfALease() || hasSharedBatchFailed) && all.stream().anyMatch(QueuedWrite::isUrgent);
-    return all.stream()
+        (tookHalfALease() || hasSharedBatchFailed)
+            && candidates.stream().anyMatch(QueuedWrite::isUrgent);
+    return candidates.stream()
         .filter(write -> !onlySessions || write.isUrgent())
-        .limit(Math.min(limit, cost == Cost.UNKNOWN ? affordableRows(all) : sharedRows))
+        .limit(Math.min(limit, cost == Cost.UNKNOWN ? affordableRows(candidates) : maxSharedRows))
         .toList();
   }
 
@@ -105,12 +108,12 @@ final class SlowWrites {
    */
   private long affordableRows(List<QueuedWrite> waiting) {
     if (isSlow()) {
-      return tookRows == 1 ? 2 : 1; // Alternate, to time two rows against one.
+      return lastBatchRows == 1 ? 2 : 1; // Alternate, to time two rows against one.
     }
     int renewal = waiting.stream().anyMatch(QueuedWrite::grantsLease) ? 1 : 0;
     return sessionVersion == 0
         ? Long.MAX_VALUE
-        : renewal + tookRows * (leaseNanos / 4) / Math.max(1, tookNanos);
+        : renewal + lastBatchRows * (leaseNanos / 4) / Math.max(1, lastBatchNanos);
   }
 
   /**
@@ -131,7 +134,7 @@ final class SlowWrites {
    *     about the speed
    */
   void batchEnded(
-      Collection<QueuedWrite> batch, Map<String, Long> committed, long began, long now) {
+      Collection<QueuedWrite> batch, Map<String, Long> committed, long startNanos, long now) {
     renewalExpectedBy = now + leaseNanos / 32;
     hasSharedBatchFailed &= batch.stream().noneMatch(QueuedWrite::grantsLease);
     Optional<Long> renewed =
@@ -139,41 +142,41 @@ final class SlowWrites {
             .filter(QueuedWrite::grantsLease)
             .findAny()
             .map(write -> committed.get(write.path()));
-    if (committed.isEmpty() && isLong(now - began)) {
+    if (committed.isEmpty() && isLong(now - startNanos)) {
       // A slow write delays the renewal even if it ends in a conflict.
       renewalsOwed = RENEWALS_BETWEEN_SLOW_ROWS;
     }
     // Only a renewal shows that the store is fast again: a slow trigger may not fire on inserts,
     // for example.
-    if (committed.isEmpty() || (isSlow() && renewed.isEmpty() && !isLong(now - began))) {
+    if (committed.isEmpty() || (isSlow() && renewed.isEmpty() && !isLong(now - startNanos))) {
       return;
     }
     if (isSlow() && cost == Cost.UNKNOWN && committed.size() > 1 && isOneStatement(batch)) {
-      compareWithOneRow(now - began);
+      compareWithOneRow(now - startNanos);
     }
-    long previousNanos = tookNanos;
-    tookNanos = now - began;
-    tookRows = committed.size();
+    long previousNanos = lastBatchNanos;
+    lastBatchNanos = now - startNanos;
+    lastBatchRows = committed.size();
     sessionVersion = renewed.orElse(sessionVersion);
     boolean isOnlyRenewal = renewed.isPresent() && committed.size() == 1;
     renewalsOwed = isOnlyRenewal ? Math.max(0, renewalsOwed - 1) : RENEWALS_BETWEEN_SLOW_ROWS;
     if (!isSlow()) {
       cost = Cost.UNKNOWN;
-      doubts = 0;
-      sharedRows = 2;
+      perRowEvidence = 0;
+      maxSharedRows = 2;
     }
-    if (tookRows == 1) {
-      oneRowNanos = tookNanos;
+    if (lastBatchRows == 1) {
+      oneRowNanos = lastBatchNanos;
     } else if (cost == Cost.PER_BATCH) {
       resizeSharedBatches(previousNanos, isOneStatement(batch) ? 0 : oneRowNanos);
     }
     if (cost == Cost.PER_ROW) {
-      served.removeAll(committed.keySet());
-      served.addAll(committed.keySet());
-      served.subList(0, Math.max(0, served.size() - MAX_SERVED)).clear();
+      recentPaths.removeAll(committed.keySet());
+      recentPaths.addAll(committed.keySet());
+      recentPaths.subList(0, Math.max(0, recentPaths.size() - MAX_RECENT_PATHS)).clear();
     } else if (cost == Cost.PER_BATCH && renewed.isPresent()) {
       // The next renewal is not due before its interval, normally a quarter of the lease, is over.
-      renewalExpectedBy += Math.max(0, leaseNanos / 4 - tookNanos);
+      renewalExpectedBy += Math.max(0, leaseNanos / 4 - lastBatchNanos);
     }
   }
 
@@ -183,11 +186,11 @@ final class SlowWrites {
    * off for as long as two rows take no more than maxBatchNanos().
    */
   private void compareWithOneRow(long twoRowsNanos) {
-    boolean isSlower = twoRowsNanos > tookNanos / 2 * 3;
-    doubts = Math.min(MAX_DOUBTS, doubts + (isSlower ? 1 : -1));
-    if (doubts < 0) {
+    boolean isSlower = twoRowsNanos > lastBatchNanos / 2 * 3;
+    perRowEvidence = Math.min(MAX_PER_ROW_EVIDENCE, perRowEvidence + (isSlower ? 1 : -1));
+    if (perRowEvidence < 0) {
       cost = Cost.PER_BATCH;
-    } else if (isSlower && twoRowsNanos > longestBatchNanos()) {
+    } else if (isSlower && twoRowsNanos > maxBatchNanos()) {
       cost = Cost.PER_ROW;
     }
   }
@@ -199,26 +202,28 @@ final class SlowWrites {
    * secondCommitNanos, the time for the extra commit that creating a record can need.
    */
   private void resizeSharedBatches(long previousNanos, long secondCommitNanos) {
-    long nanos = Math.max(previousNanos, tookNanos);
-    long rowNanos = Math.max(1, (nanos - oneRowNanos) / (tookRows - 1));
+    long nanos = Math.max(previousNanos, lastBatchNanos);
+    long rowNanos = Math.max(1, (nanos - oneRowNanos) / (lastBatchRows - 1));
     long targetNanos = Math.max(leaseNanos / 4, oneRowNanos + leaseNanos / 32);
-    long rows = Math.min(MAX_GROWTH * tookRows, tookRows + (targetNanos - nanos) / rowNanos);
-    boolean isFarTooLong = tookNanos - secondCommitNanos > longestBatchNanos();
-    sharedRows = Math.max(isFarTooLong ? 2 : sharedRows, rows);
+    long rows =
+        Math.min(
+            MAX_GROWTH_FACTOR * lastBatchRows, lastBatchRows + (targetNanos - nanos) / rowNanos);
+    boolean isFarTooLong = lastBatchNanos - secondCommitNanos > maxBatchNanos();
+    maxSharedRows = Math.max(isFarTooLong ? 2 : maxSharedRows, rows);
   }
 
   /* Returns the time after which the node gives up waiting for a renewal and sends it again. */
-  private long longestBatchNanos() {
+  private long maxBatchNanos() {
     return leaseNanos / 8 * 3;
   }
 
-  void batchFailed(Collection<QueuedWrite> batch, long began, long now) {
+  void batchFailed(Collection<QueuedWrite> batch, long startNanos, long now) {
     hasSharedBatchFailed |= batch.size() > 1;
     // A batch of slow rows can time out in the client library, so a late failure counts as a slow
     // batch.
-    boolean tookLonger = now - began > tookNanos;
+    boolean tookLonger = now - startNanos > lastBatchNanos;
     if (cost == Cost.PER_BATCH && tookLonger) {
-      sharedRows = Math.max(2, batch.size() / 2);
+      maxSharedRows = Math.max(2, batch.size() / 2);
     }
     if (isSlow()
         && cost == Cost.UNKNOWN
@@ -234,7 +239,7 @@ final class SlowWrites {
   }
 
   boolean isSlow() {
-    return isLong(tookNanos) && sessionVersion > 0;
+    return isLong(lastBatchNanos) && sessionVersion > 0;
   }
 
   private boolean isLong(long nanos) {
@@ -256,6 +261,6 @@ final class SlowWrites {
   }
 
   private boolean tookHalfALease() {
-    return tookNanos > leaseNanos / 2;
+    return lastBatchNanos > leaseNanos / 2;
   }
 }

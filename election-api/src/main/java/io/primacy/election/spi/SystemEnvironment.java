@@ -66,13 +66,13 @@ enum SystemEnvironment implements Environment {
     Thread hook = Threads.newShutdownHook(task);
     try {
       Runtime.getRuntime().addShutdownHook(hook);
-    } catch (IllegalStateException shutsDown) {
+    } catch (IllegalStateException shuttingDown) {
       return () -> {}; // The JVM is already shutting down, so whatever is opened now ends with it.
     }
     return () -> {
       try {
         Runtime.getRuntime().removeShutdownHook(hook);
-      } catch (IllegalStateException shutsDown) {
+      } catch (IllegalStateException shuttingDown) {
         // The JVM is shutting down, so the hook is already running.
       }
     };

@@ -26,22 +26,22 @@ final class ThreadLoop implements EventLoop {
   /* Half the range, so that the difference between two due times cannot overflow. */
   private static final long FOREVER = Long.MAX_VALUE / 2;
 
-  private record Entry(long at, long order, Runnable task) {}
+  private record Entry(long dueNanos, long sequence, Runnable task) {}
 
   /* Times of the monotonic clock are compared by difference: they may overflow. */
   private static final Comparator<Entry> BY_TIME =
       (one, other) -> {
-        int byTime = Long.compare(one.at - other.at, 0);
-        return byTime != 0 ? byTime : Long.compare(one.order, other.order);
+        int byTime = Long.compare(one.dueNanos - other.dueNanos, 0);
+        return byTime != 0 ? byTime : Long.compare(one.sequence, other.sequence);
       };
 
   private final Object lock = new Object();
   private final ArrayDeque<Entry> tasks = new ArrayDeque<>(); // Guarded by lock.
   private final TreeSet<Entry> delayed = new TreeSet<>(BY_TIME); // Guarded by lock.
-  private long submitted; // Guarded by lock.
+  private long nextSequence; // Guarded by lock.
   private boolean closed; // Guarded by lock.
-  private boolean sleeps; // Guarded by lock.
-  private long wakesAt; // Guarded by lock.
+  private boolean isParked; // Guarded by lock.
+  private long wakeUpNanos; // Guarded by lock.
   private final Supplier<@Nullable Runnable> dueTasks = this::next; // Allocated up front.
   private final Thread thread;
 
@@ -57,8 +57,8 @@ final class ThreadLoop implements EventLoop {
         LOG.log(Level.TRACE, "Dropped a task: the loop is closed");
         return;
       }
-      tasks.add(new Entry(System.nanoTime(), submitted++, task));
-      if (!sleeps) {
+      tasks.add(new Entry(System.nanoTime(), nextSequence++, task));
+      if (!isParked) {
         return;
       }
     }
@@ -70,19 +70,19 @@ final class ThreadLoop implements EventLoop {
     // The conversion saturates.
     long nanos = Math.min(FOREVER, TimeUnit.NANOSECONDS.convert(delay));
     Registration timer;
-    boolean sleepsTooLong;
+    boolean needsWakeUp;
     synchronized (lock) {
       if (closed) {
         return () -> {};
       }
-      Entry entry = new Entry(System.nanoTime() + nanos, submitted++, task);
+      Entry entry = new Entry(System.nanoTime() + nanos, nextSequence++, task);
       // Allocate the registration first, so that running out of memory leaves no timer behind.
       timer = () -> cancel(entry);
       delayed.add(entry);
       // Every store call sets a timer, so wake the thread only if this timer is the earliest.
-      sleepsTooLong = sleeps && entry.at - wakesAt < 0;
+      needsWakeUp = isParked && entry.dueNanos - wakeUpNanos < 0;
     }
-    if (sleepsTooLong) {
+    if (needsWakeUp) {
       LockSupport.unpark(thread);
     }
     return timer;
@@ -115,31 +115,33 @@ final class ThreadLoop implements EventLoop {
   /* Blocks until a task is due. Returns null once the loop is closed. */
   private @Nullable Runnable next() {
     while (true) {
-      long wait;
+      long waitNanos;
       synchronized (lock) {
         if (closed) {
           return null;
         }
-        sleeps = false;
-        Entry first = tasks.peek();
-        Entry alarm = delayed.isEmpty() ? null : delayed.first();
+        isParked = false;
+        Entry nextTask = tasks.peek();
+        Entry nextTimer = delayed.isEmpty() ? null : delayed.first();
         long now = System.nanoTime();
-        wait = alarm == null ? FOREVER : alarm.at - now;
-        if (alarm != null && wait <= 0 && (first == null || alarm.at - first.at < 0)) {
-          delayed.remove(alarm);
-          return alarm.task;
+        waitNanos = nextTimer == null ? FOREVER : nextTimer.dueNanos - now;
+        if (nextTimer != null
+            && waitNanos <= 0
+            && (nextTask == null || nextTimer.dueNanos - nextTask.dueNanos < 0)) {
+          delayed.remove(nextTimer);
+          return nextTimer.task;
         }
-        if (first != null) {
+        if (nextTask != null) {
           tasks.remove();
-          return first.task;
+          return nextTask.task;
         }
-        sleeps = true;
-        wakesAt = now + wait;
+        isParked = true;
+        wakeUpNanos = now + waitNanos;
       }
       // The thread parks, because a Condition would allocate memory, and Object.wait rounds up to
       // milliseconds. A task that was submitted in the meantime has unparked the thread, so this
       // returns immediately.
-      LockSupport.parkNanos(this, wait);
+      LockSupport.parkNanos(this, waitNanos);
       Thread.interrupted();
     }
   }

@@ -19,8 +19,8 @@ public final class Watchers {
     Watcher watcher = new Watcher(hint);
     watchers.compute(
         path,
-        (key, there) -> {
-          Set<Watcher> all = there == null ? ConcurrentHashMap.newKeySet() : there;
+        (key, existing) -> {
+          Set<Watcher> all = existing == null ? ConcurrentHashMap.newKeySet() : existing;
           all.add(watcher);
           return all;
         });
@@ -44,7 +44,7 @@ public final class Watchers {
 
   /** Notifies the watchers of a record, see {@link Hint#mayHaveChanged}. */
   public void hint(String path, long version) {
-    watchers.getOrDefault(path, Set.of()).forEach(watcher -> watcher.tell(version));
+    watchers.getOrDefault(path, Set.of()).forEach(watcher -> watcher.sendHint(version));
   }
 
   /** Notifies the watchers of all records. */
@@ -75,7 +75,7 @@ public final class Watchers {
       this.hint = hint;
     }
 
-    void tell(long version) {
+    void sendHint(long version) {
       hint.mayHaveChanged(version);
     }
   }

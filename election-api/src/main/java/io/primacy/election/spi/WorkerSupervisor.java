@@ -32,12 +32,12 @@ final class WorkerSupervisor {
   }
 
   /** Describes the state of the connection, for the message of a call that gets no response. */
-  String state() {
-    return worker.problem() + worker.reason();
+  String describeState() {
+    return worker.problem() + worker.replacementReason();
   }
 
   /** Schedules the next periodic hang check. Without a first call, the worker is never replaced. */
-  void watchForHangs() {
+  void scheduleHangCheck() {
     store.loop().schedule(context.callTimeout().dividedBy(CHECKS_PER_TIMEOUT), this::checkWorker);
   }
 
@@ -47,11 +47,11 @@ final class WorkerSupervisor {
    * this process does not look like a hang.
    */
   private void checkWorker() {
-    if (!store.queue().needs(worker)) { // The backend has closed.
+    if (!store.queue().isActiveConsumer(worker)) { // The backend has closed.
       return;
     }
-    watchForHangs();
-    if (worker.countCheck() > (allowsTwoTimeouts() ? 2 : 1) * CHECKS_PER_TIMEOUT) {
+    scheduleHangCheck();
+    if (worker.countHangCheck() > (allowsTwoTimeouts() ? 2 : 1) * CHECKS_PER_TIMEOUT) {
       abandoned.removeIf(thread -> !thread.isAlive());
       if (abandoned.size() < MAX_ABANDONED) {
         replaceWorker();
@@ -85,13 +85,15 @@ final class WorkerSupervisor {
     worker = next;
     List<CompletableFuture<?>> unanswered = store.queue().handOverTo(next);
     // Fail these calls before the new worker starts, because no write may be executed twice.
-    BackendException failure = new BackendException(store.named(old.problem() + reason));
+    BackendException failure = new BackendException(store.withStoreName(old.problem() + reason));
     unanswered.forEach(result -> result.completeExceptionally(failure));
     next.proceed();
     abandoned.add(old.thread());
     abortInBackground(old);
     LOG.log(
-        old.reason().isEmpty() ? Level.WARNING : Level.DEBUG, // Warn only once per outage.
+        old.replacementReason().isEmpty()
+            ? Level.WARNING
+            : Level.DEBUG, // Warn only once per outage.
         "{0}: replacing a connection that does not respond{1}.",
         store.name(),
         reason);

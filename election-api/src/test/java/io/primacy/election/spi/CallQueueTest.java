@@ -39,13 +39,13 @@ class CallQueueTest {
   @Test
   void noOtherCallIsOfferedAgainBetweenItsResultAndItsRemoval() {
     var read = queue.read("bank/elections/ledger");
-    var check = queue.check("n1");
+    var check = queue.checkConfig("n1");
     var listing = queue.list(1);
     var scan = queue.scan("", 1);
     var offered =
         List.of(
             read.thenApply(result -> queue.nextReads().size()),
-            check.thenApply(result -> queue.checks().size()),
+            check.thenApply(result -> queue.configChecks().size()),
             listing.thenApply(result -> queue.listings().size()),
             scan.thenApply(result -> queue.scans().size()));
 

@@ -15,11 +15,11 @@ final class ReconnectPauseTest {
 
   @Test
   void eachPauseIsTwiceAsLongAsTheOneBeforeUpToTheLimit() {
-    assertEquals(200, ReconnectPause.after(FIRST, 0, 0).toMillis());
-    assertEquals(250, ReconnectPause.after(FIRST, 0, 1).toMillis());
-    assertEquals(1600, ReconnectPause.after(FIRST, 3, 0).toMillis());
-    assertEquals(3200, ReconnectPause.after(FIRST, 4, 0).toMillis());
-    assertEquals(ReconnectPause.LONGEST, ReconnectPause.after(FIRST, 1_000_000, 1));
+    assertEquals(200, ReconnectPause.pauseAfter(FIRST, 0, 0).toMillis());
+    assertEquals(250, ReconnectPause.pauseAfter(FIRST, 0, 1).toMillis());
+    assertEquals(1600, ReconnectPause.pauseAfter(FIRST, 3, 0).toMillis());
+    assertEquals(3200, ReconnectPause.pauseAfter(FIRST, 4, 0).toMillis());
+    assertEquals(ReconnectPause.MAX_PAUSE, ReconnectPause.pauseAfter(FIRST, 1_000_000, 1));
   }
 
   @Test
