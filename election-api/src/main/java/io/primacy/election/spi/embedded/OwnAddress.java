@@ -61,7 +61,7 @@ public record OwnAddress(InetAddress listening, InetAddress advertised) {
       // If another voter is remote, advertise a specific bind address, or else the local address on
       // the route to that voter.
       advertised =
-          towardsOthers(members, network)
+          sourceAddressForPeers(members, network)
               .map(route -> bound.filter(chosen -> !chosen.isAnyLocalAddress()).orElse(route))
               .or(() -> previous.map(OwnAddress::advertised).filter(at -> !at.isLoopbackAddress()))
               .orElse(advertised);
@@ -105,7 +105,8 @@ public record OwnAddress(InetAddress listening, InetAddress advertised) {
                         + " publishNotReadyAddresses: true"));
   }
 
-  private static Optional<InetAddress> towardsOthers(List<VoterAddress> members, Network network) {
+  private static Optional<InetAddress> sourceAddressForPeers(
+      List<VoterAddress> members, Network network) {
     return members.stream()
         .flatMap(member -> network.resolve(member.host()).stream().limit(1))
         .filter(address -> !address.isLoopbackAddress())
@@ -115,7 +116,7 @@ public record OwnAddress(InetAddress listening, InetAddress advertised) {
 
   private static final class SystemNetwork implements Network {
 
-    private static final int ANY_PORT = 9;
+    private static final int DISCARD_PORT = 9;
 
     @Override
     public List<InetAddress> resolve(String host) {
@@ -130,7 +131,7 @@ public record OwnAddress(InetAddress listening, InetAddress advertised) {
     @Override
     public Optional<InetAddress> sourceFor(InetAddress destination) {
       try (DatagramSocket socket = new DatagramSocket()) {
-        socket.connect(new InetSocketAddress(destination, ANY_PORT));
+        socket.connect(new InetSocketAddress(destination, DISCARD_PORT));
         return Optional.of(socket.getLocalAddress()).filter(source -> !source.isAnyLocalAddress());
       } catch (IOException noRoute) {
         return Optional.empty();

@@ -18,11 +18,11 @@ public final class RefusalLog {
 
   private static final Logger LOG = System.getLogger(RefusalLog.class.getName());
   private static final int MAX_ADDRESSES = 100;
-  private static final int MAX_REASONS = 5;
-  private static final long MINUTE = TimeUnit.MINUTES.toNanos(1);
+  private static final int MAX_REASONS_PER_ADDRESS = 5;
+  private static final long WINDOW_NANOS = TimeUnit.MINUTES.toNanos(1);
 
-  private final Map<InetAddress, Set<String>> logged = new HashMap<>(); // Guarded by this.
-  private long since = System.nanoTime(); // Guarded by this.
+  private final Map<InetAddress, Set<String>> loggedReasons = new HashMap<>(); // Guarded by this.
+  private long windowStartNanos = System.nanoTime(); // Guarded by this.
   private int suppressed; // Guarded by this.
 
   /**
@@ -33,27 +33,35 @@ public final class RefusalLog {
    * @param port the local port
    */
   public void report(String refusal, InetAddress from, int port, String reason) {
-    String earlier = "";
+    String suppressedNote = "";
     synchronized (this) {
-      if (System.nanoTime() - since > MINUTE) {
-        earlier = suppressed == 0 ? "" : " (" + suppressed + " earlier refusals were not logged)";
-        since = System.nanoTime();
+      if (System.nanoTime() - windowStartNanos > WINDOW_NANOS) {
+        suppressedNote =
+            suppressed == 0 ? "" : " (" + suppressed + " earlier refusals were not logged)";
+        windowStartNanos = System.nanoTime();
         suppressed = 0;
-        logged.clear();
+        loggedReasons.clear();
       }
-      boolean known = logged.containsKey(from);
-      if (!known && logged.size() == MAX_ADDRESSES) {
+      boolean known = loggedReasons.containsKey(from);
+      if (!known && loggedReasons.size() == MAX_ADDRESSES) {
         suppressed++;
         return;
       }
-      Set<String> reasons = logged.computeIfAbsent(from, address -> new HashSet<>());
-      if (reasons.size() == MAX_REASONS || !reasons.add(refusal + reason)) {
+      Set<String> reasons = loggedReasons.computeIfAbsent(from, address -> new HashSet<>());
+      if (reasons.size() == MAX_REASONS_PER_ADDRESS || !reasons.add(refusal + reason)) {
         suppressed++;
         return;
       }
     }
     LOG.log(
         Level.WARNING,
-        refusal + " from " + from.getHostAddress() + " to port " + port + ": " + reason + earlier);
+        refusal
+            + " from "
+            + from.getHostAddress()
+            + " to port "
+            + port
+            + ": "
+            + reason
+            + suppressedNote);
   }
 }

@@ -60,13 +60,13 @@ public final class TlsFiles<T> {
   private static final Logger LOG = System.getLogger(TlsFiles.class.getName());
   private static final Duration WARN_BEFORE = Duration.ofDays(30);
 
-  private final Path keys;
+  private final Path keyStoreFile;
   private final char[] keyPassword;
-  private final Path trusted;
+  private final Path trustStoreFile;
   private final char[] trustPassword;
   private final Consumer<X509Certificate> check;
   private final Factory<T> factory;
-  private List<String> state; // Timestamps and sizes at the last read. Guarded by this.
+  private List<String> fileStamps; // Timestamps and sizes at the last read. Guarded by this.
   private Loaded<T> loaded; // Guarded by this.
 
   /** Creates a TLS context. */
@@ -81,18 +81,18 @@ public final class TlsFiles<T> {
 
   private TlsFiles(
       Settings settings,
-      String keys,
-      String trusted,
+      String keyStoreFile,
+      String trustStoreFile,
       Consumer<X509Certificate> check,
       Factory<T> factory)
       throws IOException, GeneralSecurityException {
-    this.keys = Path.of(keys);
+    this.keyStoreFile = Path.of(keyStoreFile);
     this.keyPassword = settings.find(KEYSTORE_PASSWORD).orElse("").toCharArray();
-    this.trusted = Path.of(trusted);
+    this.trustStoreFile = Path.of(trustStoreFile);
     this.trustPassword = settings.find(TRUSTSTORE_PASSWORD).orElse("").toCharArray();
     this.check = check;
     this.factory = factory;
-    this.state = state();
+    this.fileStamps = readStamps();
     this.loaded = load();
   }
 
@@ -141,32 +141,32 @@ public final class TlsFiles<T> {
 
   /** Returns the TLS context for a new connection. Reads the files again if they have changed. */
   public T context() {
-    return current().context();
+    return reloadIfChanged().context();
   }
 
   /** Returns the earliest expiry time of this process's own certificates. */
   public Instant expiry() {
-    return current().expiry();
+    return reloadIfChanged().expiry();
   }
 
   /** Returns a warning if a certificate of this process expires within 30 days; otherwise empty. */
   public Optional<String> expiryWarning() {
-    return expiryWarning(keys, expiry(), Instant.now());
+    return expiryWarning(keyStoreFile, expiry(), Instant.now());
   }
 
   /** Like {@link #expiryWarning()}, for any key store. */
   public static Optional<String> expiryWarning(Path keys, Instant expiry, Instant now) {
-    Duration left = Duration.between(now, expiry);
-    if (left.compareTo(WARN_BEFORE) > 0) {
+    Duration remaining = Duration.between(now, expiry);
+    if (remaining.compareTo(WARN_BEFORE) > 0) {
       return Optional.empty();
     }
     String day = expiry.atZone(ZoneOffset.UTC).toLocalDate().toString();
     return Optional.of(
         "The certificate in "
             + keys
-            + (left.isNegative()
+            + (remaining.isNegative()
                 ? " expired on " + day + ": other processes refuse connections"
-                : " expires on " + day + ", in " + Plural.of(left.toDays(), "day"))
+                : " expires on " + day + ", in " + Plural.of(remaining.toDays(), "day"))
             + ". Replace the file.");
   }
 
@@ -208,47 +208,53 @@ public final class TlsFiles<T> {
    * @return {@link Instant#MAX} if there is none
    */
   public static Instant expiry(KeyStore keys) throws GeneralSecurityException {
-    return own(keys).stream()
+    return keyCertificates(keys).stream()
         .map(certificate -> certificate.getNotAfter().toInstant())
         .min(Comparator.naturalOrder())
         .orElse(Instant.MAX);
   }
 
-  private static List<X509Certificate> own(KeyStore keys) throws GeneralSecurityException {
+  private static List<X509Certificate> keyCertificates(KeyStore keys)
+      throws GeneralSecurityException {
     List<X509Certificate> found = new ArrayList<>();
     for (String alias : Collections.list(keys.aliases())) {
-      if (keys.isKeyEntry(alias) && keys.getCertificate(alias) instanceof X509Certificate own) {
-        found.add(own);
+      if (keys.isKeyEntry(alias)
+          && keys.getCertificate(alias) instanceof X509Certificate certificate) {
+        found.add(certificate);
       }
     }
     return found;
   }
 
-  private synchronized Loaded<T> current() {
-    List<String> now = state();
-    if (!now.equals(state)) {
-      state = now;
+  private synchronized Loaded<T> reloadIfChanged() {
+    List<String> currentStamps = readStamps();
+    if (!currentStamps.equals(fileStamps)) {
+      fileStamps = currentStamps;
       try {
         loaded = load();
-        LOG.log(Level.INFO, "Read {0} and {1} again because they have changed", keys, trusted);
+        LOG.log(
+            Level.INFO,
+            "Read {0} and {1} again because they have changed",
+            keyStoreFile,
+            trustStoreFile);
       } catch (IOException | GeneralSecurityException | BackendException e) {
         LOG.log(
             Level.WARNING,
             "{0} or {1} has changed and cannot be used: {2} The previous certificates stay in use."
                 + " Correct the files.",
-            keys,
-            trusted,
+            keyStoreFile,
+            trustStoreFile,
             e instanceof BackendException ? String.valueOf(e.getMessage()) : e + ".");
       }
     }
     return loaded;
   }
 
-  private List<String> state() {
-    return List.of(state(keys), state(trusted));
+  private List<String> readStamps() {
+    return List.of(readStamps(keyStoreFile), readStamps(trustStoreFile));
   }
 
-  private static String state(Path file) {
+  private static String readStamps(Path file) {
     try {
       return Files.getLastModifiedTime(file) + ", " + Files.size(file);
     } catch (IOException e) {
@@ -257,23 +263,23 @@ public final class TlsFiles<T> {
   }
 
   private Loaded<T> load() throws IOException, GeneralSecurityException {
-    KeyStore own = read(keys, keyPassword);
-    List<X509Certificate> certificates = own(own);
+    KeyStore keyStore = read(keyStoreFile, keyPassword);
+    List<X509Certificate> certificates = keyCertificates(keyStore);
     if (certificates.isEmpty()) {
-      throw new KeyStoreException(keys + " contains no private key with a certificate");
+      throw new KeyStoreException(keyStoreFile + " contains no private key with a certificate");
     }
     certificates.forEach(check);
     KeyManagerFactory keyManagers =
         KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
-    keyManagers.init(own, keyPassword);
+    keyManagers.init(keyStore, keyPassword);
     TrustManagerFactory trustManagers =
         TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
-    KeyStore authorities = read(trusted, trustPassword);
+    KeyStore authorities = read(trustStoreFile, trustPassword);
     if (authorities.size() == 0) {
-      throw new KeyStoreException(trusted + " contains no trusted certificate");
+      throw new KeyStoreException(trustStoreFile + " contains no trusted certificate");
     }
     trustManagers.init(authorities);
-    return new Loaded<>(factory.create(keyManagers, trustManagers), expiry(own));
+    return new Loaded<>(factory.create(keyManagers, trustManagers), expiry(keyStore));
   }
 
   private static KeyStore read(Path file, char[] password)

@@ -12,7 +12,7 @@ import java.util.regex.Pattern;
  */
 public record VoterAddress(String id, String host, int port) {
 
-  private static final int LAST_PORT = 65535;
+  private static final int MAX_PORT = 65535;
 
   /* Matches a host name, an IPv4 address, or an IPv6 address with an optional zone, but no URL. */
   private static final Pattern HOST =
@@ -50,7 +50,7 @@ public record VoterAddress(String id, String host, int port) {
     } catch (NumberFormatException e) {
       port = 0;
     }
-    if (!HOST.matcher(host).matches() || port <= 0 || port > LAST_PORT) {
+    if (!HOST.matcher(host).matches() || port <= 0 || port > MAX_PORT) {
       throw new IllegalArgumentException("write host:port, not " + Excerpt.of(address));
     }
     return new VoterAddress(id, host, port);

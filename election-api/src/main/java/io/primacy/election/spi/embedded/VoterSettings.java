@@ -24,7 +24,7 @@ public final class VoterSettings {
           "members",
           "all voters, as n1=host:port,n2=host:port,w=host:port",
           MEMBERS_FORM,
-          VoterSettings::members);
+          VoterSettings::parseMembers);
 
   /** Which of the members this process is. */
   public static final Setting<String> ID =
@@ -94,13 +94,15 @@ public final class VoterSettings {
     List<VoterAddress> members = settings.find(MEMBERS).orElse(List.of());
     String id = settings.find(ID).orElse(context.node());
     Optional<VoterAddress> self = members.stream().filter(peer -> peer.id().equals(id)).findFirst();
-    Optional<Role> chosen = context.clientOnly() ? Optional.of(Role.CLIENT) : settings.find(ROLE);
+    Optional<Role> explicitRole =
+        context.clientOnly() ? Optional.of(Role.CLIENT) : settings.find(ROLE);
     Role role =
-        chosen.orElse(self.isPresent() || settings.find(ID).isPresent() ? Role.VOTER : Role.CLIENT);
+        explicitRole.orElse(
+            self.isPresent() || settings.find(ID).isPresent() ? Role.VOTER : Role.CLIENT);
     if (role == Role.CLIENT) {
       // A node that has a log directory but is not a member is more likely a misspelt voter than a
       // client. Reject it, because the missing vote would go unnoticed until it is needed.
-      if (chosen.isEmpty() && settings.find(directory).isPresent()) {
+      if (explicitRole.isEmpty() && settings.find(directory).isPresent()) {
         throw new BackendException(
             notAMember(id, prefix, members)
                 + ", but "
@@ -166,7 +168,7 @@ public final class VoterSettings {
     return value.compareTo(most) > 0 ? most : value;
   }
 
-  private static List<VoterAddress> members(String raw) {
+  private static List<VoterAddress> parseMembers(String raw) {
     List<VoterAddress> peers =
         Arrays.stream(ServerList.requireCommas(raw).split(","))
             .map(String::strip)
