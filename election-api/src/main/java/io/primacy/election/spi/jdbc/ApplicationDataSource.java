@@ -5,7 +5,6 @@ import java.lang.reflect.Field;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
-import java.net.URL;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -32,10 +31,10 @@ public final class ApplicationDataSource {
 
   private static final int MAX_LEVELS = 100; // The maximum depth of nested wrappers.
 
-  private static final String[] URL = {"getJdbcUrl", "getUrl", "getURL", "jdbcUrl"};
-  private static final String[] USER = {"getUsername", "getUserName", "getUser"};
-  private static final String[] PASSWORD = {"getPassword"};
-  private static final String[] OPTIONS = {
+  private static final String[] URL_GETTERS = {"getJdbcUrl", "getUrl", "getURL", "jdbcUrl"};
+  private static final String[] USER_GETTERS = {"getUsername", "getUserName", "getUser"};
+  private static final String[] PASSWORD_GETTERS = {"getPassword"};
+  private static final String[] OPTIONS_GETTERS = {
     "getDataSourceProperties",
     "getDbProperties",
     "getConnectionProperties",
@@ -49,7 +48,7 @@ public final class ApplicationDataSource {
    */
   private static final String DEFAULT_ROUTE_GETTER = "getResolvedDefaultDataSource";
 
-  private static final String[] WRAPPED = {
+  private static final String[] DELEGATE_GETTERS = {
     "getTargetDataSource",
     "getDelegate",
     "getDataSource",
@@ -120,7 +119,7 @@ public final class ApplicationDataSource {
     List<DataSource> levels = levels();
     JdbcLogin login = new JdbcLogin(requireUrl(levels), options(levels.get(levels.size() - 1)));
     for (DataSource level : levels) {
-      Properties credentials = credentials(settings(level));
+      Properties credentials = credentials(settingsHolder(level));
       for (String name : credentials.stringPropertyNames()) {
         String value = credentials.getProperty(name);
         if (!value.isEmpty()) { // An empty password must not replace the one in the URL.
@@ -138,13 +137,13 @@ public final class ApplicationDataSource {
    * Returns the object that holds the settings of a data source. Agroal keeps them in its
    * configuration, and Tomcat's pool itself returns a placeholder text instead of its password.
    */
-  private static Object settings(Object source) {
+  private static Object settingsHolder(Object source) {
     Object tomcat = property(Object.class, source, "getPoolProperties");
-    if (tomcat != null && method(tomcat, "getDbProperties") != null) {
+    if (tomcat != null && findMethod(tomcat, "getDbProperties") != null) {
       return tomcat;
     }
     Object agroal =
-        nested(
+        nestedProperty(
             source,
             "getConfiguration",
             "connectionPoolConfiguration",
@@ -153,7 +152,7 @@ public final class ApplicationDataSource {
   }
 
   private static Properties options(DataSource source) {
-    Properties options = property(Properties.class, settings(source), OPTIONS);
+    Properties options = property(Properties.class, settingsHolder(source), OPTIONS_GETTERS);
     return options == null ? optionsOfDbcp(source) : options;
   }
 
@@ -183,11 +182,11 @@ public final class ApplicationDataSource {
     if (providers != null) {
       return credentialsOfAgroal(settings, providers);
     }
-    Object owner = withCredentials(settings);
+    Object owner = credentialsHolder(settings);
     Properties found = new Properties();
-    Optional.ofNullable(property(String.class, owner, USER))
+    Optional.ofNullable(property(String.class, owner, USER_GETTERS))
         .ifPresent(user -> found.setProperty("user", user));
-    Optional.ofNullable(property(String.class, owner, PASSWORD))
+    Optional.ofNullable(property(String.class, owner, PASSWORD_GETTERS))
         .ifPresent(password -> found.setProperty("password", password));
     return found;
   }
@@ -204,9 +203,10 @@ public final class ApplicationDataSource {
     Properties found = new Properties();
     for (Object credential : credentials) {
       for (Object provider : providers) {
-        Method convert = method(provider, "getSecurityProperties", Object.class);
-        if (convert != null && invoke(convert, provider, credential) instanceof Properties some) {
-          found.putAll(some);
+        Method convert = findMethod(provider, "getSecurityProperties", Object.class);
+        if (convert != null
+            && invoke(convert, provider, credential) instanceof Properties securityProperties) {
+          found.putAll(securityProperties);
           break;
         }
       }
@@ -218,7 +218,7 @@ public final class ApplicationDataSource {
    * Returns the object that holds the user and the password. HikariCP can get them from a provider
    * at each login, for example because the password is a token that expires.
    */
-  private static Object withCredentials(Object level) {
+  private static Object credentialsHolder(Object level) {
     Object provider = property(Object.class, level, "getCredentialsProvider");
     if (provider == null && Boolean.getBoolean(HIKARI_WITHOUT_CREDENTIALS)) {
       return level;
@@ -244,7 +244,7 @@ public final class ApplicationDataSource {
   }
 
   private static @Nullable String urlOf(DataSource source) {
-    String url = property(String.class, settings(source), URL);
+    String url = property(String.class, settingsHolder(source), URL_GETTERS);
     return url == null || url.isEmpty() ? null : url;
   }
 
@@ -263,18 +263,18 @@ public final class ApplicationDataSource {
   }
 
   private @Nullable DataSource wrappedBy(DataSource outer) {
-    if (method(outer, DEFAULT_ROUTE_GETTER) != null) {
+    if (findMethod(outer, DEFAULT_ROUTE_GETTER) != null) {
       return property(DataSource.class, outer, DEFAULT_ROUTE_GETTER);
     }
-    DataSource wrapped = property(DataSource.class, outer, WRAPPED);
-    wrapped = wrapped == null ? configuredIn(outer) : wrapped;
+    DataSource wrapped = property(DataSource.class, outer, DELEGATE_GETTERS);
+    wrapped = wrapped == null ? recreateDriverDataSource(outer) : wrapped;
     List<String> known = new ArrayList<>(KNOWN_TYPES);
     known.addAll(kind.dataSources);
     for (int i = 0; wrapped == null && i < known.size(); i++) {
       wrapped = unwrap(outer, known.get(i));
     }
     if (wrapped == null
-        && nested(outer, "getTargetSource", "getTarget") instanceof DataSource aop) {
+        && nestedProperty(outer, "getTargetSource", "getTarget") instanceof DataSource aop) {
       return aop; // The target of a Spring proxy, which may not support unwrap.
     }
     return wrapped == null ? onlyFieldOf(outer) : wrapped;
@@ -310,10 +310,11 @@ public final class ApplicationDataSource {
    * HikariCP and Agroal create the driver's data source from a class name and properties, and do
    * not expose it. So an equal one is created here.
    */
-  private @Nullable DataSource configuredIn(DataSource pool) {
+  private @Nullable DataSource recreateDriverDataSource(DataSource pool) {
     String type = property(String.class, pool, "getDataSourceClassName");
-    Class<?> ofAgroal = property(Class.class, settings(pool), "connectionProviderClass");
-    type = ofAgroal == null ? type : ofAgroal.getName();
+    Class<?> agroalProviderClass =
+        property(Class.class, settingsHolder(pool), "connectionProviderClass");
+    type = agroalProviderClass == null ? type : agroalProviderClass.getName();
     if (type == null) {
       return null;
     }
@@ -367,10 +368,10 @@ public final class ApplicationDataSource {
    * have such methods, but no common interface for them.
    */
   public static <T> Optional<T> find(Class<T> type, Object owner, String... getters) {
-    return Optional.ofNullable(property(type, settings(owner), getters));
+    return Optional.ofNullable(property(type, settingsHolder(owner), getters));
   }
 
-  private static @Nullable Object nested(Object owner, String... path) {
+  private static @Nullable Object nestedProperty(Object owner, String... path) {
     Object value = owner;
     for (int i = 0; value != null && i < path.length; i++) {
       value = property(Object.class, value, path[i]);
@@ -380,7 +381,7 @@ public final class ApplicationDataSource {
 
   private static <T> @Nullable T property(Class<T> type, Object owner, String... getters) {
     for (String getter : getters) {
-      Method method = method(owner, getter);
+      Method method = findMethod(owner, getter);
       Object value = method == null ? null : invoke(method, owner);
       if (type.isInstance(value)) {
         return type.cast(value);
@@ -403,7 +404,7 @@ public final class ApplicationDataSource {
     }
   }
 
-  private static @Nullable Method method(Object owner, String name, Class<?>... parameters) {
+  private static @Nullable Method findMethod(Object owner, String name, Class<?>... parameters) {
     try {
       Method method = owner.getClass().getMethod(name, parameters);
       // The method can be public although the application's class is not.

@@ -12,18 +12,18 @@ import io.primacy.election.spi.BackendContext;
  */
 public record ConnectionName(String node, String run) {
 
-  private static final int READABLE = 20;
+  private static final int MAX_NODE_PREFIX_LENGTH = 20;
 
   /** Returns the name for the connections of a backend. Each call returns a new run id. */
   public static ConnectionName of(BackendContext context) {
     String node = context.node();
-    String who =
+    String client =
         context.clientOnly()
             ? "command"
-            : node.substring(0, Math.min(READABLE, node.length()))
+            : node.substring(0, Math.min(MAX_NODE_PREFIX_LENGTH, node.length()))
                 + "."
                 + Integer.toHexString((context.namespace() + "/" + node).hashCode());
     return new ConnectionName(
-        "primacy " + who, Integer.toHexString((int) context.environment().nonce()));
+        "primacy " + client, Integer.toHexString((int) context.environment().nonce()));
   }
 }

@@ -24,7 +24,7 @@ public enum MysqlDurability {
               "durability",
               "managed if the storage below the database keeps all commits during a failover",
               "write auto, replication or managed",
-              MysqlDurability::named)
+              MysqlDurability::parse)
           .withDefault(AUTO);
 
   /*
@@ -65,7 +65,7 @@ public enum MysqlDurability {
         : Optional.empty();
   }
 
-  private static MysqlDurability named(String name) {
+  private static MysqlDurability parse(String name) {
     return Arrays.stream(values())
         .filter(value -> value.name().equalsIgnoreCase(name))
         .findAny()

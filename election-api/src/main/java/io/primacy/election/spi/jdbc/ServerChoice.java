@@ -74,7 +74,7 @@ public final class ServerChoice {
   public <C extends Candidate<C>> C open(List<JdbcLogin> servers, JdbcLogin.Opener<C> opener)
       throws SQLException {
     try (ServerSurvey<C> survey = new ServerSurvey<>(servers, opener)) {
-      return survey.keep(choose(survey.writable(callTimeout)));
+      return survey.detach(choose(survey.findWritable(callTimeout)));
     }
   }
 

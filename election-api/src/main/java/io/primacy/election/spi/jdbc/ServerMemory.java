@@ -15,7 +15,7 @@ public final class ServerMemory {
 
   private final String database;
   private final long secondsToWait;
-  private final Map<String, Long> known = new HashMap<>();
+  private final Map<String, Long> versionsByPath = new HashMap<>();
   private long highest;
 
   /**
@@ -31,7 +31,7 @@ public final class ServerMemory {
   private ServerMemory(ServerMemory original) {
     this.database = original.database;
     this.secondsToWait = original.secondsToWait;
-    remember(original.known);
+    remember(original.versionsByPath);
     this.highest = original.highest;
   }
 
@@ -55,13 +55,13 @@ public final class ServerMemory {
 
   /** Returns whether all these versions, given by record path, are already remembered. */
   public boolean knows(Map<String, Long> versions) {
-    return known.entrySet().containsAll(versions.entrySet());
+    return versionsByPath.entrySet().containsAll(versions.entrySet());
   }
 
   /** Describes a record whose version is lower than before, if there is one. */
   public Optional<String> contradiction(Map<String, Long> versions) {
     for (Map.Entry<String, Long> read : versions.entrySet()) {
-      long before = known.getOrDefault(read.getKey(), 0L);
+      long before = versionsByPath.getOrDefault(read.getKey(), 0L);
       if (read.getValue() < before) {
         return Optional.of(
             read.getKey() + " has version " + read.getValue() + " and had " + before);
@@ -76,18 +76,18 @@ public final class ServerMemory {
    * @param all the versions of all records in the store
    */
   public Map<String, Long> missingFrom(Map<String, Long> all) {
-    Map<String, Long> missing = new HashMap<>(known);
+    Map<String, Long> missing = new HashMap<>(versionsByPath);
     missing.entrySet().removeIf(each -> each.getValue() <= all.getOrDefault(each.getKey(), 0L));
     return missing;
   }
 
   Map<String, Long> versions() {
-    return Map.copyOf(known);
+    return Map.copyOf(versionsByPath);
   }
 
   /** Remembers these versions, given by record path. */
   public void remember(Map<String, Long> versions) {
-    known.putAll(versions);
+    versionsByPath.putAll(versions);
     versions.values().forEach(version -> highest = Math.max(highest, version));
   }
 

@@ -35,38 +35,40 @@ final class ServerSurvey<C extends Candidate<C>> implements AutoCloseable {
    *
    * @throws SQLException if there is none
    */
-  List<C> writable(Duration callTimeout) throws SQLException {
+  List<C> findWritable(Duration callTimeout) throws SQLException {
     for (JdbcLogin server : servers) {
       try {
-        Threads.start(ThreadNames.connect(Thread.currentThread()), () -> ask(server));
+        Threads.start(ThreadNames.connect(Thread.currentThread()), () -> connectTo(server));
       } catch (OutOfMemoryError noThread) {
         // Connecting on this thread is slower, but rethrowing the error would fail the node.
-        ask(server);
+        connectTo(server);
       }
     }
     try {
-      return answers(callTimeout.toNanos());
+      return awaitResponses(callTimeout.toNanos());
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new SQLException("Interrupted while connecting", JdbcLogin.NO_PRIMARY, e);
     }
   }
 
-  private synchronized List<C> answers(long callTimeout) throws SQLException, InterruptedException {
+  private synchronized List<C> awaitResponses(long timeoutNanos)
+      throws SQLException, InterruptedException {
     while (writable.isEmpty() && isPending()) {
       wait(); // The driver's timeouts limit this wait.
     }
-    long firstAnswer = System.nanoTime();
+    long startNanos = System.nanoTime();
     while (isPending()) {
       // A server that does not own Primacy's tables may be a replica that merely responded first,
       // so the other servers get the full timeout. Once an owner has responded, waiting only serves
       // to detect a second owner, and is cut short so that a leader does not lose its lease.
       boolean hasOwner = writable.stream().anyMatch(Candidate::ownsTables);
-      long left = (hasOwner ? callTimeout / 4 : callTimeout) - (System.nanoTime() - firstAnswer);
-      if (left <= 0) {
+      long remainingNanos =
+          (hasOwner ? timeoutNanos / 4 : timeoutNanos) - (System.nanoTime() - startNanos);
+      if (remainingNanos <= 0) {
         break;
       }
-      TimeUnit.NANOSECONDS.timedWait(this, left);
+      TimeUnit.NANOSECONDS.timedWait(this, remainingNanos);
     }
     throwIfAny(Error.class);
     if (writable.isEmpty()) {
@@ -91,31 +93,31 @@ final class ServerSurvey<C extends Candidate<C>> implements AutoCloseable {
     }
   }
 
-  private void ask(JdbcLogin server) {
+  private void connectTo(JdbcLogin server) {
     C candidate;
     try {
       candidate = opener.open(server);
     } catch (SQLException | RuntimeException | Error e) {
-      failed(e);
+      addFailure(e);
       return;
     }
-    if (!opened(candidate)) {
+    if (!addUnlessClosed(candidate)) {
       candidate.close();
     }
   }
 
-  private synchronized void failed(Throwable failure) {
+  private synchronized void addFailure(Throwable failure) {
     failures.add(failure);
     notifyAll();
   }
 
-  private synchronized boolean opened(C candidate) {
+  private synchronized boolean addUnlessClosed(C candidate) {
     notifyAll();
     return !closed && writable.add(candidate);
   }
 
   /** Hands a connection over to the caller, so that {@link #close} leaves it open. */
-  synchronized C keep(C chosen) {
+  synchronized C detach(C chosen) {
     writable.remove(chosen);
     return chosen;
   }
