@@ -41,7 +41,7 @@ import org.testcontainers.containers.GenericContainer;
  */
 public abstract class ContainersHarness implements BackendHarness {
 
-  private static final int HIGHEST_PORT = 65_535;
+  private static final int MAX_PORT = 65_535;
   private static final int MAX_SERVERS = 9;
 
   private final ElectionProvider provider;
@@ -57,10 +57,10 @@ public abstract class ContainersHarness implements BackendHarness {
    */
   @SuppressWarnings("this-escape") // Nothing calls the subclass before start().
   protected ContainersHarness(ElectionProvider provider, int servers, int port) {
-    if (servers < 0 || servers > MAX_SERVERS || port < 1 || port > HIGHEST_PORT) {
+    if (servers < 0 || servers > MAX_SERVERS || port < 1 || port > MAX_PORT) {
       throw new IllegalArgumentException(
           "Expected up to %d servers and then a port from 1 to %d, but got %d servers and port %d."
-              .formatted(MAX_SERVERS, HIGHEST_PORT, servers, port));
+              .formatted(MAX_SERVERS, MAX_PORT, servers, port));
     }
     this.provider = provider;
     this.servers = IntStream.rangeClosed(1, servers).mapToObj(n -> new Server(n, port)).toList();
@@ -211,7 +211,7 @@ public abstract class ContainersHarness implements BackendHarness {
             return server;
           });
     }
-    runTogether(starts);
+    runConcurrently(starts);
     group.awaitReady();
   }
 
@@ -219,7 +219,7 @@ public abstract class ContainersHarness implements BackendHarness {
    * A container's wait strategy may need a quorum, so the containers cannot start one after the
    * other.
    */
-  private static void runTogether(List<Callable<Server>> starts) throws Exception {
+  private static void runConcurrently(List<Callable<Server>> starts) throws Exception {
     ExecutorService threads = Executors.newCachedThreadPool();
     try {
       for (Future<Server> start : threads.invokeAll(starts)) {

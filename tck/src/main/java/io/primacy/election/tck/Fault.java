@@ -71,7 +71,7 @@ public enum Fault {
    */
   POWER_OFF_ONE_SERVER;
 
-  private static final Set<Fault> OF_SERVERS =
+  private static final Set<Fault> SERVER_FAULTS =
       Set.of(
           RESTART_SERVICE,
           FILL_DISKS,
@@ -86,7 +86,7 @@ public enum Fault {
    * namespace.
    */
   boolean disturbsAllNodes() {
-    return OF_SERVERS.contains(this);
+    return SERVER_FAULTS.contains(this);
   }
 
   /**

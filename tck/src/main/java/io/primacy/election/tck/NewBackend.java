@@ -56,21 +56,21 @@ public final class NewBackend {
       return 2;
     }
     String name = args.get(0);
-    String inPackage = args.size() == 2 ? args.get(1) : "org." + name;
-    Path kit =
+    String packageName = args.size() == 2 ? args.get(1) : "org." + name;
+    Path kitLocation =
         Path.of(NewBackend.class.getProtectionDomain().getCodeSource().getLocation().toURI());
     Path project = directory.resolve("election-" + name);
-    String repositories = repositoryOf(kit).map(NewBackend::repositories).orElse("\n");
+    String repositories = repositoryOf(kitLocation).map(NewBackend::repositoriesXml).orElse("\n");
     try {
       create(
           new StoreProject(
               name,
-              inPackage,
+              packageName,
               isBlocking,
               usesContainers,
               Specification.kitVersion(),
               repositories),
-          kit,
+          kitLocation,
           project);
     } catch (FileAlreadyExistsException e) {
       err.println(project + " exists. Delete it, or choose another name.");
@@ -86,24 +86,25 @@ public final class NewBackend {
    * having no maven-metadata.xml.
    */
   static Optional<Path> repositoryOf(Path jar) {
-    Path versions = jar.resolve("../..").normalize(); // io/primacy/primacy-tck
-    return Files.exists(versions.resolve("maven-metadata.xml"))
-        ? Optional.of(versions.resolve("../../..").normalize())
+    Path artifactDirectory = jar.resolve("../..").normalize(); // io/primacy/primacy-tck
+    return Files.exists(artifactDirectory.resolve("maven-metadata.xml"))
+        ? Optional.of(artifactDirectory.resolve("../../..").normalize())
         : Optional.empty();
   }
 
-  private static void create(StoreProject files, Path kit, Path project) throws IOException {
+  private static void create(StoreProject files, Path kitLocation, Path project)
+      throws IOException {
     Files.createDirectory(project);
-    if (Files.isDirectory(kit)) { // In Primacy's own build, the kit is not a jar.
-      files.write(kit.resolve(TEMPLATES), project);
+    if (Files.isDirectory(kitLocation)) { // In Primacy's own build, the kit is not a jar.
+      files.write(kitLocation.resolve(TEMPLATES), project);
     } else {
-      try (FileSystem jar = FileSystems.newFileSystem(kit)) {
+      try (FileSystem jar = FileSystems.newFileSystem(kitLocation)) {
         files.write(jar.getPath(TEMPLATES), project);
       }
     }
   }
 
-  private static String repositories(Path repository) {
+  private static String repositoriesXml(Path repository) {
     return """
 
           <repositories>

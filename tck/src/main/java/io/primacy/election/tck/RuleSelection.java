@@ -26,7 +26,7 @@ final class RuleSelection {
     List<String> ids = TckRun.rules().stream().map(TckReport.Result::id).toList();
     return Pattern.compile(
         Stream.of(patterns.split(",", -1))
-            .map(text -> expression(text.strip(), ids))
+            .map(text -> toRegex(text.strip(), ids))
             .collect(joining("|")));
   }
 
@@ -41,10 +41,10 @@ final class RuleSelection {
         : Pattern.compile(String.join("|", picked));
   }
 
-  private static String expression(String text, List<String> ids) {
-    String expression = Pattern.quote(text).replace("*", "\\E.*\\Q");
-    if (ids.stream().noneMatch(id -> id.matches(expression))) {
-      List<String> groups = ids.stream().map(RuleSelection::group).distinct().toList();
+  private static String toRegex(String text, List<String> ids) {
+    String regex = Pattern.quote(text).replace("*", "\\E.*\\Q");
+    if (ids.stream().noneMatch(id -> id.matches(regex))) {
+      List<String> groups = ids.stream().map(RuleSelection::groupPattern).distinct().toList();
       String closest =
           Nearest.to(text.toUpperCase(Locale.ROOT), text.endsWith("*") ? groups : ids)
               .map(found -> "Closest: " + found)
@@ -52,10 +52,10 @@ final class RuleSelection {
       throw new IllegalArgumentException(
           "tck.rules: no rule matches '%s'. %s. Write * for all rules.".formatted(text, closest));
     }
-    return expression;
+    return regex;
   }
 
-  private static String group(String id) {
+  private static String groupPattern(String id) {
     return id.substring(0, id.indexOf('-')) + "-*";
   }
 }

@@ -22,17 +22,18 @@ import java.util.stream.Stream;
  */
 record StoreProject(
     String name,
-    String inPackage,
+    String packageName,
     boolean isBlocking,
     boolean usesContainers,
     String version,
     String repositories) {
 
   private static final String POM = "pom.xml";
-  private static final String LOGGING = "src/test/resources/logging.properties";
+  private static final String LOGGING_PROPERTIES = "src/test/resources/logging.properties";
   private static final Pattern PLACEHOLDER =
       Pattern.compile("org[./]shelf|[Ss]helf|@version@|@repositories@\n");
-  private static final Pattern FOR_CONTAINERS = Pattern.compile("(?s)@containers@\n(.*?)@end@\n");
+  private static final Pattern CONTAINERS_SECTION =
+      Pattern.compile("(?s)@containers@\n(.*?)@end@\n");
 
   private static final Pattern MANAGED_VERSIONS =
       Pattern.compile("(?s)  <dependencyManagement>.*</dependencyManagement>\n\n");
@@ -48,14 +49,14 @@ record StoreProject(
   /** Writes the project, with the examples, into an empty directory. */
   void write(Path templates, Path project) throws IOException {
     String pom = read(templates.resolve(POM));
-    save(project.resolve(POM), filled(pom));
+    save(project.resolve(POM), render(pom));
     for (Path template : files(templates.resolve("src"))) {
       // The backend and the harness each have two alternative templates, and the unused ones are
       // skipped.
       if (!template.endsWith(isBlocking ? "ShelfBackend.java" : "ShelfConnection.java")
           && !template.endsWith(usesContainers ? "ShelfHarness.java" : "ShelfContainers.java")) {
         String path = templates.relativize(template).toString().replace('\\', '/');
-        save(project.resolve(filled(path)), filled(read(template)));
+        save(project.resolve(render(path)), render(read(template)));
       }
     }
     for (Path file : files(templates.resolve("examples"))) {
@@ -67,8 +68,8 @@ record StoreProject(
               : TAG.matcher(read(file)).replaceAll(""));
       if (file.endsWith(POM)) {
         save(
-            project.resolve(path.toString()).resolveSibling(LOGGING),
-            read(templates.resolve(LOGGING)));
+            project.resolve(path.toString()).resolveSibling(LOGGING_PROPERTIES),
+            read(templates.resolve(LOGGING_PROPERTIES)));
       }
     }
   }
@@ -78,24 +79,24 @@ record StoreProject(
    * The example gets the same POM as a new store, with its client library (the dependencies that
    * state a version) and with all rules selected.
    */
-  private String examplePom(String example, String ownPom, String template) {
-    String managed = matches(MANAGED_VERSIONS, ownPom).collect(joining());
+  private String examplePom(String example, String originalPom, String template) {
+    String managed = matches(MANAGED_VERSIONS, originalPom).collect(joining());
     String libraries =
-        matches(DEPENDENCY, ownPom.replace(managed, ""))
+        matches(DEPENDENCY, originalPom.replace(managed, ""))
             .filter(dependency -> dependency.contains("<version>"))
             .collect(joining());
-    boolean hasContainers = ownPom.contains("org.testcontainers");
+    boolean hasContainers = originalPom.contains("org.testcontainers");
     return new StoreProject(
             example, "io.primacy.example", false, hasContainers, version, repositories)
-        .filled(template)
+        .render(template)
         .replace("\n  <dependencies>", "\n" + managed + "  <dependencies>")
         .replace("    <!-- Add the client library of the store here. -->\n", libraries)
         .replaceFirst("<!--.*-->\\s*<tck.rules>[^<]*", "<tck.rules>*");
   }
 
-  private String filled(String template) {
-    String chosen =
-        FOR_CONTAINERS
+  private String render(String template) {
+    String variant =
+        CONTAINERS_SECTION
             .matcher(template)
             .replaceAll(usesContainers ? "$1" : "")
             .replace(
@@ -103,15 +104,15 @@ record StoreProject(
             .replace("ShelfHarness", usesContainers ? "ShelfContainers" : "ShelfHarness");
     Map<String, String> values =
         Map.ofEntries(
-            Map.entry("org.shelf", inPackage),
-            Map.entry("org/shelf", inPackage.replace('.', '/')),
+            Map.entry("org.shelf", packageName),
+            Map.entry("org/shelf", packageName.replace('.', '/')),
             Map.entry("Shelf", name.substring(0, 1).toUpperCase(Locale.ROOT) + name.substring(1)),
             Map.entry("shelf", name),
             Map.entry("@version@", version),
             Map.entry("@repositories@\n", repositories));
     // Replaces in one pass, because the vendor's names may themselves contain "shelf".
     return PLACEHOLDER
-        .matcher(chosen)
+        .matcher(variant)
         .replaceAll(found -> Matcher.quoteReplacement(values.get(found.group())));
   }
 

@@ -13,9 +13,9 @@ import java.util.List;
  */
 final class TakenOnTrust {
   /** An assumption that applies if the vendor implements the harness method for this fault. */
-  private record Claim(Fault fault, String method, String sentence) {}
+  private record Claim(Fault fault, String method, String description) {}
 
-  private static final List<Claim> OF_VENDORS_FAULTS =
+  private static final List<Claim> VENDOR_FAULT_CLAIMS =
       List.of(
           new Claim(
               Fault.RESTART_SERVICE,
@@ -40,22 +40,22 @@ final class TakenOnTrust {
 
   static List<String> of(StoreServers servers) {
     BackendHarness harness = servers.harness();
-    List<String> trusted = new ArrayList<>();
+    List<String> assumptions = new ArrayList<>();
     if (servers.group().filter(ServerGroup::hasNamedALeader).isPresent()) {
-      trusted.add("leader() names the store's leader. Most rules strike only that server.");
+      assumptions.add("leader() names the store's leader. Most rules strike only that server.");
     }
-    for (Claim claim : OF_VENDORS_FAULTS) {
+    for (Claim claim : VENDOR_FAULT_CLAIMS) {
       if (harness.faults().contains(claim.fault())
           && servers.group().map(group -> group.isOverridden(claim.method())).orElse(true)) {
-        trusted.add(claim.sentence());
+        assumptions.add(claim.description());
       }
     }
     if (harness.hasHybridClock()) {
-      trusted.add("Versions keep rising when a server's clock goes back.");
+      assumptions.add("Versions keep rising when a server's clock goes back.");
     }
     if (harness.environment() instanceof VirtualTime) {
-      trusted.add("The store behaves in real time as it does in simulated time.");
+      assumptions.add("The store behaves in real time as it does in simulated time.");
     }
-    return trusted;
+    return assumptions;
   }
 }

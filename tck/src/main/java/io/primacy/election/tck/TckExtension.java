@@ -65,7 +65,7 @@ final class TckExtension
   private static final ExtensionContext.Namespace STORE =
       ExtensionContext.Namespace.create(TckExtension.class);
 
-  /** The key under which JUnit's store holds the rule's slot; see {@link TckRun#enter}. */
+  /** The key under which JUnit's store holds the rule's slot; see {@link TckRun#acquireSlot}. */
   private static final String SLOT = "slot";
 
   private static final Logger LOG = System.getLogger(TckExtension.class.getName());
@@ -73,29 +73,30 @@ final class TckExtension
   /*
    * How long after a rule's start it may still be repeated. JUnit aborts it after 5 minutes.
    */
-  private static final long LATEST_REPETITION_NANOS = TimeUnit.SECONDS.toNanos(100);
+  private static final long REPETITION_WINDOW_NANOS = TimeUnit.SECONDS.toNanos(100);
 
   /*
    * How often a rule is repeated because the fault hit the client before it had sent its write. If
    * that happens more often, bad luck is not the cause.
    */
-  private static final int MAX_UNSENT = 4;
+  private static final int MAX_UNSENT_WRITE_REPETITIONS = 4;
 
-  private static final String UNSENT = "the fault hit the client before it had sent its write";
+  private static final String UNSENT_WRITE_REASON =
+      "the fault hit the client before it had sent its write";
 
-  private static final String UNDECIDED = "the attempt was inconclusive";
+  private static final String INCONCLUSIVE_REASON = "the attempt was inconclusive";
 
-  private static final String INCONCLUSIVE =
+  private static final String INCONCLUSIVE_MESSAGE =
       "%s is inconclusive, so this run certifies nothing: %s. Load: %s.";
 
-  private static final String TOO_SLOW =
+  private static final String TOO_SLOW_MESSAGE =
       "The machine is too slow for this rule, so it proves nothing about the store: %s."
           + " Repeat the rule on a machine that is not busy. What happened: ";
 
-  private static final String NOT_SLOW =
+  private static final String LOST_EVENT_MESSAGE =
       "\nThe machine was busy (%s), but the store answered a read at once. The event was not late: it is lost.";
 
-  private static final String CHECK_ELECTION =
+  private static final String ELECTION_RULE_ADVICE =
       "whether all store rules pass, and whether the store responds within a quarter of the lease of"
           + " the harness. If both are true, report this failure with its history to Primacy.";
 
@@ -107,10 +108,10 @@ final class TckExtension
     Pattern selected =
         RuleSelection.withPicks(
             RuleSelection.of(context.getConfigurationParameter("tck.rules").orElse("*")),
-            TckRun.picked(context.getRequiredTestClass()));
+            TckRun.pickedRuleIds(context.getRequiredTestClass()));
     ElectionTck kit = (ElectionTck) context.getRequiredTestInstance();
     BackendHarness harness = kit.harness();
-    ReportFiles.delete(harness.provider().name(), reports(context));
+    ReportFiles.delete(harness.provider().name(), reportsDirectory(context));
     LoadMeter meter = kit.startMeter(harness.environment());
     printProgress(harness, "Compatibility kit: starting " + harness.provider().name());
     try {
@@ -145,12 +146,12 @@ final class TckExtension
     if (!isKit(context) || context.getStore(STORE).get(TckRun.class) == null) {
       return; // The store did not start.
     }
-    TckRun run = run(context);
+    TckRun run = currentRun(context);
     try {
       run.end();
     } finally {
       try {
-        System.out.println(ConsoleReport.verdict(writeReport(context), reports(context)));
+        System.out.println(ConsoleReport.verdict(writeReport(context), reportsDirectory(context)));
       } finally {
         run.harness().close();
       }
@@ -164,13 +165,13 @@ final class TckExtension
     if (rule.isEmpty()) {
       return ConditionEvaluationResult.enabled("not a rule");
     }
-    Optional<String> reasonToSkip = run(context).reasonToSkip(rule.get());
+    Optional<String> reasonToSkip = currentRun(context).reasonToSkip(rule.get());
     if (reasonToSkip.isPresent()) {
       return ConditionEvaluationResult.disabled(reasonToSkip.get());
     }
     // Waits here rather than in beforeEach, where JUnit would count the wait as test duration.
     try {
-      context.getStore(STORE).put(SLOT, run(context).enter(rule.get()));
+      context.getStore(STORE).put(SLOT, currentRun(context).acquireSlot(rule.get()));
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       return ConditionEvaluationResult.disabled("interrupted while waiting for other rules to end");
@@ -180,14 +181,14 @@ final class TckExtension
 
   @Override
   public void beforeEach(ExtensionContext context) {
-    run(context).requireTestable(rule(context));
+    currentRun(context).requireTestable(rule(context));
   }
 
   /*
    * Called after every rule, so that even a run that is killed leaves a report.
    */
   private static TckReport writeReport(ExtensionContext context) throws IOException {
-    TckRun run = run(context);
+    TckRun run = currentRun(context);
     String version =
         context
             .getConfigurationParameter("tck.store.version")
@@ -202,7 +203,7 @@ final class TckExtension
             .orElse("unknown");
     synchronized (run) {
       TckReport report = run.report(version);
-      ReportFiles.write(report, reports(context));
+      ReportFiles.write(report, reportsDirectory(context));
       return report;
     }
   }
@@ -210,7 +211,7 @@ final class TckExtension
   @Override
   public void afterEach(ExtensionContext context) throws IOException {
     // The slot is released first, so that other rules need not wait for the report.
-    run(context).leave(context.getStore(STORE).get(SLOT, Integer.class));
+    currentRun(context).releaseSlot(context.getStore(STORE).get(SLOT, Integer.class));
     writeReport(context);
   }
 
@@ -226,7 +227,7 @@ final class TckExtension
 
   private static TckCluster newCluster(ExtensionContext context) {
     int slot = context.getStore(STORE).get(SLOT, Integer.class);
-    TckCluster cluster = run(context).newCluster(rule(context), slot);
+    TckCluster cluster = currentRun(context).newCluster(rule(context), slot);
     context.getStore(STORE).put(TckCluster.class, cluster);
     return cluster;
   }
@@ -239,11 +240,11 @@ final class TckExtension
       throws Throwable {
     TckCluster cluster = context.getStore(STORE).get(TckCluster.class, TckCluster.class);
     long start = System.nanoTime();
-    long end = cluster.nanoTime() + LATEST_REPETITION_NANOS;
+    long repetitionDeadline = cluster.nanoTime() + REPETITION_WINDOW_NANOS;
     Attempt attempt = cluster.finish(failure(invocation::proceed));
     Leniency leniency = cluster.leniency();
     while (!rule(context).late() // A late rule checks the LongFaults, which happen only once.
-        && cluster.nanoTime() - end < 0) {
+        && cluster.nanoTime() - repetitionDeadline < 0) {
       Optional<String> reason = reasonToRepeat(context, cluster, attempt, leniency.repetitions());
       if (reason.isEmpty()) {
         break;
@@ -266,34 +267,38 @@ final class TckExtension
     if (!attempt.passed()) {
       AssertionError failure = failure(context, cluster, attempt);
       String detail = String.valueOf(failure.getMessage());
-      run(context).ended(rule, Verdict.FAILED, millis, detail, leniency);
+      currentRun(context).recordResult(rule, Verdict.FAILED, millis, detail, leniency);
       throw failure;
     }
     if (cluster.unsupportedFault().isPresent()) {
       String detail = "the harness cannot inject " + cluster.unsupportedFault().get();
-      run(context).ended(rule, Verdict.NOT_CLAIMED, millis, detail, leniency);
+      currentRun(context).recordResult(rule, Verdict.NOT_CLAIMED, millis, detail, leniency);
       throw new TestAbortedException(detail);
     }
-    run(context).requireRealFaults(rule, context.getStore(STORE).get(SLOT, Integer.class), cluster);
+    currentRun(context)
+        .verifyFaults(rule, context.getStore(STORE).get(SLOT, Integer.class), cluster);
     if (!cluster.inconclusiveReasons().isEmpty()) {
       String detail =
-          INCONCLUSIVE.formatted(
+          INCONCLUSIVE_MESSAGE.formatted(
               rule.value(), cluster.inconclusiveReasons().get(0), attempt.load());
-      run(context).ended(rule, Verdict.INCONCLUSIVE, millis, detail, leniency);
+      currentRun(context).recordResult(rule, Verdict.INCONCLUSIVE, millis, detail, leniency);
       throw new TestAbortedException(detail); // JUnit reports neither a success nor a failure.
     }
-    run(context).ended(rule, Verdict.PASSED, millis, "", leniency);
+    currentRun(context).recordResult(rule, Verdict.PASSED, millis, "", leniency);
   }
 
   private static Optional<String> reasonToRepeat(
-      ExtensionContext context, TckCluster cluster, Attempt attempt, List<String> earlier) {
+      ExtensionContext context, TckCluster cluster, Attempt attempt, List<String> earlierReasons) {
     if (attempt.passed() && !cluster.inconclusiveReasons().isEmpty()) {
-      return Optional.of(UNDECIDED).filter(why -> !earlier.contains(why));
+      return Optional.of(INCONCLUSIVE_REASON).filter(reason -> !earlierReasons.contains(reason));
     }
     if (attempt.missedItsWrite()) {
-      return Optional.of(UNSENT).filter(why -> Collections.frequency(earlier, why) < MAX_UNSENT);
+      return Optional.of(UNSENT_WRITE_REASON)
+          .filter(
+              reason ->
+                  Collections.frequency(earlierReasons, reason) < MAX_UNSENT_WRITE_REPETITIONS);
     }
-    return provesNothing(context, attempt)
+    return mayBeCausedByLoad(context, attempt)
         ? Optional.of("the machine was too slow: " + attempt.load())
         : Optional.empty();
   }
@@ -328,22 +333,23 @@ final class TckExtension
 
   @Override
   public void testFailed(ExtensionContext context, Throwable cause) {
-    run(context).failedOutside(rule(context), cause);
-    printEnd(context);
+    currentRun(context).recordFailureOutsideTest(rule(context), cause);
+    printResult(context);
   }
 
   @Override
   public void testSuccessful(ExtensionContext context) {
-    printEnd(context);
+    printResult(context);
   }
 
   @Override
   public void testAborted(ExtensionContext context, Throwable cause) {
-    printEnd(context);
+    printResult(context);
   }
 
-  private static void printEnd(ExtensionContext context) {
-    printProgress(run(context).harness(), run(context).progress(rule(context)));
+  private static void printResult(ExtensionContext context) {
+    printProgress(
+        currentRun(context).harness(), currentRun(context).advanceProgress(rule(context)));
   }
 
   /*
@@ -369,25 +375,26 @@ final class TckExtension
     String id = rule(context).value();
     StringBuilder text = new StringBuilder(id).append(" failed: ");
     Specification.RuleText rule = Specification.rules().get(id);
-    boolean provesNothing = provesNothing(context, attempt);
-    text.append(provesNothing ? TOO_SLOW.formatted(attempt.load()) : "")
+    boolean mayBeCausedByLoad = mayBeCausedByLoad(context, attempt);
+    text.append(mayBeCausedByLoad ? TOO_SLOW_MESSAGE.formatted(attempt.load()) : "")
         .append(attempt.problems().stream().distinct().collect(Collectors.joining("\n")))
-        .append(attempt.answersFast() ? NOT_SLOW.formatted(attempt.load()) : "");
+        .append(attempt.answersFast() ? LOST_EVENT_MESSAGE.formatted(attempt.load()) : "");
     if (rule != null) {
-      text.append(provesNothing ? "\n\nIf it fails there, too, the store breaks the rule." : "\n");
+      text.append(
+          mayBeCausedByLoad ? "\n\nIf it fails there, too, the store breaks the rule." : "\n");
       text.append("\nRequired: ").append(rule.requirement());
-      text.append("\nCheck: ").append(rule.check().isEmpty() ? CHECK_ELECTION : rule.check());
+      text.append("\nCheck: ").append(rule.check().isEmpty() ? ELECTION_RULE_ADVICE : rule.check());
     }
-    String speed = cluster.calls().speed();
-    if (!speed.isEmpty()) {
-      text.append("\n").append(speed);
+    String responseTimes = cluster.calls().speed();
+    if (!responseTimes.isEmpty()) {
+      text.append("\n").append(responseTimes);
     }
     String calls = cluster.calls().text();
     if (!calls.isEmpty()) {
       text.append("\n\nLast calls and faults:\n").append(calls);
     }
     if (!cluster.history().events().isEmpty()) {
-      Path folder = Files.createDirectories(reports(context));
+      Path folder = Files.createDirectories(reportsDirectory(context));
       String provider = cluster.harness().provider().name();
       Path file = folder.resolve(provider + "-" + id + ".history.jsonl");
       cluster.history().write(file);
@@ -398,12 +405,12 @@ final class TckExtension
   }
 
   /* Returns whether load could explain the failure. Only election rules have an empty check(). */
-  private static boolean provesNothing(ExtensionContext context, Attempt attempt) {
+  private static boolean mayBeCausedByLoad(ExtensionContext context, Attempt attempt) {
     Specification.RuleText rule = Specification.rules().get(rule(context).value());
     return attempt.provesNothing(rule != null && rule.check().isEmpty());
   }
 
-  private static Path reports(ExtensionContext context) {
+  private static Path reportsDirectory(ExtensionContext context) {
     return Path.of(context.getConfigurationParameter("tck.reports").orElse("target/tck"));
   }
 
@@ -411,7 +418,7 @@ final class TckExtension
     return ElectionTck.class.isAssignableFrom(context.getRequiredTestClass());
   }
 
-  private static TckRun run(ExtensionContext context) {
+  private static TckRun currentRun(ExtensionContext context) {
     TckRun run = context.getStore(STORE).get(TckRun.class, TckRun.class);
     if (run == null) {
       throw new IllegalStateException("The kit was not initialized");

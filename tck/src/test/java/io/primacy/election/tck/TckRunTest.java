@@ -55,7 +55,7 @@ class TckRunTest {
         new Thread(
             () -> {
               try {
-                place.complete(run.enter(rule));
+                place.complete(run.acquireSlot(rule));
               } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
               }
@@ -71,12 +71,12 @@ class TckRunTest {
 
   @Test
   void asManyAsTheHarnessAllowsAndNoMore() throws Exception {
-    assertEquals(0, run.enter(plain));
-    assertEquals(1, run.enter(faultOfOneNode));
+    assertEquals(0, run.acquireSlot(plain));
+    assertEquals(1, run.acquireSlot(faultOfOneNode));
     Future<Integer> third = entering(plain);
     requireWaiting(third);
 
-    run.leave(1);
+    run.releaseSlot(1);
 
     assertEquals(1, third.get(10, TimeUnit.SECONDS));
   }
@@ -84,30 +84,30 @@ class TckRunTest {
   @Test
   void oneThatDisturbsAllRunsAlone() throws Exception {
     for (Rule alone : List.of(faultOfServers, countsThreads)) {
-      int first = run.enter(plain);
+      int first = run.acquireSlot(plain);
       Future<Integer> entered = entering(alone);
       requireWaiting(entered);
-      run.leave(first);
+      run.releaseSlot(first);
       int place = entered.get(10, TimeUnit.SECONDS);
 
       Future<Integer> next = entering(plain);
       requireWaiting(next);
-      run.leave(place);
+      run.releaseSlot(place);
 
-      run.leave(next.get(10, TimeUnit.SECONDS));
+      run.releaseSlot(next.get(10, TimeUnit.SECONDS));
     }
   }
 
   @Test
   void oneThatRunsAloneLetsAllOthersGoFirst() throws Exception {
-    int first = run.enter(plain);
-    run.enter(plain);
+    int first = run.acquireSlot(plain);
+    run.acquireSlot(plain);
     Future<Integer> alone = entering(faultOfServers);
     requireWaiting(alone);
     Future<Integer> later = entering(plain);
     requireWaiting(later);
 
-    run.leave(first);
+    run.releaseSlot(first);
 
     assertEquals(first, later.get(10, TimeUnit.SECONDS));
     requireWaiting(alone);
