@@ -22,12 +22,12 @@ public record Bounds(
 
   /** Returns the limits for a lease, including two seconds for a busy machine. */
   public static Bounds ofLease(Duration lease) {
-    Duration busy = Duration.ofSeconds(2);
+    Duration busyAllowance = Duration.ofSeconds(2);
     return new Bounds(
-        lease.multipliedBy(2).plus(busy),
-        lease.multipliedBy(3).plus(busy),
-        lease.plus(busy),
-        lease.plus(busy),
+        lease.multipliedBy(2).plus(busyAllowance),
+        lease.multipliedBy(3).plus(busyAllowance),
+        lease.plus(busyAllowance),
+        lease.plus(busyAllowance),
         lease);
   }
 }

@@ -105,8 +105,8 @@ public record Event(
 
   /** Returns the member's node name, for example {@code a} for {@code a#2}. */
   public String node() {
-    int run = member.indexOf('#');
-    return run < 0 ? member : member.substring(0, run);
+    int separator = member.indexOf('#');
+    return separator < 0 ? member : member.substring(0, separator);
   }
 
   /** Returns a copy with a different {@code number}. */

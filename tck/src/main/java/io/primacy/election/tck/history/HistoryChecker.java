@@ -46,7 +46,7 @@ public final class HistoryChecker {
         .flatMap(
             timeline ->
                 new LivenessProperties(bounds, timeline, new ArrayList<>())
-                    .leaderless().list().stream())
+                    .leaderlessPeriods().list().stream())
         .map(interval -> Duration.ofNanos(interval.length()))
         .max(Comparator.naturalOrder())
         .orElse(Duration.ZERO);
@@ -65,6 +65,8 @@ public final class HistoryChecker {
                 elections.computeIfAbsent(event.election(), e -> new ArrayList<>()).add(event);
               }
             });
-    return elections.values().stream().map(ofOne -> Timeline.of(ofOne, faults)).toList();
+    return elections.values().stream()
+        .map(electionEvents -> Timeline.of(electionEvents, faults))
+        .toList();
   }
 }

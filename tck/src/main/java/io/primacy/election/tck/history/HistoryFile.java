@@ -23,12 +23,12 @@ import java.util.concurrent.TimeUnit;
  */
 public final class HistoryFile implements AutoCloseable {
 
-  private static final long SAMPLE_EVERY_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
+  private static final long SAMPLE_INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
   /* A stream is used because a FileChannel would be closed if an interrupted thread wrote to it. */
   private final FileOutputStream file; // Guarded by this.
   // Guarded by this.
-  private final SampleFilter samples = new SampleFilter(SAMPLE_EVERY_NANOS, this::write);
+  private final SampleFilter samples = new SampleFilter(SAMPLE_INTERVAL_NANOS, this::write);
 
   private HistoryFile(FileOutputStream file) {
     this.file = file;
@@ -88,7 +88,7 @@ public final class HistoryFile implements AutoCloseable {
    * @return whether it is held
    */
   public boolean sample(String member, Leadership leadership) {
-    Event sample = ask(member, leadership);
+    Event sample = takeSample(member, leadership);
     synchronized (this) {
       samples.add(sample);
     }
@@ -100,7 +100,7 @@ public final class HistoryFile implements AutoCloseable {
    * action that requires leadership.
    */
   public boolean sampleNow(String member, Leadership leadership) {
-    Event sample = ask(member, leadership);
+    Event sample = takeSample(member, leadership);
     add(sample);
     return sample.kind() == Kind.HELD;
   }
@@ -116,7 +116,7 @@ public final class HistoryFile implements AutoCloseable {
    * Samples isHeld(). The remaining time is read first: if the leadership is still held afterwards,
    * that time must be positive.
    */
-  private static Event ask(String member, Leadership leadership) {
+  private static Event takeSample(String member, Leadership leadership) {
     long begin = now();
     long remaining = leadership.remaining().toNanos();
     boolean held = leadership.isHeld();

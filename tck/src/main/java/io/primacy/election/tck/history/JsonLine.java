@@ -19,7 +19,7 @@ public final class JsonLine {
   private static final Pattern ESCAPE = Pattern.compile("\\\\(?:u([0-9a-fA-F]{4})|(.))");
 
   private final String line;
-  private int at;
+  private int position;
 
   private JsonLine(String line) {
     this.line = line;
@@ -47,21 +47,21 @@ public final class JsonLine {
    * @throws IllegalArgumentException if the line is not such an object
    */
   static Map<String, String> parse(String line) {
-    return new JsonLine(line.strip()).object();
+    return new JsonLine(line.strip()).parseObject();
   }
 
-  private Map<String, String> object() {
+  private Map<String, String> parseObject() {
     Map<String, String> fields = new LinkedHashMap<>();
     expect('{');
     do {
-      String name = unescape(take(TEXT).group(1));
+      String name = unescape(consume(TEXT).group(1));
       expect(':');
-      boolean isText = at < line.length() && line.charAt(at) == '"';
-      String value = isText ? unescape(take(TEXT).group(1)) : take(NUMBER).group();
+      boolean isText = position < line.length() && line.charAt(position) == '"';
+      String value = isText ? unescape(consume(TEXT).group(1)) : consume(NUMBER).group();
       fields.put(name, value);
     } while (accept(','));
     expect('}');
-    if (at != line.length()) {
+    if (position != line.length()) {
       throw unexpected();
     }
     return fields;
@@ -74,23 +74,23 @@ public final class JsonLine {
   }
 
   private boolean accept(char c) {
-    boolean there = at < line.length() && line.charAt(at) == c;
-    at += there ? 1 : 0;
-    return there;
+    boolean matches = position < line.length() && line.charAt(position) == c;
+    position += matches ? 1 : 0;
+    return matches;
   }
 
-  private Matcher take(Pattern pattern) {
-    Matcher found = pattern.matcher(line).region(at, line.length());
+  private Matcher consume(Pattern pattern) {
+    Matcher found = pattern.matcher(line).region(position, line.length());
     if (!found.lookingAt()) {
       throw unexpected();
     }
-    at = found.end();
+    position = found.end();
     return found;
   }
 
   private IllegalArgumentException unexpected() {
     return new IllegalArgumentException(
-        "Not a flat JSON object: unexpected character at " + at + " of '" + line + "'");
+        "Not a flat JSON object: unexpected character at " + position + " of '" + line + "'");
   }
 
   private static String unescape(String text) {
@@ -102,12 +102,12 @@ public final class JsonLine {
               String plain =
                   code != null
                       ? Character.toString((char) Integer.parseInt(code, 16))
-                      : control(escape.group(2));
+                      : unescapeLetter(escape.group(2));
               return Matcher.quoteReplacement(plain);
             });
   }
 
-  private static String control(String letter) {
+  private static String unescapeLetter(String letter) {
     return switch (letter) {
       case "n" -> "\n";
       case "r" -> "\r";

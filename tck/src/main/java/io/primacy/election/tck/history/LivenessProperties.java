@@ -22,20 +22,20 @@ import java.util.TreeMap;
  */
 final class LivenessProperties {
 
-  private static final Set<String> ORDERLY =
+  private static final Set<String> ORDERLY_END_REASONS =
       Set.of("WITHDRAWN", "CLOSED", "HANDED_OVER", "NOT_ELIGIBLE");
-  private static final Set<String> LOST =
+  private static final Set<String> LOSS_REASONS =
       Set.of("LEASE_EXPIRED", "FENCED", "SUPERSEDED", "RECORD_LOST");
 
   private final Bounds bounds;
   private final Timeline timeline;
-  private final Intervals quiet;
+  private final Intervals quietPeriods;
   private final List<Violation> violations;
 
   LivenessProperties(Bounds bounds, Timeline timeline, List<Violation> violations) {
     this.bounds = bounds;
     this.timeline = timeline;
-    this.quiet = timeline.quiet(bounds.settle().toNanos());
+    this.quietPeriods = timeline.quietPeriods(bounds.settle().toNanos());
     this.violations = violations;
   }
 
@@ -44,19 +44,20 @@ final class LivenessProperties {
     s10OnlyEligibleCandidatesAreGranted();
     l4HandoversArrive();
     l7NoLeadershipIsLost();
-    quiet.list().forEach(this::l5AllMembersSeeTheLeader);
+    quietPeriods.list().forEach(this::l5AllMembersSeeTheLeader);
   }
 
-  private void add(String property, String sentence, Event... evidence) {
-    violations.add(timeline.violation(property, sentence, List.of(evidence)));
+  private void addViolation(String property, String message, Event... evidence) {
+    violations.add(timeline.violation(property, message, List.of(evidence)));
   }
 
   /** Returns the quiet times without a leader in which there was an eligible candidate. */
-  Intervals leaderless() {
-    Intervals led = Intervals.union(timeline.terms().stream().map(Term::interval).toList());
-    return led.outside(timeline.whole())
+  Intervals leaderlessPeriods() {
+    Intervals withLeader = Intervals.union(timeline.terms().stream().map(Term::interval).toList());
+    return withLeader
+        .complementWithin(timeline.whole())
         .intersect(Intervals.union(timeline.candidacies()))
-        .intersect(quiet);
+        .intersect(quietPeriods);
   }
 
   /*
@@ -67,22 +68,22 @@ final class LivenessProperties {
     Intervals singleCandidate = Intervals.covered(timeline.candidacies(), 1, 1);
     Map<Long, Event> orderlyEnds = new HashMap<>();
     timeline.of(Kind.REVOKED).stream()
-        .filter(end -> ORDERLY.contains(end.detail()))
+        .filter(end -> ORDERLY_END_REASONS.contains(end.detail()))
         .forEach(end -> orderlyEnds.put(end.begin(), end));
     long failover = bounds.failover().toNanos();
-    for (Interval gap : leaderless().list()) {
+    for (Interval gap : leaderlessPeriods().list()) {
       long millis = gap.length() / 1_000_000;
       Event end = orderlyEnds.get(gap.from());
       if (end != null && gap.length() > bounds.release().toNanos()) {
-        String sentence = "no candidate led for %d ms after %s left";
-        addGap("L2", sentence.formatted(millis, end.member()), gap);
+        String message = "no candidate led for %d ms after %s left";
+        addGapViolation("L2", message.formatted(millis, end.member()), gap);
       } else if (gap.length() > failover) {
         boolean single =
             new Intervals(List.of(gap))
                 .intersect(singleCandidate).list().stream()
                     .anyMatch(time -> time.length() > failover);
-        String sentence = single ? "the only candidate did not lead" : "no candidate led";
-        addGap(single ? "L9" : "L1", sentence + " for " + millis + " ms", gap);
+        String message = single ? "the only candidate did not lead" : "no candidate led";
+        addGapViolation(single ? "L9" : "L1", message + " for " + millis + " ms", gap);
       }
     }
   }
@@ -91,7 +92,7 @@ final class LivenessProperties {
    * Reports a period without a leader. The evidence is the last event before the gap and the first
    * one after it.
    */
-  private void addGap(String property, String sentence, Interval gap) {
+  private void addGapViolation(String property, String message, Interval gap) {
     List<Event> events = timeline.of(Kind.GRANTED, Kind.REVOKED, Kind.CAMPAIGNED);
     List<Event> evidence = new ArrayList<>();
     events.stream()
@@ -99,7 +100,7 @@ final class LivenessProperties {
         .max(Comparator.comparingLong(Event::begin))
         .ifPresent(evidence::add);
     events.stream().filter(e -> e.begin() >= gap.to()).findFirst().ifPresent(evidence::add);
-    violations.add(timeline.violation(property, sentence, evidence));
+    violations.add(timeline.violation(property, message, evidence));
   }
 
   private void s10OnlyEligibleCandidatesAreGranted() {
@@ -111,8 +112,8 @@ final class LivenessProperties {
         default -> {
           Event since = notEligible.get(event.member());
           if (since != null && event.begin() - since.end() > bounds.eligibility().toNanos()) {
-            String sentence = "%s was granted token %d while it was not eligible";
-            add("S10", sentence.formatted(event.member(), event.token()), since, event);
+            String message = "%s was granted token %d while it was not eligible";
+            addViolation("S10", message.formatted(event.member(), event.token()), since, event);
           }
         }
       }
@@ -123,29 +124,31 @@ final class LivenessProperties {
     TreeMap<Long, Event> grants = new TreeMap<>();
     timeline.of(Kind.GRANTED).forEach(grant -> grants.putIfAbsent(grant.token(), grant));
     for (Event handover : timeline.of(Kind.HANDED_OVER)) {
-      long limit = handover.end() + bounds.release().toNanos();
-      Interval needed = new Interval(handover.begin(), limit);
+      long deadline = handover.end() + bounds.release().toNanos();
+      Interval needed = new Interval(handover.begin(), deadline);
       Map.Entry<Long, Event> next = grants.higherEntry(handover.token());
-      boolean late = next == null || next.getValue().begin() > limit;
-      if (late && quiet.list().stream().anyMatch(window -> window.contains(needed))) {
-        String sentence = "%s handed over to %s, which did not become leader";
-        add("L4", sentence.formatted(handover.member(), handover.detail()), handover);
+      boolean late = next == null || next.getValue().begin() > deadline;
+      if (late && quietPeriods.list().stream().anyMatch(window -> window.contains(needed))) {
+        String message = "%s handed over to %s, which did not become leader";
+        addViolation("L4", message.formatted(handover.member(), handover.detail()), handover);
       }
     }
   }
 
   private void l7NoLeadershipIsLost() {
-    Iterator<Interval> windows = quiet.list().iterator();
+    Iterator<Interval> windows = quietPeriods.list().iterator();
     Interval window = new Interval(Long.MIN_VALUE, Long.MIN_VALUE);
     for (Event end : timeline.of(Kind.REVOKED)) {
       while (window.to() <= end.begin() && windows.hasNext()) {
         window = windows.next();
       }
       // A loss early in a quiet period may still be the effect of the preceding fault.
-      long since = window.from() + bounds.failover().toNanos();
-      if (since < end.begin() && end.begin() < window.to() && LOST.contains(end.detail())) {
-        String sentence = "%s lost token %d without a fault: %s";
-        add("L7", sentence.formatted(end.member(), end.token(), end.detail()), end);
+      long stableFrom = window.from() + bounds.failover().toNanos();
+      if (stableFrom < end.begin()
+          && end.begin() < window.to()
+          && LOSS_REASONS.contains(end.detail())) {
+        String message = "%s lost token %d without a fault: %s";
+        addViolation("L7", message.formatted(end.member(), end.token(), end.detail()), end);
       }
     }
   }
@@ -155,35 +158,35 @@ final class LivenessProperties {
    * enough.
    */
   private void l5AllMembersSeeTheLeader(Interval window) {
-    Interval end = new Interval(window.to() - bounds.convergence().toNanos(), window.to());
+    Interval finalPeriod = new Interval(window.to() - bounds.convergence().toNanos(), window.to());
     Optional<Event> leader =
         timeline.terms().stream()
-            .filter(term -> term.interval().contains(end))
+            .filter(term -> term.interval().contains(finalPeriod))
             .map(Term::grant)
             .findFirst();
-    if (!window.contains(end) || leader.isEmpty()) {
+    if (!window.contains(finalPeriod) || leader.isEmpty()) {
       return;
     }
-    Map<String, Event> seen = new HashMap<>();
+    Map<String, Event> lastViews = new HashMap<>();
     Set<String> ended = new HashSet<>();
     for (Event event : timeline.of(Kind.SAW, Kind.CLOSED, Kind.DIED)) {
       if (event.begin() > window.to()) {
         break;
       }
       if (event.kind() == Kind.SAW) {
-        seen.put(event.member(), event);
+        lastViews.put(event.member(), event);
       } else {
         ended.add(event.member());
       }
     }
-    seen.keySet().removeAll(ended);
-    for (Event view : seen.values()) {
+    lastViews.keySet().removeAll(ended);
+    for (Event view : lastViews.values()) {
       if (!view.detail().equals(leader.get().node())) {
         String shown = view.detail().isEmpty() ? "no leader" : "the leader " + view.detail();
-        String sentence = "%s still sees %s while %s leads";
-        add(
+        String message = "%s still sees %s while %s leads";
+        addViolation(
             "L5",
-            sentence.formatted(view.member(), shown, leader.get().member()),
+            message.formatted(view.member(), shown, leader.get().member()),
             leader.get(),
             view);
       }

@@ -44,8 +44,8 @@ final class SafetyProperties {
     s15CallsDoNotWaitForCallbacks();
   }
 
-  private void add(String property, String sentence, Event... evidence) {
-    violations.add(timeline.violation(property, sentence, List.of(evidence)));
+  private void addViolation(String property, String message, Event... evidence) {
+    violations.add(timeline.violation(property, message, List.of(evidence)));
   }
 
   private void s1EachTokenIsGrantedOnce() {
@@ -53,8 +53,8 @@ final class SafetyProperties {
     for (Event grant : timeline.of(Kind.GRANTED)) {
       Event before = first.putIfAbsent(grant.token(), grant);
       if (before != null) {
-        String sentence = "token %d was granted twice, the second time to %s";
-        add("S1", sentence.formatted(grant.token(), grant.member()), before, grant);
+        String message = "token %d was granted twice, the second time to %s";
+        addViolation("S1", message.formatted(grant.token(), grant.member()), before, grant);
       }
     }
   }
@@ -77,7 +77,7 @@ final class SafetyProperties {
     Map<String, HeldTime> times = new LinkedHashMap<>();
     for (Event held : timeline.of(Kind.HELD)) {
       times.merge(
-          leadership(held),
+          leadershipKey(held),
           new HeldTime(held, held),
           (time, again) -> new HeldTime(earlier(time.first, held), held));
     }
@@ -86,21 +86,21 @@ final class SafetyProperties {
             .filter(time -> time.from() < time.to())
             .sorted(Comparator.comparingLong(HeldTime::from))
             .toList();
-    HeldTime longest = null;
+    HeldTime lastToEnd = null;
     for (HeldTime time : inOrder) {
-      if (longest != null && time.from() < longest.to()) {
-        long micros = (Math.min(longest.to(), time.to()) - time.from()) / 1_000;
-        String sentence =
+      if (lastToEnd != null && time.from() < lastToEnd.to()) {
+        long micros = (Math.min(lastToEnd.to(), time.to()) - time.from()) / 1_000;
+        String message =
             "%s with token %d and %s with token %d both led for %d us"
                 .formatted(
-                    longest.first.member(),
-                    longest.first.token(),
+                    lastToEnd.first.member(),
+                    lastToEnd.first.token(),
                     time.first.member(),
                     time.first.token(),
                     micros);
-        add("S2", sentence, longest.first, time.first, longest.last, time.last);
+        addViolation("S2", message, lastToEnd.first, time.first, lastToEnd.last, time.last);
       }
-      longest = longest == null || time.to() > longest.to() ? time : longest;
+      lastToEnd = lastToEnd == null || time.to() > lastToEnd.to() ? time : lastToEnd;
     }
   }
 
@@ -108,7 +108,7 @@ final class SafetyProperties {
     return other.end() < one.end() ? other : one;
   }
 
-  private static String leadership(Event event) {
+  private static String leadershipKey(Event event) {
     return event.member() + "/" + event.token();
   }
 
@@ -124,10 +124,10 @@ final class SafetyProperties {
     Event highest = null;
     for (Event grant : timeline.of(Kind.GRANTED)) {
       if (highest != null && grant.token() < highest.token() && grant.number() != 0) {
-        String sentence =
+        String message =
             "%s was granted token %d after %d"
                 .formatted(grant.member(), grant.token(), highest.token());
-        add(wasRepairedBetween(highest, grant) ? "S13" : "S3", sentence, highest, grant);
+        addViolation(wasRepairedBetween(highest, grant) ? "S13" : "S3", message, highest, grant);
       }
       highest = highest == null || grant.token() > highest.token() ? grant : highest;
     }
@@ -144,8 +144,9 @@ final class SafetyProperties {
     for (Event grant : timeline.of(Kind.GRANTED)) {
       Event before = last.put(grant.member(), grant);
       if (before != null && grant.token() < before.token()) {
-        String sentence = "%s led with token %d, then with %d";
-        add("S4", sentence.formatted(grant.member(), before.token(), grant.token()), before, grant);
+        String message = "%s led with token %d, then with %d";
+        addViolation(
+            "S4", message.formatted(grant.member(), before.token(), grant.token()), before, grant);
       }
     }
   }
@@ -153,8 +154,8 @@ final class SafetyProperties {
   private void s5HeldLeadershipsHaveTimeLeft() {
     for (Event held : timeline.of(Kind.HELD)) {
       if (held.number() == 0) {
-        String sentence = "%s held token %d with no time left";
-        add("S5", sentence.formatted(held.member(), held.token()), held);
+        String message = "%s held token %d with no time left";
+        addViolation("S5", message.formatted(held.member(), held.token()), held);
       }
     }
   }
@@ -167,11 +168,11 @@ final class SafetyProperties {
         successor = successor == null || event.token() > successor.token() ? event : successor;
       } else if (successor != null
           && event.token() < successor.token()
-          && reported.add(leadership(event))) {
-        String sentence = "%s still held token %d after %d had been granted";
-        add(
+          && reported.add(leadershipKey(event))) {
+        String message = "%s still held token %d after %d had been granted";
+        addViolation(
             "S5",
-            sentence.formatted(event.member(), event.token(), successor.token()),
+            message.formatted(event.member(), event.token(), successor.token()),
             successor,
             event);
       }
@@ -180,12 +181,12 @@ final class SafetyProperties {
 
   private void s6ResourceAcceptsNoSmallerToken() {
     Event highest = null;
-    for (Event write : acceptedBy(Comparator.comparingLong(Event::number))) {
+    for (Event write : acceptedWritesSortedBy(Comparator.comparingLong(Event::number))) {
       if (highest != null && write.token() < highest.token()) {
-        String sentence = "%s wrote with token %d after %d";
-        add(
+        String message = "%s wrote with token %d after %d";
+        addViolation(
             "S6",
-            sentence.formatted(write.member(), write.token(), highest.token()),
+            message.formatted(write.member(), write.token(), highest.token()),
             highest,
             write);
       }
@@ -194,7 +195,7 @@ final class SafetyProperties {
   }
 
   private void s6ResourceRefusesOnlySmallerTokens() {
-    List<Event> accepted = acceptedBy(Comparator.comparingLong(Event::begin));
+    List<Event> accepted = acceptedWritesSortedBy(Comparator.comparingLong(Event::begin));
     List<Event> refused =
         timeline.of(Kind.REFUSED).stream().sorted(Comparator.comparingLong(Event::end)).toList();
     int next = 0;
@@ -204,13 +205,13 @@ final class SafetyProperties {
         highest = Math.max(highest, accepted.get(next).token());
       }
       if (write.token() >= highest) {
-        String sentence = "%s was refused with token %d although no larger token was accepted";
-        add("S6", sentence.formatted(write.member(), write.token()), write);
+        String message = "%s was refused with token %d although no larger token was accepted";
+        addViolation("S6", message.formatted(write.member(), write.token()), write);
       }
     }
   }
 
-  private List<Event> acceptedBy(Comparator<Event> order) {
+  private List<Event> acceptedWritesSortedBy(Comparator<Event> order) {
     return timeline.of(Kind.ACCEPTED).stream().sorted(order.thenComparingLong(Event::end)).toList();
   }
 
@@ -226,18 +227,19 @@ final class SafetyProperties {
         continue;
       }
       Event previous = last.put(event.member(), event);
-      boolean begins = event.kind() == Kind.GRANTED;
+      boolean startsCycle = event.kind() == Kind.GRANTED;
       if (previous == null) {
-        if (!begins) {
-          String sentence = "%s: %s %d came after nothing";
-          add("S7", sentence.formatted(event.member(), event.kind(), event.token()), event);
+        if (!startsCycle) {
+          String message = "%s: %s %d came after nothing";
+          addViolation("S7", message.formatted(event.member(), event.kind(), event.token()), event);
         }
-      } else if (previous.kind() != expected || !(begins || previous.token() == event.token())) {
-        String sentence =
+      } else if (previous.kind() != expected
+          || !(startsCycle || previous.token() == event.token())) {
+        String message =
             "%s: %s %d came after %s %d"
                 .formatted(
                     event.member(), event.kind(), event.token(), previous.kind(), previous.token());
-        add("S7", sentence, previous, event);
+        addViolation("S7", message, previous, event);
       }
     }
   }
@@ -259,14 +261,14 @@ final class SafetyProperties {
   private void s8LostLeadershipsStayLost() {
     Map<String, Event> lost = new HashMap<>();
     for (Event event : timeline.of(Kind.NOT_HELD)) {
-      lost.merge(leadership(event), event, SafetyProperties::earlier);
+      lost.merge(leadershipKey(event), event, SafetyProperties::earlier);
     }
     Set<String> reported = new HashSet<>();
     for (Event held : timeline.of(Kind.HELD)) {
-      Event before = lost.get(leadership(held));
-      if (before != null && before.end() < held.begin() && reported.add(leadership(held))) {
-        String sentence = "%s held token %d again after losing it";
-        add("S8", sentence.formatted(held.member(), held.token()), before, held);
+      Event before = lost.get(leadershipKey(held));
+      if (before != null && before.end() < held.begin() && reported.add(leadershipKey(held))) {
+        String message = "%s held token %d again after losing it";
+        addViolation("S8", message.formatted(held.member(), held.token()), before, held);
       }
     }
   }
@@ -282,11 +284,11 @@ final class SafetyProperties {
                 event.member(), (member, end) -> end.kind() == Kind.WITHDRAWN ? null : end);
         case GRANTED, HELD -> {
           Event end = ended.get(event.member());
-          if (end != null && reported.add(leadership(event))) {
-            String sentence =
+          if (end != null && reported.add(leadershipKey(event))) {
+            String message =
                 "%s: %s %d after %s"
                     .formatted(event.member(), event.kind(), event.token(), end.kind());
-            add("S8", sentence, end, event);
+            addViolation("S8", message, end, event);
           }
         }
         default -> {}
@@ -299,8 +301,9 @@ final class SafetyProperties {
     for (Event seen : timeline.of(Kind.SAW)) {
       Event before = last.put(seen.member(), seen);
       if (before != null && seen.token() < before.token()) {
-        String sentence = "%s saw token %d, then %d";
-        add("S9", sentence.formatted(seen.member(), before.token(), seen.token()), before, seen);
+        String message = "%s saw token %d, then %d";
+        addViolation(
+            "S9", message.formatted(seen.member(), before.token(), seen.token()), before, seen);
       }
     }
   }
@@ -311,8 +314,8 @@ final class SafetyProperties {
       String leader = leader(event);
       Event before = leader.isEmpty() ? null : first.putIfAbsent(event.token(), event);
       if (before != null && !leader(before).equals(leader)) {
-        String sentence = "token %d belongs to %s according to one member and to %s to another";
-        add("S9", sentence.formatted(event.token(), leader(before), leader), before, event);
+        String message = "token %d belongs to %s according to one member and to %s to another";
+        addViolation("S9", message.formatted(event.token(), leader(before), leader), before, event);
       }
     }
   }
@@ -327,8 +330,8 @@ final class SafetyProperties {
     for (Event seen : timeline.of(Kind.SAW)) {
       // add() succeeds only for an unknown node, so each such node is reported once.
       if (!seen.detail().isEmpty() && candidates.add(seen.detail())) {
-        String sentence = "%s saw the leader %s, which was never a candidate of this election";
-        add("S11", sentence.formatted(seen.member(), seen.detail()), seen);
+        String message = "%s saw the leader %s, which was never a candidate of this election";
+        addViolation("S11", message.formatted(seen.member(), seen.detail()), seen);
       }
     }
   }
@@ -338,8 +341,8 @@ final class SafetyProperties {
     for (Event event : timeline.of(Kind.CAMPAIGNED, Kind.GRANTED)) {
       // add() succeeds only for a member's first event, which must not be a grant.
       if (candidates.add(event.member()) && event.kind() == Kind.GRANTED) {
-        String sentence = "%s was granted token %d and was never a candidate";
-        add("S12", sentence.formatted(event.member(), event.token()), event);
+        String message = "%s was granted token %d and was never a candidate";
+        addViolation("S12", message.formatted(event.member(), event.token()), event);
       }
     }
   }
@@ -359,10 +362,10 @@ final class SafetyProperties {
       }
       Event grant = next.getValue();
       if (grant.token() == handover.token() + 1 || grant.begin() <= handover.end()) {
-        String sentence = "%s handed over to %s, but %s was the next leader";
-        add(
+        String message = "%s handed over to %s, but %s was the next leader";
+        addViolation(
             "S14",
-            sentence.formatted(handover.member(), handover.detail(), grant.member()),
+            message.formatted(handover.member(), handover.detail(), grant.member()),
             handover,
             grant);
       }
@@ -381,7 +384,7 @@ final class SafetyProperties {
           if (event.number() == Event.NONE || nanos <= event.number()) {
             continue;
           }
-          String sentence =
+          String message =
               "%s: %s took %d ms, more than %d"
                   .formatted(
                       event.member(),
@@ -390,9 +393,9 @@ final class SafetyProperties {
                       event.number() / 1_000_000);
           Event callback = running.get(event.member());
           if (callback == null) {
-            add("L6", sentence, event);
+            addViolation("L6", message, event);
           } else {
-            add("S15", sentence + ", during a callback", callback, event);
+            addViolation("S15", message + ", during a callback", callback, event);
           }
         }
         default -> {}

@@ -41,7 +41,7 @@ record Timeline(List<Event> events, List<Event> faults, Interval whole) {
   }
 
   /** Returns a violation with its evidence and the faults that were in effect at that time. */
-  Violation violation(String property, String sentence, List<Event> evidence) {
+  Violation violation(String property, String message, List<Event> evidence) {
     long from = evidence.stream().mapToLong(Event::begin).min().orElse(0);
     long to = evidence.stream().mapToLong(Event::end).max().orElse(0);
     List<Event> excerpt =
@@ -49,7 +49,7 @@ record Timeline(List<Event> events, List<Event> faults, Interval whole) {
             .distinct()
             .sorted(Comparator.comparingLong(Event::begin))
             .toList();
-    return new Violation(property, sentence, excerpt);
+    return new Violation(property, message, excerpt);
   }
 
   private List<Event> faultsBetween(long from, long to) {
@@ -88,7 +88,7 @@ record Timeline(List<Event> events, List<Event> faults, Interval whole) {
   List<Interval> candidacies() {
     Set<String> candidates = new HashSet<>();
     Set<String> notEligible = new HashSet<>();
-    Map<String, Long> since = new HashMap<>();
+    Map<String, Long> eligibleSince = new HashMap<>();
     List<Interval> found = new ArrayList<>();
     for (Event event : events) {
       String member = event.member();
@@ -102,31 +102,35 @@ record Timeline(List<Event> events, List<Event> faults, Interval whole) {
         }
       }
       if (candidates.contains(member) && !notEligible.contains(member)) {
-        since.putIfAbsent(member, event.end());
-      } else if (since.containsKey(member)) {
-        found.add(new Interval(since.remove(member), event.begin()));
+        eligibleSince.putIfAbsent(member, event.end());
+      } else if (eligibleSince.containsKey(member)) {
+        found.add(new Interval(eligibleSince.remove(member), event.begin()));
       }
     }
-    since.values().forEach(from -> found.add(new Interval(from, whole.to())));
+    eligibleSince.values().forEach(from -> found.add(new Interval(from, whole.to())));
     return found;
   }
 
   /** Returns the times without a fault. Each begins {@code settleNanos} after the last repair. */
-  Intervals quiet(long settleNanos) {
+  Intervals quietPeriods(long settleNanos) {
     List<Interval> disturbed = new ArrayList<>();
     Map<String, List<Event>> open = new HashMap<>();
     for (Event fault : faults) {
-      List<Event> same = open.computeIfAbsent(fault.detail(), detail -> new ArrayList<>());
+      List<Event> openWithSameDetail =
+          open.computeIfAbsent(fault.detail(), detail -> new ArrayList<>());
       if (fault.kind() == Kind.FAULT_BEGAN) {
-        same.add(fault);
-      } else if (!same.isEmpty()) {
+        openWithSameDetail.add(fault);
+      } else if (!openWithSameDetail.isEmpty()) {
         long to = fault.end() + settleNanos;
-        disturbed.add(new Interval(same.remove(same.size() - 1).begin(), to));
+        disturbed.add(
+            new Interval(openWithSameDetail.remove(openWithSameDetail.size() - 1).begin(), to));
       }
     }
     long end = Math.max(whole.to(), whole.from() + 1);
-    open.values().forEach(left -> left.forEach(f -> disturbed.add(new Interval(f.begin(), end))));
-    return Intervals.union(disturbed).outside(whole);
+    open.values()
+        .forEach(
+            unrepaired -> unrepaired.forEach(f -> disturbed.add(new Interval(f.begin(), end))));
+    return Intervals.union(disturbed).complementWithin(whole);
   }
 
   /** A time interval that includes its beginning and excludes its end. */
@@ -150,7 +154,7 @@ record Timeline(List<Event> events, List<Event> faults, Interval whole) {
      * Returns the times covered by at least {@code minCount} and at most {@code maxCount} of the
      * intervals.
      */
-    static Intervals covered(List<Interval> intervals, int least, int most) {
+    static Intervals covered(List<Interval> intervals, int minCount, int maxCount) {
       List<Edge> edges = new ArrayList<>();
       for (Interval interval : intervals) {
         if (interval.from < interval.to) {
@@ -164,14 +168,14 @@ record Timeline(List<Event> events, List<Event> faults, Interval whole) {
       long from = 0;
       for (int i = 0; i < edges.size(); ) {
         long at = edges.get(i).at;
-        boolean before = least <= count && count <= most;
+        boolean wasInRange = minCount <= count && count <= maxCount;
         for (; i < edges.size() && edges.get(i).at == at; i++) {
           count += edges.get(i).step;
         }
-        boolean after = least <= count && count <= most;
-        if (after && !before) {
+        boolean isInRange = minCount <= count && count <= maxCount;
+        if (isInRange && !wasInRange) {
           from = at;
-        } else if (before && !after) {
+        } else if (wasInRange && !isInRange) {
           found.add(new Interval(from, at));
         }
       }
@@ -183,7 +187,7 @@ record Timeline(List<Event> events, List<Event> faults, Interval whole) {
     }
 
     /** Returns the parts of the given interval that none of these intervals covers. */
-    Intervals outside(Interval whole) {
+    Intervals complementWithin(Interval whole) {
       List<Interval> found = new ArrayList<>();
       long from = whole.from;
       for (Interval interval : list) {
@@ -203,14 +207,14 @@ record Timeline(List<Event> events, List<Event> faults, Interval whole) {
       int i = 0;
       int j = 0;
       while (i < list.size() && j < other.list.size()) {
-        Interval mine = list.get(i);
-        Interval theirs = other.list.get(j);
-        long from = Math.max(mine.from, theirs.from);
-        long to = Math.min(mine.to, theirs.to);
+        Interval first = list.get(i);
+        Interval second = other.list.get(j);
+        long from = Math.max(first.from, second.from);
+        long to = Math.min(first.to, second.to);
         if (from < to) {
           found.add(new Interval(from, to));
         }
-        if (mine.to < theirs.to) {
+        if (first.to < second.to) {
           i++;
         } else {
           j++;
