@@ -385,7 +385,7 @@ final class TckExtension
       text.append("\nRequired: ").append(rule.requirement());
       text.append("\nCheck: ").append(rule.check().isEmpty() ? ELECTION_RULE_ADVICE : rule.check());
     }
-    String responseTimes = cluster.calls().speed();
+    String responseTimes = cluster.calls().responseTimeSummary();
     if (!responseTimes.isEmpty()) {
       text.append("\n").append(responseTimes);
     }

@@ -155,7 +155,7 @@ class ServersHarnessTest {
         new TckCluster(servers, (last, part) -> MachineLoad.NONE, "turns", 0, null);
     List<Integer> stopped = new ArrayList<>();
 
-    ServerLoss.inTurns(
+    ServerLoss.runInTurns(
         cluster,
         Fault.STOP_ONE_SERVER,
         loss -> {
@@ -182,7 +182,7 @@ class ServersHarnessTest {
         new TckCluster(servers, (last, part) -> MachineLoad.NONE, "turns", 0, null);
     List<Integer> remaining = new ArrayList<>(List.of(2, 1, 3));
 
-    ServerLoss.ofEveryServer(
+    ServerLoss.runForEveryServer(
         cluster,
         loss -> {
           Outage outage = loss.begin();

@@ -33,7 +33,7 @@ public final class Client {
   /** The value of a write that is expected to conflict. */
   public static final String PROBE = "must not be stored";
 
-  private static final String MIXED_UP =
+  private static final String KEY_COLLISION_HINT =
       ". This rule had not written the record before: the store mixes up records of different keys or namespaces";
 
   private final RuleContext rule;
@@ -59,22 +59,27 @@ public final class Client {
      * Waits for a hint that has at least the given version, or no version. Ignores the first {@code
      * hintsToSkip} hints.
      */
-    public void await(RuleContext rule, int first, long version, String change) {
+    public void await(RuleContext rule, int hintsToSkip, long version, String change) {
       rule.until(
-          () -> "a hint for " + change + ". The watch received " + describe(first) + " since then",
+          () ->
+              "a hint for "
+                  + change
+                  + ". The watch received "
+                  + describe(hintsToSkip)
+                  + " since then",
           () ->
               hints.stream()
-                  .skip(first)
+                  .skip(hintsToSkip)
                   .anyMatch(hinted -> hinted == Hint.UNKNOWN || hinted >= version));
     }
 
     /** Waits for a hint without a version. Ignores the first {@code hintsToSkip} hints. */
-    public void awaitDeletion(RuleContext rule, int first) {
-      await(rule, first, Long.MAX_VALUE, "the deletion, without a version");
+    public void awaitDeletion(RuleContext rule, int hintsToSkip) {
+      await(rule, hintsToSkip, Long.MAX_VALUE, "the deletion, without a version");
     }
 
-    private String describe(int first) {
-      List<Long> versions = hints.stream().skip(first).distinct().toList();
+    private String describe(int hintsToSkip) {
+      List<Long> versions = hints.stream().skip(hintsToSkip).distinct().toList();
       return versions.isEmpty() ? "no hint" : "only hints with the versions " + versions;
     }
   }
@@ -132,11 +137,11 @@ public final class Client {
   }
 
   public Optional<StoredRecord> read(RecordKey key) {
-    return rule.result("a read of " + key, sendRead(key));
+    return rule.awaitResult("a read of " + key, sendRead(key));
   }
 
   public WriteOutcome write(RecordKey key, long expected, String value) {
-    return rule.result("a write to " + key, sendWrite(key, expected, value));
+    return rule.awaitResult("a write to " + key, sendWrite(key, expected, value));
   }
 
   /** Writes a record, which must succeed, and returns the new version. */
@@ -153,7 +158,7 @@ public final class Client {
    * a conflict with the same value shows that an earlier attempt took effect.
    */
   public long commitWhenPossible(RecordKey key, long expected, String value) {
-    Limit limit = rule.inTime();
+    Limit limit = rule.eventLimit();
     return commitWithin(limit, key, expected, value)
         .orElseThrow(
             () ->
@@ -161,7 +166,10 @@ public final class Client {
                     limit.granted(),
                     "Expected within %d ms, but did not happen: a write to %s with expected version %d is committed%s"
                         .formatted(
-                            limit.granted().toMillis(), key, expected, rule.calls().lastCall())));
+                            limit.granted().toMillis(),
+                            key,
+                            expected,
+                            rule.calls().describeLastCall())));
   }
 
   /**
@@ -185,8 +193,9 @@ public final class Client {
    * Tries to commit a write while the store may legitimately be unavailable. Returns the new
    * version, or empty after the timeout, which does not fail the rule.
    */
-  public OptionalLong tryToCommit(Duration limit, RecordKey key, long expected, String value) {
-    return tryToWrite(limit, key, expected, value, outcome -> confirmedVersion(outcome, value) != 0)
+  public OptionalLong tryToCommit(Duration timeout, RecordKey key, long expected, String value) {
+    return tryToWrite(
+            timeout, key, expected, value, outcome -> confirmedVersion(outcome, value) != 0)
         .stream()
         .mapToLong(outcome -> confirmedVersion(outcome, value))
         .findAny();
@@ -196,21 +205,26 @@ public final class Client {
    * Tries to create a record that should already exist. Returns the outcome, or empty if it is
    * still unknown after the timeout.
    */
-  public Optional<WriteOutcome> tryToProbe(Duration limit, RecordKey key) {
-    return tryToWrite(limit, key, 0, PROBE, outcome -> !(outcome instanceof WriteOutcome.Unknown));
+  public Optional<WriteOutcome> tryToProbe(Duration timeout, RecordKey key) {
+    return tryToWrite(
+        timeout, key, 0, PROBE, outcome -> !(outcome instanceof WriteOutcome.Unknown));
   }
 
   private Optional<WriteOutcome> tryToWrite(
-      Duration limit, RecordKey key, long expected, String value, Predicate<WriteOutcome> isFinal) {
+      Duration timeout,
+      RecordKey key,
+      long expected,
+      String value,
+      Predicate<WriteOutcome> isFinal) {
     AtomicReference<CompletableFuture<WriteOutcome>> latest =
         new AtomicReference<>(sendWrite(key, expected, value).toCompletableFuture());
     boolean hasEnded =
         rule.holdsWithin(
-            limit,
+            timeout,
             () -> {
               CompletableFuture<WriteOutcome> write = requireNonNull(latest.get());
               if (write.isDone()) {
-                if (isFinal.test(rule.result("a write to " + key, write))) {
+                if (isFinal.test(rule.awaitResult("a write to " + key, write))) {
                   return true;
                 }
                 latest.set(sendWrite(key, expected, value).toCompletableFuture());
@@ -233,18 +247,18 @@ public final class Client {
    * Writes a record, which must return a conflict, and returns the existing record. Retries the
    * write while its outcome is unknown: a busy store may close a connection.
    */
-  public Optional<StoredRecord> conflict(RecordKey key, long expected, String value) {
-    WriteOutcome outcome = knownOutcome(key, expected, value);
+  public Optional<StoredRecord> requireConflict(RecordKey key, long expected, String value) {
+    WriteOutcome outcome = writeUntilOutcomeKnown(key, expected, value);
     if (outcome instanceof WriteOutcome.Conflict conflict) {
       return conflict.current();
     }
     throw unexpected(key, expected, value, "Conflict", outcome);
   }
 
-  private WriteOutcome knownOutcome(RecordKey key, long expected, String value) {
+  private WriteOutcome writeUntilOutcomeKnown(RecordKey key, long expected, String value) {
     AtomicReference<WriteOutcome> outcome = new AtomicReference<>();
     rule.happensWithin(
-        rule.inTime(),
+        rule.eventLimit(),
         () -> "a write to " + key + " has a known outcome",
         () -> {
           outcome.set(write(key, expected, value));
@@ -255,7 +269,7 @@ public final class Client {
 
   private AssertionError unexpected(
       RecordKey key, long expectedVersion, String value, String expected, WriteOutcome found) {
-    boolean isForeign =
+    boolean isKeyCollision =
         expectedVersion == 0
             && found instanceof WriteOutcome.Conflict conflict
             && conflict.current().isPresent()
@@ -268,14 +282,14 @@ public final class Client {
                 write(key, expectedVersion, bytes(value)),
                 expected,
                 CallLog.describe(found),
-                isForeign ? MIXED_UP : ""));
+                isKeyCollision ? KEY_COLLISION_HINT : ""));
   }
 
   /**
    * Returns the current record by provoking a write conflict, which unlike a read cannot be stale.
    */
   public Optional<StoredRecord> current(RecordKey key) {
-    return conflict(key, 0, PROBE);
+    return requireConflict(key, 0, PROBE);
   }
 
   /** Returns the current version of an existing record. */
@@ -294,7 +308,7 @@ public final class Client {
    * a new record and the result is empty.
    */
   public Optional<StoredRecord> currentIfPresent(RecordKey key) {
-    return knownOutcome(key, 0, PROBE) instanceof WriteOutcome.Committed
+    return writeUntilOutcomeKnown(key, 0, PROBE) instanceof WriteOutcome.Committed
         ? Optional.empty()
         : current(key);
   }
@@ -334,10 +348,10 @@ public final class Client {
   }
 
   /** Waits until a read returns this version or a later one. */
-  public void catchUp(RecordKey key, long version) {
+  public void awaitVersion(RecordKey key, long version) {
     rule.until(
         "a read of " + key + " by " + name + " returns version " + version + " or later",
-        () -> readNow(key).map(StoredRecord::version).orElse(0L) >= version);
+        () -> tryRead(key).map(StoredRecord::version).orElse(0L) >= version);
   }
 
   /**
@@ -350,7 +364,7 @@ public final class Client {
    */
   public void awaitEffect(RecordKey key, String value, CompletionStage<WriteOutcome> write) {
     CompletableFuture<WriteOutcome> outcome = write.toCompletableFuture();
-    BooleanSupplier isRead = () -> value.equals(text(readNow(key)));
+    BooleanSupplier isRead = () -> value.equals(text(tryRead(key)));
     BooleanSupplier isUnknown = () -> outcome.getNow(null) instanceof WriteOutcome.Unknown;
     rule.until(
         "the write of '" + value + "' during the fault takes effect",
@@ -376,15 +390,15 @@ public final class Client {
   }
 
   /** Reads a record. Returns empty if it does not exist, or if the read fails or times out. */
-  public Optional<StoredRecord> readNow(RecordKey key) {
-    CompletableFuture<Optional<StoredRecord>> answer = sendRead(key).toCompletableFuture();
-    boolean done = rule.holdsWithin(rule.eventually(), answer::isDone);
-    return done && !answer.isCompletedExceptionally() ? answer.join() : Optional.empty();
+  public Optional<StoredRecord> tryRead(RecordKey key) {
+    CompletableFuture<Optional<StoredRecord>> response = sendRead(key).toCompletableFuture();
+    boolean done = rule.holdsWithin(rule.eventually(), response::isDone);
+    return done && !response.isCompletedExceptionally() ? response.join() : Optional.empty();
   }
 
   private boolean responds(RecordKey key) {
-    CompletableFuture<Optional<StoredRecord>> answer = sendRead(key).toCompletableFuture();
-    return rule.holdsWithin(rule.eventually(), answer::isDone)
-        && !answer.isCompletedExceptionally();
+    CompletableFuture<Optional<StoredRecord>> response = sendRead(key).toCompletableFuture();
+    return rule.holdsWithin(rule.eventually(), response::isDone)
+        && !response.isCompletedExceptionally();
   }
 }

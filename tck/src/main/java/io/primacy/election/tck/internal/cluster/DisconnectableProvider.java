@@ -88,7 +88,8 @@ final class DisconnectableProvider implements ElectionProvider {
 
     @Override
     public CompletionStage<Optional<StoredRecord>> read(RecordKey key) {
-      return pass(() -> backend.read(key), answer -> answer.completeExceptionally(disconnected()));
+      return forwardIfConnected(
+          () -> backend.read(key), response -> response.completeExceptionally(timeoutException()));
     }
 
     @Override
@@ -99,9 +100,9 @@ final class DisconnectableProvider implements ElectionProvider {
     @Override
     public CompletionStage<WriteOutcome> write(
         RecordKey key, long expectedVersion, byte[] value, WritePurpose purpose) {
-      return pass(
+      return forwardIfConnected(
           () -> backend.write(key, expectedVersion, value, purpose),
-          answer -> answer.complete(new WriteOutcome.Unknown(disconnected())));
+          response -> response.complete(new WriteOutcome.Unknown(timeoutException())));
     }
 
     @Override
@@ -109,7 +110,7 @@ final class DisconnectableProvider implements ElectionProvider {
       synchronized (DisconnectableProvider.this) {
         watchers.add(hint);
       }
-      Registration registration = backend.watch(key, version -> pass(hint, version));
+      Registration registration = backend.watch(key, version -> forwardIfConnected(hint, version));
       return () -> {
         registration.close();
         synchronized (DisconnectableProvider.this) {
@@ -126,38 +127,38 @@ final class DisconnectableProvider implements ElectionProvider {
       }
     }
 
-    private <T> CompletionStage<T> pass(
+    private <T> CompletionStage<T> forwardIfConnected(
         Supplier<CompletionStage<T>> call, Consumer<CompletableFuture<T>> onTimeout) {
-      CompletableFuture<T> answer = new CompletableFuture<>();
-      Registration timer = timers.schedule(context.callTimeout(), () -> onTimeout.accept(answer));
+      CompletableFuture<T> response = new CompletableFuture<>();
+      Registration timer = timers.schedule(context.callTimeout(), () -> onTimeout.accept(response));
       if (connected) {
         calls
             .measure(call)
-            .whenComplete((result, failure) -> complete(answer, timer, result, failure));
+            .whenComplete((result, failure) -> complete(response, timer, result, failure));
       }
-      return answer;
+      return response;
     }
 
     private <T> void complete(
-        CompletableFuture<T> answer, Registration timer, T result, @Nullable Throwable failure) {
+        CompletableFuture<T> response, Registration timer, T result, @Nullable Throwable failure) {
       if (!connected) {
         return;
       }
       timer.close();
       if (failure == null) {
-        answer.complete(result);
+        response.complete(result);
       } else {
-        answer.completeExceptionally(failure);
+        response.completeExceptionally(failure);
       }
     }
 
-    private void pass(Hint hint, long version) {
+    private void forwardIfConnected(Hint hint, long version) {
       if (connected) {
         hint.mayHaveChanged(version);
       }
     }
 
-    private BackendException disconnected() {
+    private BackendException timeoutException() {
       return new BackendException(
           "No answer within " + context.callTimeout() + ": the test disconnected the node");
     }

@@ -26,7 +26,7 @@ public final class FaultProofs {
   private static final Logger LOG = System.getLogger(FaultProofs.class.getName());
 
   private static final RecordKey KEY = new RecordKey("tck", "proof");
-  private static final RecordKey AFTERWARDS = new RecordKey("tck", "proof-afterwards");
+  private static final RecordKey RECOVERY_KEY = new RecordKey("tck", "proof-afterwards");
 
   private final Set<Fault> proven = ConcurrentHashMap.newKeySet();
 
@@ -35,12 +35,13 @@ public final class FaultProofs {
    *
    * @param clusters creates the cluster for the trial, with the same node names as the rule
    */
-  public void require(Fault fault, TckCluster attempt, Supplier<TckCluster> clusters) {
-    Optional<Fault> tried = evidenceFor(fault, attempt.servers());
-    if (tried.isPresent() && !proven.contains(tried.get())) {
-      doubt(tried.get(), clusters.get())
+  public void verify(Fault fault, TckCluster attempt, Supplier<TckCluster> clusters) {
+    Optional<Fault> trialFault = evidenceFor(fault, attempt.servers());
+    if (trialFault.isPresent() && !proven.contains(trialFault.get())) {
+      runTrial(trialFault.get(), clusters.get())
           .ifPresentOrElse(
-              doubt -> attempt.markNotInjected(tried.get(), doubt), () -> proven.add(tried.get()));
+              problem -> attempt.markNotInjected(trialFault.get(), problem),
+              () -> proven.add(trialFault.get()));
     }
   }
 
@@ -63,7 +64,8 @@ public final class FaultProofs {
       case CUT_OFF_FOR_LONG -> Optional.of(Fault.CUT_OFF_CLIENT);
       case RESET_CONNECTIONS, SILENCE_CONNECTIONS, DRIP ->
           Optional.of(Fault.LOSE_REQUESTS).filter(supported::contains);
-      case FREEZE_ONE_SERVER -> Optional.of(fault).filter(any -> !servers.each().isEmpty());
+      case FREEZE_ONE_SERVER ->
+          Optional.of(fault).filter(any -> !servers.perServerFaults().isEmpty());
       // The rules that use these faults verify the effect themselves.
       case STOP_ONE_SERVER, POWER_OFF_ONE_SERVER, FILL_DISKS, COUNT_REQUESTS -> Optional.empty();
       case COMPACT_LOG -> Optional.empty(); // Compaction is invisible to clients.
@@ -74,7 +76,7 @@ public final class FaultProofs {
    * Tries a fault, and closes the cluster. Returns why the fault is not proven to work, or empty if
    * it stopped or delayed a write.
    */
-  public static Optional<String> doubt(Fault fault, TckCluster cluster) {
+  public static Optional<String> runTrial(Fault fault, TckCluster cluster) {
     try {
       return commitsDespite(fault, cluster)
           ? Optional.of("a write was committed as usual")
@@ -100,13 +102,13 @@ public final class FaultProofs {
 
   private static boolean commitsDespite(Fault fault, TckCluster cluster) throws Exception {
     try {
-      Client a = cluster.client("a");
-      long version = a.commitWhenPossible(KEY, 0, "before the fault");
+      Client client = cluster.client("a");
+      long version = client.commitWhenPossible(KEY, 0, "before the fault");
       Outage outage = inject(fault, cluster);
-      boolean isCommitted = commitsAtOnce(fault, cluster, a, version);
+      boolean isCommitted = commitsAtOnce(fault, cluster, client, version);
       outage.end();
       if (fault == Fault.RESTART_SERVICE || fault == Fault.FREEZE_ONE_SERVER) {
-        cluster.client("b").commitWhenPossible(AFTERWARDS, 0, "ready for the next rule");
+        cluster.client("b").commitWhenPossible(RECOVERY_KEY, 0, "ready for the next rule");
       }
       return isCommitted;
     } finally {
@@ -114,19 +116,21 @@ public final class FaultProofs {
     }
   }
 
-  private static boolean commitsAtOnce(Fault fault, TckCluster cluster, Client a, long version) {
+  private static boolean commitsAtOnce(
+      Fault fault, TckCluster cluster, Client client, long version) {
     Duration lease = cluster.harness().lease();
     // The timeout is not extended on a busy machine, or a delayed write would count as prompt.
-    Duration limit = fault == Fault.DELAY ? fault.delay(lease) : lease.dividedBy(4);
+    Duration timeout = fault == Fault.DELAY ? fault.delay(lease) : lease.dividedBy(4);
     long start = cluster.nanoTime();
     CompletableFuture<Boolean> isPrompt =
-        a.sendWrite(KEY, version, "during the fault")
+        client
+            .sendWrite(KEY, version, "during the fault")
             .thenApply(
                 outcome ->
                     outcome instanceof WriteOutcome.Committed
-                        && cluster.nanoTime() - start < limit.toNanos())
+                        && cluster.nanoTime() - start < timeout.toNanos())
             .toCompletableFuture();
-    return cluster.holdsWithin(limit, isPrompt::isDone) && isPrompt.join();
+    return cluster.holdsWithin(timeout, isPrompt::isDone) && isPrompt.join();
   }
 
   private static Outage inject(Fault fault, TckCluster cluster) throws Exception {
@@ -145,8 +149,8 @@ public final class FaultProofs {
 
   private static Outage freezeAll(TckCluster cluster) throws Exception {
     List<Outage> outages = new ArrayList<>();
-    for (ServerFaults server : cluster.servers().each()) {
-      outages.add(cluster.begin("freeze a server", server.freeze()));
+    for (ServerFaults server : cluster.servers().perServerFaults()) {
+      outages.add(cluster.registerOutage("freeze a server", server.freeze()));
     }
     return () -> {
       for (Outage outage : outages) {

@@ -27,7 +27,7 @@ public final class LaggingServer {
    * How long a write may take to count as unaffected. This is less than a store needs to detect a
    * failed server.
    */
-  private static final Duration PROMPTLY = Duration.ofMillis(250);
+  private static final Duration PROMPT_WRITE_TIMEOUT = Duration.ofMillis(250);
 
   /*
    * The number of maximum-size writes that overflow a connection's buffers. The operating system
@@ -37,11 +37,11 @@ public final class LaggingServer {
   private static final int FILLER_WRITES = 192;
 
   private final TckCluster cluster;
-  private final List<String> letters;
+  private final List<String> nodeLetters;
   private final ServerFaults lagging;
   private final List<ServerFaults> others;
-  private final List<Outage> whileItMissesChanges = new ArrayList<>();
-  private final List<Outage> whileItIsAlone = new ArrayList<>();
+  private final List<Outage> laggingServerOutages = new ArrayList<>();
+  private final List<Outage> otherServerOutages = new ArrayList<>();
   private final Map<String, Long> earlierAttempts = new HashMap<>(); // By node letter.
   // Filler values are random, so that the store cannot compress them.
   private final Random random = new Random(1);
@@ -52,14 +52,14 @@ public final class LaggingServer {
   /**
    * Chooses a server, without disturbing it yet.
    *
-   * @param letters the nodes whose connections this object controls
+   * @param nodeLetters the nodes whose connections this object controls
    * @param index the index of the server that is to lag
    * @param turn a number that is unique within the rule, and keeps this object's records separate
    */
-  public LaggingServer(TckCluster cluster, List<String> letters, int index, int turn) {
+  public LaggingServer(TckCluster cluster, List<String> nodeLetters, int index, int turn) {
     this.cluster = cluster;
-    this.letters = letters;
-    this.others = new ArrayList<>(cluster.servers().each());
+    this.nodeLetters = nodeLetters;
+    this.others = new ArrayList<>(cluster.servers().perServerFaults());
     this.lagging = others.remove(index);
     this.name = "server " + (index + 1);
     this.turn = turn;
@@ -71,12 +71,12 @@ public final class LaggingServer {
   }
 
   public void suspend() throws Exception {
-    suspension = cluster.begin("freeze " + name, lagging.freeze());
+    suspension = cluster.registerOutage("freeze " + name, lagging.freeze());
   }
 
-  public void keepNodesAway() throws Exception {
-    for (String letter : letters) {
-      whileItMissesChanges.add(refuse(lagging, letter, name));
+  public void refuseNodes() throws Exception {
+    for (String letter : nodeLetters) {
+      laggingServerOutages.add(refuse(lagging, letter, name));
     }
   }
 
@@ -84,19 +84,19 @@ public final class LaggingServer {
    * Makes the server refuse the nodes, and suspends it. Returns whether that holds up writes, as
    * the loss of a leader does. The writer reconnects first, so that its own delay does not count.
    */
-  public boolean isMissedWhenSuspended(Client writer) throws Exception {
-    keepNodesAway();
+  public boolean suspendAndCheckIfWritesStall(Client writer) throws Exception {
+    refuseNodes();
     if (!commitsWithin(cluster.lease(), writer)) {
       suspend();
       return true;
     }
     long start = cluster.nanoTime();
     writer.write(key("usual"), 0, "shows how slow the store and the machine are");
-    Duration limit = PROMPTLY.plusNanos(2 * (cluster.nanoTime() - start));
+    Duration timeout = PROMPT_WRITE_TIMEOUT.plusNanos(2 * (cluster.nanoTime() - start));
     suspend();
     CompletableFuture<WriteOutcome> write =
         writer.sendWrite(key("prompt"), 0, "without " + name).toCompletableFuture();
-    cluster.holdsWithin(limit, write::isDone);
+    cluster.holdsWithin(timeout, write::isDone);
     return !(write.getNow(null) instanceof WriteOutcome.Committed);
   }
 
@@ -104,12 +104,13 @@ public final class LaggingServer {
    * Returns whether the store commits a write in time. The store may legitimately be unavailable,
    * so a timeout does not affect the verdict.
    */
-  public boolean commitsWithin(Duration limit, Client writer) {
-    return writer.tryToCommit(limit, key("probe"), 0, "available").isPresent();
+  public boolean commitsWithin(Duration timeout, Client writer) {
+    return writer.tryToCommit(timeout, key("probe"), 0, "available").isPresent();
   }
 
-  private Outage refuse(ServerFaults server, String letter, String which) throws Exception {
-    return cluster.begin(which + " refuses " + letter, server.refuse(cluster.nameOf(letter)));
+  private Outage refuse(ServerFaults server, String letter, String serverName) throws Exception {
+    return cluster.registerOutage(
+        serverName + " refuses " + letter, server.refuse(cluster.nameOf(letter)));
   }
 
   /**
@@ -118,7 +119,7 @@ public final class LaggingServer {
   public void fillBuffers(Client writer) {
     long version = 0;
     for (int write = 0; write < FILLER_WRITES; write++) {
-      version = writer.commitWhenPossible(key("filler"), version, noise());
+      version = writer.commitWhenPossible(key("filler"), version, randomValue());
     }
   }
 
@@ -126,10 +127,10 @@ public final class LaggingServer {
    * Like {@link #fillBuffers}, but for a store that may stop confirming writes. Returns the last
    * confirmed version.
    */
-  public long fillBuffersWhilePossible(Client writer, RecordKey key, long present) {
-    long version = present;
+  public long fillBuffersWhilePossible(Client writer, RecordKey key, long currentVersion) {
+    long version = currentVersion;
     for (int write = 0; write < FILLER_WRITES; write++) {
-      OptionalLong next = writer.tryToCommit(cluster.lease(), key, version, noise());
+      OptionalLong next = writer.tryToCommit(cluster.lease(), key, version, randomValue());
       if (next.isEmpty()) {
         break;
       }
@@ -138,7 +139,7 @@ public final class LaggingServer {
     return version;
   }
 
-  private String noise() {
+  private String randomValue() {
     byte[] noise = new byte[StoredRecord.MAX_BYTES / 4 * 3]; // The largest value, in Base64.
     random.nextBytes(noise);
     return Base64.getEncoder().encodeToString(noise);
@@ -146,24 +147,24 @@ public final class LaggingServer {
 
   public void suspendOthers() throws Exception {
     for (ServerFaults other : others) {
-      whileItIsAlone.add(cluster.begin("freeze another server", other.freeze()));
+      otherServerOutages.add(cluster.registerOutage("freeze another server", other.freeze()));
     }
   }
 
   /** Resumes the other servers, and lets the nodes connect to them. */
   public void resumeOthers() throws Exception {
-    endAll(whileItIsAlone);
+    endAll(otherServerOutages);
   }
 
   /** Lets the nodes connect only to the server that lags. */
   public void redirectNodes() throws Exception {
     for (ServerFaults other : others) {
-      for (String letter : letters) {
-        whileItIsAlone.add(refuse(other, letter, "another server"));
+      for (String letter : nodeLetters) {
+        otherServerOutages.add(refuse(other, letter, "another server"));
       }
     }
-    letters.forEach(letter -> earlierAttempts.put(letter, attempts(letter)));
-    endAll(whileItMissesChanges);
+    nodeLetters.forEach(letter -> earlierAttempts.put(letter, attempts(letter)));
+    endAll(laggingServerOutages);
   }
 
   /** Resumes the lagging server. */
@@ -173,7 +174,7 @@ public final class LaggingServer {
 
   /** Returns whether every node has connected to the server that lags since it was redirected. */
   public boolean isReachedByAll() {
-    return letters.stream()
+    return nodeLetters.stream()
         .allMatch(letter -> attempts(letter) > earlierAttempts.getOrDefault(letter, 0L));
   }
 
@@ -184,7 +185,7 @@ public final class LaggingServer {
   /** Ends all faults, so that the lagging server can catch up. */
   public void end() throws Exception {
     resume();
-    endAll(whileItMissesChanges);
+    endAll(laggingServerOutages);
     resumeOthers();
   }
 

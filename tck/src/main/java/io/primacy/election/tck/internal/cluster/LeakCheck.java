@@ -16,7 +16,7 @@ import java.util.TreeMap;
 public final class LeakCheck {
 
   /** Repetitions before the first count, because some resources are created once and reused. */
-  private static final int WARM_UP = 10;
+  private static final int WARM_UP_REPETITIONS = 10;
 
   /** Differences this small can have causes other than a leak. */
   private static final int TOLERANCE = 8;
@@ -31,7 +31,7 @@ public final class LeakCheck {
 
   /** Repeats an action, and fails if threads or open files remain. */
   public static void repeat(TckCluster cluster, int times, Runnable action) {
-    run(WARM_UP, action);
+    run(WARM_UP_REPETITIONS, action);
     Set<Thread> before = threads();
     long files = openFiles();
 
@@ -48,7 +48,7 @@ public final class LeakCheck {
   public static void requireNoMoreThreads(
       TckCluster cluster, Set<Thread> before, int limit, int repetitions) {
     String names =
-        additional(before, threads()).stream()
+        additionalThreads(before, threads()).stream()
             .collect(groupingBy(Thread::getName, TreeMap::new, counting()))
             .entrySet()
             .stream()
@@ -57,7 +57,7 @@ public final class LeakCheck {
     cluster.until(
         "fewer than %d additional threads remain after %d repetitions; now: %s"
             .formatted(limit, repetitions, names),
-        () -> additional(before, threads()).size() < limit);
+        () -> additionalThreads(before, threads()).size() < limit);
   }
 
   /*
@@ -81,7 +81,7 @@ public final class LeakCheck {
    * so a new relay thread does not count if another has ended: a pool has then only replaced a
    * connection.
    */
-  static Set<Thread> additional(Set<Thread> before, Set<Thread> now) {
+  static Set<Thread> additionalThreads(Set<Thread> before, Set<Thread> now) {
     Set<Thread> added = new HashSet<>(now);
     added.removeAll(before);
     long ended = before.stream().filter(thread -> isRelay(thread) && !now.contains(thread)).count();

@@ -21,10 +21,10 @@ public final class LongFaultInjector implements LongFaults {
 
   private final TckCluster cluster;
   private final EventLoop loop;
-  private long start; // When the last fault was injected.
+  private long injectedNanos; // When the last fault was injected.
   private Leniency leniency = Leniency.NONE;
   private final Map<RecordKey, Long> versions = new HashMap<>();
-  private @Nullable Client cutOff;
+  private @Nullable Client cutOffClient;
   private @Nullable Outage outage;
   private @Nullable Throwable failure;
   private volatile Pauses pauses = Pauses.NONE; // Written by the loop.
@@ -45,11 +45,11 @@ public final class LongFaultInjector implements LongFaults {
     try {
       if (harness.provider().capabilities().contains(Capability.SURVIVES_FULL_RESTART)) {
         Client closing = cluster.client("a");
-        write(closing, OF_CLOSED_WRITER);
+        write(closing, CLOSED_WRITER_KEY);
         closing.close();
         if (canCutOff) {
           Client crashing = cluster.client("a");
-          write(crashing, OF_CRASHED_WRITER);
+          write(crashing, CRASHED_WRITER_KEY);
           Outage crash = cluster.cutOff("a");
           crashing.close();
           crash.end();
@@ -59,15 +59,15 @@ public final class LongFaultInjector implements LongFaults {
         // The timeout is not extended on a busy machine, which would shift the client's backoff
         // schedule.
         Duration callTimeout = harness.lease().dividedBy(4);
-        cutOff = cluster.client(CUT_OFF_NODE, cluster.namespace(), callTimeout);
+        cutOffClient = cluster.client(CUT_OFF_NODE, cluster.namespace(), callTimeout);
         outage = cluster.refuseConnections(CUT_OFF_NODE);
-        pauses = Pauses.after(connectionAttempts());
-        keepReading(cutOff);
+        pauses = Pauses.startingAt(connectionAttempts());
+        keepReading(cutOffClient);
       }
     } catch (Exception | AssertionError e) {
       failure = e;
     }
-    start = cluster.nanoTime();
+    injectedNanos = cluster.nanoTime();
     leniency = cluster.leniency();
   }
 
@@ -79,7 +79,7 @@ public final class LongFaultInjector implements LongFaults {
         client.callTimeout(),
         () -> {
           pauses = pauses.next(client.callTimeout(), connectionAttempts());
-          client.backend().read(OF_CLOSED_WRITER);
+          client.backend().read(CLOSED_WRITER_KEY);
           keepReading(client);
         });
   }
@@ -91,7 +91,7 @@ public final class LongFaultInjector implements LongFaults {
   private long connectionAttempts() {
     BackendHarness harness = cluster.harness();
     return harness.faults().contains(Fault.RESET_CONNECTIONS)
-        ? cluster.servers().each().stream()
+        ? cluster.servers().perServerFaults().stream()
             .mapToLong(server -> server.connectionAttempts(CUT_OFF_NODE))
             .sum()
         : 0;
@@ -112,35 +112,35 @@ public final class LongFaultInjector implements LongFaults {
     return cluster.namespace();
   }
 
-  /** Waits until the faults have lasted for {@link #LENGTH}. */
+  /** Waits until the faults have lasted for {@link #DURATION}. */
   public void await() {
-    Duration left = LENGTH.minusNanos(cluster.nanoTime() - start);
-    if (!left.isNegative()) {
-      cluster.pass(left);
+    Duration remaining = DURATION.minusNanos(cluster.nanoTime() - injectedNanos);
+    if (!remaining.isNegative()) {
+      cluster.sleep(remaining);
     }
   }
 
   @Override
   public void requireUnchanged(RecordKey key, Client reader) {
-    requireBegun();
+    requireInjected();
 
     Optional<StoredRecord> found = reader.currentIfPresent(key);
     if (!found.map(StoredRecord::version).equals(Optional.ofNullable(versions.get(key)))) {
       throw new AssertionError(
           "%d s after the writer of %s was closed, expected the record with version %s, but found %s"
-              .formatted(LENGTH.toSeconds(), key, versions.get(key), CallLog.describe(found)));
+              .formatted(DURATION.toSeconds(), key, versions.get(key), CallLog.describe(found)));
     }
   }
 
   @Override
   public Client endOutage() throws Exception {
-    requireBegun();
-    if (outage == null || cutOff == null) {
+    requireInjected();
+    if (outage == null || cutOffClient == null) {
       throw new AssertionError("No client was cut off at the start of the run");
     }
     outage.end();
     longestPause = pauses.longest();
-    return cutOff;
+    return cutOffClient;
   }
 
   /** Ends all faults and closes the clients. */
@@ -158,7 +158,7 @@ public final class LongFaultInjector implements LongFaults {
     versions.put(key, client.commitWhenPossible(key, 0, "written before the fault"));
   }
 
-  private void requireBegun() {
+  private void requireInjected() {
     if (failure != null) {
       throw new AssertionError(
           "Cannot inject the long-running faults at the start of the run: " + failure, failure);

@@ -17,15 +17,15 @@ public interface LongFaults {
    * large, whether it doubles from one second (63 s in total) or grows by gRPC's factor of 1.6
    * (about 70 s). The next pause is then long enough for CALL-9 to detect.
    */
-  Duration LENGTH = Duration.ofSeconds(80);
+  Duration DURATION = Duration.ofSeconds(80);
 
   /** The record of a client that was closed. */
-  RecordKey OF_CLOSED_WRITER = new RecordKey("tck", "writer-closed");
+  RecordKey CLOSED_WRITER_KEY = new RecordKey("tck", "writer-closed");
 
   /**
    * The record of a client that was cut off and then closed, which looks like a crash to the store.
    */
-  RecordKey OF_CRASHED_WRITER = new RecordKey("tck", "writer-vanished");
+  RecordKey CRASHED_WRITER_KEY = new RecordKey("tck", "writer-vanished");
 
   /** Returns the namespace of the records. */
   String namespace();

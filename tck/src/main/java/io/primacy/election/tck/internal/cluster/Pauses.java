@@ -10,12 +10,12 @@ import java.time.Duration;
  * @param attempts how often the client has tried to connect
  * @param isCounting whether an attempt was seen, which shows that the harness counts them
  */
-record Pauses(long attempts, boolean isCounting, Duration present, Duration longest) {
+record Pauses(long attempts, boolean isCounting, Duration current, Duration longest) {
 
-  static final Pauses NONE = after(0);
+  static final Pauses NONE = startingAt(0);
 
   /** Returns the state at the start of an outage. */
-  static Pauses after(long attempts) {
+  static Pauses startingAt(long attempts) {
     return new Pauses(attempts, false, Duration.ZERO, Duration.ZERO);
   }
 
@@ -26,7 +26,7 @@ record Pauses(long attempts, boolean isCounting, Duration present, Duration long
     if (attemptsNow != attempts) {
       return new Pauses(attemptsNow, true, Duration.ZERO, longest);
     }
-    Duration pause = isCounting ? present.plus(interval) : Duration.ZERO;
+    Duration pause = isCounting ? current.plus(interval) : Duration.ZERO;
     return new Pauses(attempts, isCounting, pause, pause.compareTo(longest) > 0 ? pause : longest);
   }
 }

@@ -26,8 +26,8 @@ import java.util.stream.Stream;
  */
 public final class RuleHistory {
 
-  private static final Duration SAMPLE_EVERY = Duration.ofMillis(2);
-  private static final int MAX_SHOWN = 40;
+  private static final Duration SAMPLE_INTERVAL = Duration.ofMillis(2);
+  private static final int MAX_SHOWN_EVENTS = 40;
 
   private final TimeSource time;
   private final EventLoop loop;
@@ -65,7 +65,7 @@ public final class RuleHistory {
 
   private void scheduleSample() {
     loop.schedule(
-        SAMPLE_EVERY,
+        SAMPLE_INTERVAL,
         () -> {
           sample();
           scheduleSample();
@@ -124,7 +124,7 @@ public final class RuleHistory {
   /** Returns the last events in readable form, one per line; empty if there are none. */
   public String lastEvents() {
     List<Event> all = events();
-    int omitted = Math.max(0, all.size() - MAX_SHOWN);
+    int omitted = Math.max(0, all.size() - MAX_SHOWN_EVENTS);
     return (omitted == 0 ? "" : "(" + omitted + " earlier events)\n")
         + Event.table(all.subList(omitted, all.size()));
   }

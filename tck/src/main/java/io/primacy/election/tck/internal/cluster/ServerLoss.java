@@ -31,26 +31,27 @@ public final class ServerLoss {
   }
 
   /** Runs the scenario in as many turns as are needed for the fault to hit the store's leader. */
-  public static void inTurns(TckCluster cluster, Fault fault, Scenario scenario) throws Exception {
-    inTurns(cluster, fault, cluster.servers().strikes(fault), scenario);
+  public static void runInTurns(TckCluster cluster, Fault fault, Scenario scenario)
+      throws Exception {
+    runInTurns(cluster, fault, cluster.servers().strikes(fault), scenario);
   }
 
-  private static void inTurns(
+  private static void runInTurns(
       TckCluster cluster, Fault fault, List<StoreServers.Strike> strikes, Scenario scenario)
       throws Exception {
     for (int turn = 0; turn < strikes.size(); turn++) {
       // The previous turn's server may accept connections before it has rejoined, so it gets a
       // lease to do so.
       if (turn > 0) {
-        cluster.pass(cluster.lease());
+        cluster.sleep(cluster.lease());
       }
       scenario.run(new ServerLoss(cluster, fault, strikes.get(turn), turn));
     }
   }
 
   /** Runs the scenario with a stopped leader, and also with each follower that the kit can stop. */
-  public static void ofEveryServer(TckCluster cluster, Scenario scenario) throws Exception {
-    inTurns(cluster, Fault.STOP_ONE_SERVER, cluster.servers().stopsOfEveryServer(), scenario);
+  public static void runForEveryServer(TckCluster cluster, Scenario scenario) throws Exception {
+    runInTurns(cluster, Fault.STOP_ONE_SERVER, cluster.servers().stopsOfEveryServer(), scenario);
   }
 
   /**
@@ -64,7 +65,8 @@ public final class ServerLoss {
    * Injects the fault. Marks the attempt as inconclusive if a server should be down but none is.
    */
   public Outage begin() throws Exception {
-    Outage outage = cluster.begin(fault + " for " + strike.server(), strike.inject().call());
+    Outage outage =
+        cluster.registerOutage(fault + " for " + strike.server(), strike.inject().call());
     Optional<ServerGroup<?>> group = cluster.servers().group();
     if (fault != Fault.FREEZE_ONE_SERVER // A frozen server still accepts connections.
         && group.isPresent()

@@ -15,8 +15,8 @@ import java.util.function.Supplier;
 /** Checks that the store works before the kit's rules run, and collects its warnings afterwards. */
 public final class StoreProbe implements AutoCloseable {
 
-  private static final Duration FIRST_ANSWER = Duration.ofSeconds(45);
-  private static final Duration BETWEEN_ATTEMPTS = Duration.ofMillis(200);
+  private static final Duration FIRST_RESPONSE_TIMEOUT = Duration.ofSeconds(45);
+  private static final Duration RETRY_DELAY = Duration.ofMillis(200);
   private static final int MAX_ERRORS = 3;
   private static final String NODE = "a";
   private static final RecordKey SESSION = new RecordKey("sessions", NODE);
@@ -34,12 +34,13 @@ public final class StoreProbe implements AutoCloseable {
    * @param mustWrite whether a write must succeed too; false if only some rules are selected,
    *     because the vendor may not have implemented writes yet
    */
-  public void requireAnswer(boolean mustWrite) {
+  public void requireResponse(boolean mustWrite) {
     Client client = open();
-    Duration limit = Collections.max(List.of(FIRST_ANSWER, cluster.harness().eventually()));
-    retry("read", limit, () -> client.sendRead(SESSION));
+    Duration timeout =
+        Collections.max(List.of(FIRST_RESPONSE_TIMEOUT, cluster.harness().eventually()));
+    retry("read", timeout, () -> client.sendRead(SESSION));
     if (mustWrite) {
-      retry("write", limit, () -> createSession(client));
+      retry("write", timeout, () -> createSession(client));
     }
   }
 
@@ -47,19 +48,20 @@ public final class StoreProbe implements AutoCloseable {
   public List<String> warnings() {
     try {
       Client client = open();
-      Duration limit = cluster.eventually();
-      retry("read", limit, () -> client.sendRead(SESSION));
+      Duration timeout = cluster.eventually();
+      retry("read", timeout, () -> client.sendRead(SESSION));
       // The session record is created first, because a store may inspect it, for example its
       // permissions.
-      cluster.holdsWithin(limit, createSession(client).toCompletableFuture()::isDone);
-      return List.copyOf(retry("call of warnings()", limit, () -> client.backend().warnings(NODE)));
+      cluster.holdsWithin(timeout, createSession(client).toCompletableFuture()::isDone);
+      return List.copyOf(
+          retry("call of warnings()", timeout, () -> client.backend().warnings(NODE)));
     } catch (RuntimeException e) {
       return List.of("The store's warnings are unknown. " + e.getMessage());
     }
   }
 
   private Client open() {
-    return cluster.disconnectedClient(NODE, cluster.namespace(), cluster.lease());
+    return cluster.clientWithoutWaiting(NODE, cluster.namespace(), cluster.lease());
   }
 
   private static CompletionStage<WriteOutcome> createSession(Client client) {
@@ -72,32 +74,34 @@ public final class StoreProbe implements AutoCloseable {
                     : CompletableFuture.completedStage(outcome));
   }
 
-  private <T> T retry(String what, Duration limit, Supplier<CompletionStage<T>> call) {
-    long end = cluster.nanoTime() + limit.toNanos();
+  private <T> T retry(String operation, Duration timeout, Supplier<CompletionStage<T>> call) {
+    long deadline = cluster.nanoTime() + timeout.toNanos();
     // Several errors are kept, so that a later timeout does not hide the first one.
     Set<String> errors = new LinkedHashSet<>();
-    Throwable last = null;
-    for (long left = limit.toNanos(); left > 0; left = end - cluster.nanoTime()) {
-      CompletableFuture<T> answer = call.get().toCompletableFuture();
-      if (cluster.holdsWithin(Duration.ofNanos(left), answer::isDone)) {
+    Throwable lastFailure = null;
+    for (long remainingNanos = timeout.toNanos();
+        remainingNanos > 0;
+        remainingNanos = deadline - cluster.nanoTime()) {
+      CompletableFuture<T> response = call.get().toCompletableFuture();
+      if (cluster.holdsWithin(Duration.ofNanos(remainingNanos), response::isDone)) {
         try {
-          return answer.join();
+          return response.join();
         } catch (CompletionException e) {
-          last = e.getCause();
+          lastFailure = e.getCause();
           if (errors.size() < MAX_ERRORS) {
-            errors.add(String.valueOf(last));
+            errors.add(String.valueOf(lastFailure));
           }
         }
-        cluster.pass(BETWEEN_ATTEMPTS);
+        cluster.sleep(RETRY_DELAY);
       }
     }
     throw new IllegalStateException(
         "No %s succeeded within %d s: %s"
             .formatted(
-                what,
-                limit.toSeconds(),
+                operation,
+                timeout.toSeconds(),
                 errors.isEmpty() ? "the call never completed." : String.join("\n", errors)),
-        last);
+        lastFailure);
   }
 
   /* Problems with closing are left to the CLOSE rules. */

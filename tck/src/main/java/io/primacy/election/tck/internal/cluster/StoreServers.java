@@ -16,29 +16,29 @@ import java.util.concurrent.Callable;
  * Describes a store's servers to the kit, and chooses which of them a fault must target.
  *
  * @param group present if the kit itself runs the servers
- * @param usesOwnFaults whether the kit injects per-server faults by its built-in means, because the
- *     harness offers none
+ * @param usesBuiltInFaults whether the kit injects per-server faults by its built-in means, because
+ *     the harness offers none
  */
 public record StoreServers(
-    BackendHarness harness, Optional<ServerGroup<?>> group, boolean usesOwnFaults) {
+    BackendHarness harness, Optional<ServerGroup<?>> group, boolean usesBuiltInFaults) {
 
   /** A fault that is ready to be injected, with a description of the server that it targets. */
   record Strike(String server, Callable<Outage> inject) {}
 
-  public StoreServers withOwnFaults() {
+  public StoreServers withBuiltInFaults() {
     return new StoreServers(harness, group, true);
   }
 
   /** Returns a fault injector for each server, or an empty list if servers cannot be targeted. */
-  public List<ServerFaults> each() {
-    return usesOwnFaults ? group.orElseThrow().ownFaults() : harness.faultsOfEachServer();
+  public List<ServerFaults> perServerFaults() {
+    return usesBuiltInFaults ? group.orElseThrow().ownFaults() : harness.faultsOfEachServer();
   }
 
   /**
    * Returns whether there are two servers, which need not stay available when one of them fails.
    */
   public boolean isPair() {
-    return each().size() == 2;
+    return perServerFaults().size() == 2;
   }
 
   /** Returns the number of servers, or empty if neither the harness nor the provider lists any. */
@@ -46,11 +46,11 @@ public record StoreServers(
     if (group.isPresent()) {
       return OptionalInt.of(group.get().size());
     }
-    int known = each().isEmpty() ? namedInSettings() : each().size();
+    int known = perServerFaults().isEmpty() ? countFromSettings() : perServerFaults().size();
     return known == 0 ? OptionalInt.empty() : OptionalInt.of(known);
   }
 
-  private int namedInSettings() {
+  private int countFromSettings() {
     List<String> problems = new ArrayList<>(); // Reported when the first client opens.
     Settings settings =
         Settings.check("", harness.provider().settings(), harness.settings("a"), problems);
@@ -58,8 +58,8 @@ public record StoreServers(
   }
 
   /** Returns the index of the server that the harness names as the leader. */
-  public OptionalInt leader() throws Exception {
-    List<ServerFaults> servers = each();
+  public OptionalInt leaderIndex() throws Exception {
+    List<ServerFaults> servers = perServerFaults();
     for (int i = 0; i < servers.size(); i++) {
       if (servers.get(i).isLeader()) {
         return OptionalInt.of(i);
@@ -74,7 +74,7 @@ public record StoreServers(
    * turn comes.
    */
   List<Strike> strikes(Fault fault) throws Exception {
-    Callable<Outage> ofHarness =
+    Callable<Outage> harnessFault =
         switch (fault) {
           case STOP_ONE_SERVER -> harness::stopOneServer;
           case FREEZE_ONE_SERVER -> harness::freezeOneServer;
@@ -85,16 +85,16 @@ public record StoreServers(
     if (group.isPresent() && group.get().size() > 1 && group.get().namedLeader().isEmpty()) {
       for (int i = 0; i < group.get().size(); i++) {
         int index = i;
-        strikes.add(new Strike("server " + (i + 1), () -> group.get().aimAt(index, ofHarness)));
+        strikes.add(new Strike("server " + (i + 1), () -> group.get().aimAt(index, harnessFault)));
       }
     } else {
-      strikes.add(new Strike("the server that the harness chose", ofHarness));
+      strikes.add(new Strike("the server that the harness chose", harnessFault));
     }
     // A vendor's freezeOneServer() may always pick the same server, or do nothing, so each server
     // is also frozen directly.
     if (fault == Fault.FREEZE_ONE_SERVER
-        && (group.isPresent() ? group.get().freezesInItsOwnWay() : leader().isEmpty())) {
-      List<ServerFaults> servers = each();
+        && (group.isPresent() ? group.get().freezesInItsOwnWay() : leaderIndex().isEmpty())) {
+      List<ServerFaults> servers = perServerFaults();
       for (int i = 0; i < servers.size(); i++) {
         strikes.add(new Strike("server " + (i + 1), servers.get(i)::freeze));
       }

@@ -41,7 +41,7 @@ public final class TestNode {
   public static final Actor OPERATOR = new Actor("alice", "patch day");
 
   private final RuleContext rule;
-  private final String run;
+  private final String runName;
   private final Elections elections;
   private final DisconnectableProvider provider;
   private final Machine machine;
@@ -49,12 +49,12 @@ public final class TestNode {
 
   TestNode(
       RuleContext rule,
-      String run,
+      String runName,
       Elections elections,
       DisconnectableProvider provider,
       Machine machine) {
     this.rule = rule;
-    this.run = run;
+    this.runName = runName;
     this.elections = elections;
     this.provider = provider;
     this.machine = machine;
@@ -84,7 +84,7 @@ public final class TestNode {
 
   public RecordingContender contender(String election) {
     return contenders.computeIfAbsent(
-        election, name -> new RecordingContender(run, name, rule.history()));
+        election, name -> new RecordingContender(runName, name, rule.history()));
   }
 
   public void campaign() {
@@ -101,11 +101,11 @@ public final class TestNode {
 
   /** Becomes a candidate, and waits until the store contains the candidacy. */
   public void campaign(String election, Candidacy candidacy) {
-    rule.result(run + " becomes a candidate", sendCampaign(election, candidacy));
+    rule.awaitResult(runName + " becomes a candidate", sendCampaign(election, candidacy));
   }
 
   public CompletionStage<Void> sendCampaign(String election, Candidacy candidacy) {
-    rule.history().add(run, election, Kind.CAMPAIGNED, 0, "priority " + candidacy.priority());
+    rule.history().add(runName, election, Kind.CAMPAIGNED, 0, "priority " + candidacy.priority());
     return elections.election(election).campaign(candidacy, contender(election));
   }
 
@@ -117,7 +117,7 @@ public final class TestNode {
   public Shards join(ShardGroup group, RecordingContender.Action onGranted) {
     for (String shard : group.weights().keySet()) {
       String election = group.name() + "." + shard;
-      rule.history().add(run, election, Kind.CAMPAIGNED, 0, "");
+      rule.history().add(runName, election, Kind.CAMPAIGNED, 0, "");
       contender(election).onGranted(onGranted);
     }
     return elections.shards(
@@ -138,57 +138,61 @@ public final class TestNode {
         });
   }
 
-  public void eligible(boolean eligible) {
-    rule.result(run + " changes its eligibility", election().eligible(eligible));
+  public void setEligible(boolean eligible) {
+    rule.awaitResult(runName + " changes its eligibility", election().eligible(eligible));
   }
 
   /** Reports a token that a resource has seen, and waits until later tokens will be larger. */
   public void raiseAbove(FencingToken seen) {
-    rule.result(run + " raises tokens above " + seen, election().raiseAbove(seen));
+    rule.awaitResult(runName + " raises tokens above " + seen, election().raiseAbove(seen));
   }
 
   public void withdraw() {
-    rule.result(run + " withdraws", election().withdraw());
-    rule.history().add(run, LEDGER, Kind.WITHDRAWN, 0, "");
+    rule.awaitResult(runName + " withdraws", election().withdraw());
+    rule.history().add(runName, LEDGER, Kind.WITHDRAWN, 0, "");
   }
 
   public HandoverOutcome handOver(TestNode target) {
-    return rule.result(run + " hands over to " + target, election().handOver(target.name()));
+    return rule.awaitResult(
+        runName + " hands over to " + target, election().handOver(target.name()));
   }
 
   /** Retries the handover until this leader has seen that the target is alive. */
   public void handOverWhenPossible(TestNode target) {
-    rule.until(run + " hands over to " + target, () -> handOver(target).isDone());
+    rule.until(runName + " hands over to " + target, () -> handOver(target).isDone());
   }
 
   /** Sets a directive for {@link #LEDGER} as an operator. */
   public void set(Directive directive) {
-    rule.result(
-        run + " sets the directive " + directive, elections.operations().set(LEDGER, directive));
+    rule.awaitResult(
+        runName + " sets the directive " + directive,
+        elections.operations().set(LEDGER, directive));
   }
 
   /** Removes a directive for {@link #LEDGER} as an operator. */
   public void clear(Directive.Kind kind, Optional<String> node) {
-    rule.result(
-        run + " removes the directive " + kind,
+    rule.awaitResult(
+        runName + " removes the directive " + kind,
         elections.operations().clear(LEDGER, kind, node, OPERATOR));
   }
 
   /** Requests a handover of {@link #LEDGER} as an operator. */
   public HandoverOutcome requestHandover(String target) {
-    return rule.result(
-        run + " requests a handover to " + target,
+    return rule.awaitResult(
+        runName + " requests a handover to " + target,
         elections.operations().handOver(LEDGER, target, OPERATOR));
   }
 
   public void close() {
-    rule.result(run + " closes", elections.closeAsync());
+    rule.awaitResult(runName + " closes", elections.closeAsync());
     recordClosed();
   }
 
   /** Records that the node is closed, so that any later leadership counts as a violation. */
   void recordClosed() {
-    contenders.keySet().forEach(election -> rule.history().add(run, election, Kind.CLOSED, 0, ""));
+    contenders
+        .keySet()
+        .forEach(election -> rule.history().add(runName, election, Kind.CLOSED, 0, ""));
   }
 
   public Optional<Leadership> leadership() {
@@ -215,7 +219,7 @@ public final class TestNode {
 
   /** Fails if this run is or ever was the leader. */
   public void requireNeverLed() {
-    assertFalse(everLed(), run + " must not become leader");
+    assertFalse(everLed(), runName + " must not become leader");
   }
 
   /** Fails unless the contender's last {@code revoked} callback had this reason. */
@@ -223,7 +227,7 @@ public final class TestNode {
     assertEquals(
         Optional.of(expected),
         contender().lastReason(),
-        "The reason in the last revoked callback of " + run);
+        "The reason in the last revoked callback of " + runName);
   }
 
   public Optional<ElectionView> view() {
@@ -266,6 +270,6 @@ public final class TestNode {
 
   @Override
   public String toString() {
-    return run;
+    return runName;
   }
 }

@@ -19,11 +19,13 @@ class CallLogTest {
 
     log.measure(() -> failedStage(timeout));
     log.measure(() -> completedStage(new WriteOutcome.Unknown(timeout)));
-    assertThat(log.speed()).isEqualTo("The store answered 0 of 2 calls from the nodes.");
+    assertThat(log.responseTimeSummary())
+        .isEqualTo("The store answered 0 of 2 calls from the nodes.");
 
     log.measure(() -> completedStage(Optional.empty()));
     log.measure(() -> completedStage(new WriteOutcome.Committed(1)));
     log.measure(() -> completedStage(new WriteOutcome.Conflict(Optional.empty())));
-    assertThat(log.speed()).startsWith("The store answered 3 of 5 calls from the nodes, in 0 ms");
+    assertThat(log.responseTimeSummary())
+        .startsWith("The store answered 3 of 5 calls from the nodes, in 0 ms");
   }
 }

@@ -12,21 +12,22 @@ final class LeakCheckTest {
 
   @Test
   void aConnectionThatReplacesAnotherIsNoLeak() {
-    assertThat(LeakCheck.additional(Set.of(relay), Set.of(laterRelay))).isEmpty();
+    assertThat(LeakCheck.additionalThreads(Set.of(relay), Set.of(laterRelay))).isEmpty();
   }
 
   @Test
   void eachFurtherConnectionCounts() {
-    assertThat(LeakCheck.additional(Set.of(relay), Set.of(relay, laterRelay))).hasSize(1);
+    assertThat(LeakCheck.additionalThreads(Set.of(relay), Set.of(relay, laterRelay))).hasSize(1);
     assertThat(
-            LeakCheck.additional(Set.of(relay), Set.of(laterRelay, new Thread("proxy-requests"))))
+            LeakCheck.additionalThreads(
+                Set.of(relay), Set.of(laterRelay, new Thread("proxy-requests"))))
         .hasSize(1);
   }
 
   @Test
   void everyNewThreadOfAStoreCounts() {
     Thread leaked = new Thread("store");
-    assertThat(LeakCheck.additional(Set.of(relay, new Thread("store")), Set.of(leaked)))
+    assertThat(LeakCheck.additionalThreads(Set.of(relay, new Thread("store")), Set.of(leaked)))
         .containsExactly(leaked);
   }
 }

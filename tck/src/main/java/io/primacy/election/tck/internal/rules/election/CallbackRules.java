@@ -175,7 +175,7 @@ public class CallbackRules {
 
     a.withdraw();
 
-    EndReason reason = cluster.result("Leadership.ended()", leadership.ended());
+    EndReason reason = cluster.awaitResult("Leadership.ended()", leadership.ended());
     assertEquals(EndReason.WITHDRAWN, reason, "The result of Leadership.ended()");
     a.requireEndReason(EndReason.WITHDRAWN);
   }

@@ -60,14 +60,14 @@ public class CandidateRules {
   final void aCandidateThatIsNotEligibleNeverBecomesLeader(TckCluster cluster) {
     TestNode a = cluster.startNode("a");
     a.campaign(TestNode.LEDGER, Candidacy.plain().withPriority(9).withEligible(false));
-    cluster.pass(cluster.lease());
+    cluster.sleep(cluster.lease());
     a.requireNeverLed();
 
     TestNode b = cluster.startNode("b");
     b.campaign();
 
     cluster.awaitLeader(b);
-    cluster.pass(cluster.lease());
+    cluster.sleep(cluster.lease());
     a.requireNeverLed();
   }
 
@@ -79,7 +79,7 @@ public class CandidateRules {
     cluster.awaitLeader(a);
     b.campaign();
 
-    a.eligible(false);
+    a.setEligible(false);
 
     cluster.awaitLeader(b);
     a.requireEndReason(EndReason.NOT_ELIGIBLE);
@@ -90,7 +90,7 @@ public class CandidateRules {
     TestNode a = cluster.startNode("a");
     a.campaign(TestNode.LEDGER, Candidacy.plain().withEligible(false));
 
-    a.eligible(true);
+    a.setEligible(true);
 
     cluster.awaitLeader(a);
   }
@@ -172,7 +172,7 @@ public class CandidateRules {
     b.withdraw();
     a.close();
 
-    cluster.pass(cluster.lease().multipliedBy(2));
+    cluster.sleep(cluster.lease().multipliedBy(2));
     b.requireNeverLed();
   }
 

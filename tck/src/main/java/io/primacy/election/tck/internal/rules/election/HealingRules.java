@@ -30,7 +30,7 @@ public class HealingRules {
 
   @Rule("HEAL-1")
   final void everyCandidateCanLeadAfterTheLeaderWasCutOff(TckCluster cluster) {
-    List<TestNode> nodes = cluster.threeCandidates();
+    List<TestNode> nodes = cluster.startThreeCandidates();
     TestNode lost = cluster.awaitLeader();
     lost.disconnect();
     cluster.awaitLeaderOtherThan(lost);
@@ -42,11 +42,11 @@ public class HealingRules {
 
   @Rule("HEAL-2")
   final void everyCandidateCanLeadAfterACandidateWasCutOff(TckCluster cluster) {
-    List<TestNode> nodes = cluster.threeCandidates();
+    List<TestNode> nodes = cluster.startThreeCandidates();
     TestNode leader = cluster.awaitLeader();
     TestNode lost = nodes.stream().filter(node -> node != leader).findFirst().orElseThrow();
     lost.disconnect();
-    cluster.pass(cluster.lease().multipliedBy(2));
+    cluster.sleep(cluster.lease().multipliedBy(2));
 
     lost.reconnect();
 
@@ -55,12 +55,12 @@ public class HealingRules {
 
   @Rule("HEAL-3")
   final void everyCandidateCanLeadAfterTheLeaderWasSuspended(TckCluster cluster) {
-    List<TestNode> nodes = cluster.threeCandidates();
+    List<TestNode> nodes = cluster.startThreeCandidates();
     TestNode lost = cluster.awaitLeader();
 
     lost.freeze(cluster.lease().multipliedBy(3));
     cluster.awaitLeaderOtherThan(lost);
-    cluster.pass(cluster.lease().multipliedBy(3));
+    cluster.sleep(cluster.lease().multipliedBy(3));
 
     cluster.requireEveryCandidateCanLead(nodes);
   }
@@ -68,12 +68,12 @@ public class HealingRules {
   @Rule(value = "HEAL-4", needs = Fault.RESTART_SERVICE, claims = Capability.SURVIVES_FULL_RESTART)
   final void noLeaderExistsWithoutTheStoreAndEveryCandidateCanLeadAfterwards(TckCluster cluster)
       throws Exception {
-    List<TestNode> nodes = cluster.threeCandidates();
+    List<TestNode> nodes = cluster.startThreeCandidates();
     TestNode leader = cluster.awaitLeader();
     Leadership leadership = cluster.awaitLeader(leader);
 
     Outage outage = cluster.stopStore();
-    cluster.pass(cluster.lease());
+    cluster.sleep(cluster.lease());
     assertFalse(
         leadership.isHeld(), "A leadership must not be held one lease after the store stopped");
     outage.end();
@@ -107,15 +107,15 @@ public class HealingRules {
 
   /** Injects the fault into one server at a time, and requires a leader during each outage. */
   private static void requireLeaderDuring(TckCluster cluster, Fault fault) throws Exception {
-    List<TestNode> nodes = cluster.threeCandidates();
+    List<TestNode> nodes = cluster.startThreeCandidates();
     cluster.awaitLeader();
 
-    ServerLoss.inTurns(
+    ServerLoss.runInTurns(
         cluster,
         fault,
         loss -> {
           Outage outage = loss.begin();
-          cluster.pass(cluster.lease());
+          cluster.sleep(cluster.lease());
           cluster.awaitLeader();
           outage.end();
         });
@@ -128,7 +128,7 @@ public class HealingRules {
     TestNode a = cluster.startNode("a");
     a.disconnect();
     a.sendCampaign(TestNode.LEDGER, Candidacy.plain());
-    cluster.pass(cluster.lease());
+    cluster.sleep(cluster.lease());
     a.requireNeverLed();
 
     a.reconnect();
@@ -151,14 +151,14 @@ public class HealingRules {
   @Rule(value = "MEND-3", needs = Fault.RESET_CONNECTIONS)
   final void everyCandidateCanLeadAfterAllConnectionsWereClosed(TckCluster cluster)
       throws Exception {
-    List<TestNode> nodes = cluster.threeCandidates();
+    List<TestNode> nodes = cluster.startThreeCandidates();
     cluster.awaitLeader();
     disturbAll(cluster, nodes, Fault.RESET_CONNECTIONS);
   }
 
   @Rule(value = "MEND-4", needs = Fault.DELAY)
   final void aSlowConnectionDoesNotChangeTheLeader(TckCluster cluster) throws Exception {
-    List<TestNode> nodes = cluster.threeCandidates();
+    List<TestNode> nodes = cluster.startThreeCandidates();
     TestNode leader = cluster.awaitLeader();
     Leadership leadership = cluster.awaitLeader(leader);
     disturbAll(cluster, nodes, Fault.DELAY, leadership);
@@ -167,7 +167,7 @@ public class HealingRules {
   @Rule(value = "MEND-5", needs = Fault.DRIP)
   final void everyCandidateCanLeadAfterConnectionsDeliveredSingleBytes(TckCluster cluster)
       throws Exception {
-    List<TestNode> nodes = cluster.threeCandidates();
+    List<TestNode> nodes = cluster.startThreeCandidates();
     cluster.awaitLeader();
     disturbAll(cluster, nodes, Fault.DRIP);
   }
@@ -181,10 +181,10 @@ public class HealingRules {
   @Rule(value = "MEND-7", needs = Fault.REFUSE_WRITES)
   final void noLeaderExistsWhileWritesAreRejectedAndEveryCandidateCanLeadAfterwards(
       TckCluster cluster) throws Exception {
-    List<TestNode> nodes = cluster.threeCandidates();
+    List<TestNode> nodes = cluster.startThreeCandidates();
     cluster.awaitLeader();
     Outage outage = cluster.refuseWrites();
-    cluster.pass(cluster.lease());
+    cluster.sleep(cluster.lease());
     assertEquals(
         Optional.empty(),
         cluster.leader(),
@@ -214,11 +214,11 @@ public class HealingRules {
 
   @Rule("MEND-10")
   final void atMostOneLeaderExistsAfterASuspensionOfAboutOneLease(TckCluster cluster) {
-    List<TestNode> nodes = cluster.threeCandidates();
+    List<TestNode> nodes = cluster.startThreeCandidates();
     for (int percent : List.of(90, 99, 101)) {
       TestNode leader = cluster.awaitLeader();
       leader.freeze(cluster.lease().multipliedBy(percent).dividedBy(100));
-      cluster.pass(cluster.lease().multipliedBy(2));
+      cluster.sleep(cluster.lease().multipliedBy(2));
       cluster.awaitLeader();
     }
 
@@ -227,25 +227,25 @@ public class HealingRules {
 
   @Rule("MEND-11")
   final void everyCandidateCanLeadAfterACandidateWasSuspended(TckCluster cluster) {
-    List<TestNode> nodes = cluster.threeCandidates();
+    List<TestNode> nodes = cluster.startThreeCandidates();
     TestNode leader = cluster.awaitLeader();
     TestNode candidate = nodes.stream().filter(m -> m != leader).findFirst().orElseThrow();
 
     candidate.freeze(cluster.lease().multipliedBy(3));
-    cluster.pass(cluster.lease().multipliedBy(3));
+    cluster.sleep(cluster.lease().multipliedBy(3));
 
     cluster.requireEveryCandidateCanLead(nodes);
   }
 
   @Rule("MEND-12")
   final void everyCandidateCanLeadAfterWallClocksWereChanged(TckCluster cluster) {
-    List<TestNode> nodes = cluster.threeCandidates();
+    List<TestNode> nodes = cluster.startThreeCandidates();
     TestNode leader = cluster.awaitLeader();
 
     leader.stepWallClock(Duration.ofHours(1));
-    cluster.pass(cluster.lease());
+    cluster.sleep(cluster.lease());
     cluster.awaitLeader().stepWallClock(Duration.ofHours(-1));
-    cluster.pass(cluster.lease());
+    cluster.sleep(cluster.lease());
 
     cluster.requireEveryCandidateCanLead(nodes);
   }
@@ -256,7 +256,7 @@ public class HealingRules {
       claims = Capability.SURVIVES_OPERATOR_DELETION)
   final void everyCandidateCanLeadAfterAnUnreadableRecordWasDeleted(TckCluster cluster)
       throws Exception {
-    List<TestNode> nodes = cluster.threeCandidates();
+    List<TestNode> nodes = cluster.startThreeCandidates();
     Leadership old = cluster.awaitLeader(cluster.awaitLeader());
     RecordKey key = new RecordKey("elections", TestNode.LEDGER);
     cluster.damageRecord(key);
@@ -268,7 +268,7 @@ public class HealingRules {
   }
 
   private static void replaceLeaderDuring(TckCluster cluster, Fault fault) throws Exception {
-    List<TestNode> nodes = cluster.threeCandidates();
+    List<TestNode> nodes = cluster.startThreeCandidates();
     TestNode old = cluster.awaitLeader();
     Leadership leadership = cluster.awaitLeader(old);
     Outage outage = cluster.disturbNode(old.configuredName(), fault);
@@ -289,7 +289,7 @@ public class HealingRules {
     for (TestNode node : nodes) {
       outages.add(cluster.disturbNode(node.configuredName(), fault));
     }
-    cluster.pass(cluster.lease().multipliedBy(2));
+    cluster.sleep(cluster.lease().multipliedBy(2));
     for (Leadership leadership : lasting) {
       assertTrue(leadership.isHeld(), "A slow connection must not change the leader");
     }

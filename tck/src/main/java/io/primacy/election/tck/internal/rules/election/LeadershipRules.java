@@ -27,11 +27,11 @@ public class LeadershipRules {
 
   @Rule("LEAD-1")
   final void oneOfSeveralCandidatesBecomesLeader(TckCluster cluster) {
-    List<TestNode> nodes = cluster.threeCandidates();
+    List<TestNode> nodes = cluster.startThreeCandidates();
 
     cluster.awaitLeader();
 
-    cluster.pass(cluster.lease());
+    cluster.sleep(cluster.lease());
     assertEquals(1, nodes.stream().filter(TestNode::leads).count(), "The number of leaders");
   }
 
@@ -43,7 +43,7 @@ public class LeadershipRules {
     FencingToken token = cluster.awaitLeader(a).token();
     b.campaign();
 
-    cluster.pass(cluster.lease().multipliedBy(3));
+    cluster.sleep(cluster.lease().multipliedBy(3));
 
     assertEquals(
         Optional.of(token), a.leadership().map(Leadership::token), "The token of the leader a");
@@ -60,7 +60,7 @@ public class LeadershipRules {
 
     a.close();
 
-    cluster.pass(cluster.lease());
+    cluster.sleep(cluster.lease());
     b.requireNeverLed();
   }
 
@@ -91,7 +91,7 @@ public class LeadershipRules {
     Leadership leadership = cluster.awaitLeader(a);
 
     a.disconnect();
-    cluster.pass(cluster.lease());
+    cluster.sleep(cluster.lease());
 
     assertFalse(
         leadership.isHeld(), "A leadership must not be held after one lease without renewal");
@@ -120,12 +120,12 @@ public class LeadershipRules {
     TestNode a = cluster.startNode("a");
     a.campaign();
     FencingToken token = cluster.awaitLeader(a).token();
-    cluster.pass(cluster.lease());
+    cluster.sleep(cluster.lease());
 
     a.disconnect();
-    cluster.pass(cluster.lease().dividedBy(4));
+    cluster.sleep(cluster.lease().dividedBy(4));
     a.reconnect();
-    cluster.pass(cluster.lease().multipliedBy(2));
+    cluster.sleep(cluster.lease().multipliedBy(2));
 
     assertEquals(
         Optional.of(token), a.leadership().map(Leadership::token), "The token of the leader a");
@@ -155,7 +155,7 @@ public class LeadershipRules {
     a.campaign("blue");
     b.campaign("red");
 
-    cluster.result("b withdraws from blue", b.elections().election("blue").withdraw());
+    cluster.awaitResult("b withdraws from blue", b.elections().election("blue").withdraw());
 
     cluster.awaitLeader(a, "blue");
     assertEquals(
@@ -178,7 +178,7 @@ public class LeadershipRules {
       campaigns.add(b.sendCampaign("many-" + i, Candidacy.plain()));
     }
     campaigns.forEach(
-        stage -> cluster.result("the candidacy of one of a hundred elections", stage));
+        stage -> cluster.awaitResult("the candidacy of one of a hundred elections", stage));
 
     a.close();
 

@@ -59,7 +59,7 @@ public class OperatorRules {
   final void aDrainedLeaderHandsOver(TckCluster cluster) {
     TestNode a = cluster.startLeader("a");
     TestNode b = candidate(cluster, "b", 0);
-    cluster.pass(cluster.lease());
+    cluster.sleep(cluster.lease());
 
     b.set(Directive.drain(a.name(), TestNode.OPERATOR, now(cluster)));
 
@@ -76,7 +76,7 @@ public class OperatorRules {
 
     a.close();
 
-    cluster.never("the drained node b becomes leader", b::everLed);
+    cluster.requireNever("the drained node b becomes leader", b::everLed);
     b.clear(Directive.Kind.DRAIN, Optional.of(b.name()));
     cluster.awaitLeader(b);
   }
@@ -88,7 +88,7 @@ public class OperatorRules {
     b.set(Directive.pause(Optional.empty(), LONG, TestNode.OPERATOR, now(cluster)));
     a.disconnect();
 
-    cluster.pass(cluster.lease().multipliedBy(3));
+    cluster.sleep(cluster.lease().multipliedBy(3));
 
     b.requireNeverLed();
     b.clear(Directive.Kind.PAUSE, Optional.empty());
@@ -117,7 +117,7 @@ public class OperatorRules {
     HandoverOutcome outcome = b.requestHandover(b.name());
 
     assertEquals(HandoverOutcome.PAUSED, outcome);
-    cluster.pass(cluster.lease().multipliedBy(2));
+    cluster.sleep(cluster.lease().multipliedBy(2));
     assertTrue(before.isHeld(), "a must still be the leader");
   }
 
@@ -160,12 +160,12 @@ public class OperatorRules {
 
     cluster.until(
         "a steps down",
-        () -> cluster.result("the call of stepDown", a.election().stepDown(LONG)).isDone());
+        () -> cluster.awaitResult("the call of stepDown", a.election().stepDown(LONG)).isDone());
 
     cluster.awaitLeader(b);
     cluster.until("a remains a candidate", () -> b.seenCandidates().contains(a.name()));
     b.withdraw();
-    cluster.never("a becomes leader again during its waiting time", a::leads);
+    cluster.requireNever("a becomes leader again during its waiting time", a::leads);
   }
 
   @Rule("ORDER-12")
@@ -175,7 +175,7 @@ public class OperatorRules {
     Leadership before = cluster.awaitLeader(a);
     TestNode b = candidate(cluster, "b", 5);
 
-    cluster.pass(cluster.lease().dividedBy(2));
+    cluster.sleep(cluster.lease().dividedBy(2));
     assertTrue(before.isHeld(), "a must be the leader until the failback time ends");
 
     cluster.awaitLeader(b);
@@ -189,7 +189,7 @@ public class OperatorRules {
     TestNode b = candidate(cluster, "b", 9);
     b.set(Directive.prefer(b.name(), TestNode.OPERATOR, now(cluster)));
 
-    cluster.pass(cluster.lease().multipliedBy(3));
+    cluster.sleep(cluster.lease().multipliedBy(3));
 
     assertTrue(before.isHeld(), "a must still be the leader");
   }
@@ -261,7 +261,7 @@ public class OperatorRules {
     long version = cluster.damageRecord(key);
     cluster.until("the leader stops", () -> !old.isHeld());
 
-    cluster.result(
+    cluster.awaitResult(
         "the replacement of " + key,
         a.elections().operations().repair(key, version, cluster.lease(), TestNode.OPERATOR));
 
@@ -321,17 +321,17 @@ public class OperatorRules {
     ReapOutcome outcome = reap(cluster, desk, a.name(), desk.elections().runId());
 
     assertEquals(ReapOutcome.ANOTHER_RUN, outcome);
-    cluster.pass(cluster.lease().multipliedBy(2));
+    cluster.sleep(cluster.lease().multipliedBy(2));
     assertTrue(before.isHeld(), "a must still be the leader");
   }
 
   private static ReapOutcome reap(TckCluster cluster, TestNode through, String node, String run) {
-    return cluster.result(
+    return cluster.awaitResult(
         "the closing of the session", through.elections().operations().reap(node, run));
   }
 
   private static NodeView session(TckCluster cluster, TestNode through, TestNode of) {
-    return cluster.result(
+    return cluster.awaitResult(
         "a read of the session", through.elections().operations().node(of.name()));
   }
 }

@@ -67,7 +67,7 @@ public class PlannedHandoverRules {
     TestNode b = cluster.startNode("b");
     b.campaign(TestNode.LEDGER, Candidacy.plain().withEligible(false));
     cluster.until("a sees b as a candidate", () -> a.seenCandidates().contains(b.name()));
-    cluster.pass(cluster.lease());
+    cluster.sleep(cluster.lease());
 
     HandoverOutcome outcome = a.handOver(b);
 
@@ -99,7 +99,7 @@ public class PlannedHandoverRules {
     TestNode b = cluster.startNode("b");
     b.campaign();
     b.disconnect();
-    cluster.pass(cluster.lease().multipliedBy(2));
+    cluster.sleep(cluster.lease().multipliedBy(2));
 
     HandoverOutcome outcome = a.handOver(b);
 
@@ -118,7 +118,7 @@ public class PlannedHandoverRules {
         .onRevoked(
             leadership -> {
               heldAtStart.set(leadership.isHeld());
-              cluster.pass(cluster.lease().dividedBy(2));
+              cluster.sleep(cluster.lease().dividedBy(2));
               heldAtEnd.set(leadership.isHeld());
             });
     a.campaign();

@@ -60,12 +60,12 @@ public class ProcessRules {
     }
     CompletionStage<Void> campaign =
         interrupted(() -> a.sendCampaign(TestNode.LEDGER, Candidacy.plain()));
-    cluster.result("a becomes a candidate", campaign);
+    cluster.awaitResult("a becomes a candidate", campaign);
     cluster.awaitLeader(a);
     b.campaign();
 
     CompletionStage<Void> leaving = interrupted(() -> a.election().withdraw());
-    cluster.result("a withdraws", leaving);
+    cluster.awaitResult("a withdraws", leaving);
     cluster.awaitLeader(b);
     a.campaign();
     b.withdraw();

@@ -74,14 +74,14 @@ public class ShardGroupRules {
     TestNode node = cluster.startNode(letter);
     ShardGroup group = ShardGroup.numbered(GROUP, SHARDS).withRebalanceAfter(cluster.lease());
     Shards shards = node.join(group, onGranted);
-    cluster.result(node + " joins the group", shards.joined());
+    cluster.awaitResult(node + " joins the group", shards.joined());
     return new Member(node, shards);
   }
 
   /** Waits until each member owns its part of the shards, and each shard has a standby. */
   private static void awaitShares(TckCluster cluster, Member... members) {
     cluster.within(
-        cluster.inTime().times(3), // Several moves happen in sequence.
+        cluster.eventLimit().times(3), // Several moves happen in sequence.
         "the shards are distributed over " + List.of(members),
         () ->
             Stream.of(members).allMatch(member -> member.count() == SHARDS / members.length)
@@ -90,7 +90,7 @@ public class ShardGroupRules {
 
   private static boolean hasNoProblems(TckCluster cluster, Member member) {
     return cluster
-        .result(
+        .awaitResult(
             member + " reads the state of the group",
             member.node().elections().operations().shards(GROUP))
         .problems()
@@ -133,7 +133,7 @@ public class ShardGroupRules {
     cluster.until(
         "another planner writes a plan",
         () -> {
-          long version = planner.readNow(PLAN).map(StoredRecord::version).orElse(0L);
+          long version = planner.tryRead(PLAN).map(StoredRecord::version).orElse(0L);
           if (planner.write(PLAN, version, wrong) instanceof WriteOutcome.Committed committed) {
             written.set(committed.version());
           }
@@ -141,7 +141,7 @@ public class ShardGroupRules {
         });
 
     // Wait until the real planner has replaced the wrong plan.
-    planner.catchUp(PLAN, written.get() + 1);
+    planner.awaitVersion(PLAN, written.get() + 1);
     awaitShares(cluster, a, b);
   }
 

@@ -139,7 +139,8 @@ public class TokenRules {
     TestNode a = cluster.startNode("a");
     TestNode b = cluster.startNode("b");
     b.election().observe(view -> {});
-    cluster.pass(cluster.lease()); // If a defect lets an observer lead, this gives it time to show.
+    cluster.sleep(
+        cluster.lease()); // If a defect lets an observer lead, this gives it time to show.
     a.campaign();
     FencingToken token = cluster.awaitLeader(a).token();
 

@@ -43,7 +43,7 @@ public class FaultRules {
     Client a = cluster.client("a");
     Client b = cluster.client("b");
     long first = a.commit(KEY, 0, "first");
-    b.catchUp(KEY, first);
+    b.awaitVersion(KEY, first);
     Outage outage = cluster.disturb("a", Fault.LOSE_REQUESTS);
 
     WriteOutcome outcome = a.write(KEY, first, "never received");
@@ -51,7 +51,7 @@ public class FaultRules {
 
     Client.requireUnknown(outcome);
     a.awaitStore(KEY);
-    cluster.pass(a.callTimeout());
+    cluster.sleep(a.callTimeout());
     b.requireStored(KEY, "first");
   }
 
@@ -70,7 +70,7 @@ public class FaultRules {
 
     Duration limit = a.callTimeout().multipliedBy(2); // CALL-1 checks the timeout itself.
     WriteOutcome outcome =
-        cluster.result(new Limit(limit, limit), "the write without a response", write);
+        cluster.awaitResult(new Limit(limit, limit), "the write without a response", write);
     if (outcome instanceof WriteOutcome.Conflict) {
       throw new AssertionError(
           "The write took effect, but its response was lost. Expected Unknown or Committed, but the backend returned "
@@ -94,13 +94,13 @@ public class FaultRules {
     Outage outage = cluster.disturb("a", Fault.RESET_CONNECTIONS);
     for (int i = 0; i < REPETITIONS; i++) {
       version = b.commit(KEY, version, "value " + i);
-      cluster.pass(cluster.quietly().dividedBy(REPETITIONS));
+      cluster.sleep(cluster.quietly().dividedBy(REPETITIONS));
     }
 
     outage.end();
 
     a.awaitStore(KEY);
-    a.catchUp(KEY, version);
+    a.awaitVersion(KEY, version);
     int before = watch.count();
     long last = b.commit(KEY, version, "last");
     watch.await(cluster, before, last, "a change after connections were closed");
@@ -116,7 +116,7 @@ public class FaultRules {
       version = a.commit(KEY, version, "value " + i);
     }
 
-    a.catchUp(KEY, version);
+    a.awaitVersion(KEY, version);
   }
 
   @Rule(value = "FAULT-5", needs = Fault.DRIP)
@@ -130,7 +130,7 @@ public class FaultRules {
     cluster.until("a slow read returns the complete value", () -> reads(a, value));
 
     long next = a.commitWhenPossible(KEY, version, value + value);
-    b.catchUp(KEY, next);
+    b.awaitVersion(KEY, next);
     b.requireRead(KEY, value + value);
   }
 
@@ -167,7 +167,7 @@ public class FaultRules {
 
     a.awaitStore(KEY);
     for (int i = 0; i < REPETITIONS; i++) {
-      a.catchUp(key(i), versions.get(i));
+      a.awaitVersion(key(i), versions.get(i));
       Optional<StoredRecord> found = a.read(key(i));
       assertEquals(
           versions.get(i),
@@ -235,12 +235,12 @@ public class FaultRules {
     }
     Client.requireUnknown(a.write(KEY, version, value));
 
-    cluster.pass(a.callTimeout()); // Waits until the original request has been counted.
+    cluster.sleep(a.callTimeout()); // Waits until the original request has been counted.
     long before = requests.getAsLong();
-    cluster.pass(a.callTimeout().multipliedBy(2));
+    cluster.sleep(a.callTimeout().multipliedBy(2));
     outage.end();
     a.awaitStore(KEY);
-    cluster.pass(a.callTimeout().multipliedBy(2));
+    cluster.sleep(a.callTimeout().multipliedBy(2));
     long later = requests.getAsLong() - before;
     if (later > 0) {
       throw new AssertionError(
@@ -261,7 +261,7 @@ public class FaultRules {
     outage.end();
 
     a.awaitStore(KEY);
-    cluster.pass(cluster.lease().dividedBy(2));
+    cluster.sleep(cluster.lease().dividedBy(2));
     b.requireStored(KEY, "second");
     Client c = cluster.client("c");
     for (int percent : List.of(50, 67, 80, 90)) {
@@ -286,12 +286,12 @@ public class FaultRules {
     List<Delayed> delayed = new ArrayList<>();
     Outage outage = cluster.disturb("c", Fault.HOLD_REQUESTS);
     versions.forEach((key, v) -> delayed.add(new Delayed(key, c.sendWrite(key, v, value))));
-    cluster.pass(c.callTimeout().multipliedBy(percent).dividedBy(100));
+    cluster.sleep(c.callTimeout().multipliedBy(percent).dividedBy(100));
     outage.end();
-    delayed.forEach(each -> cluster.result("a delayed write", each.write()));
+    delayed.forEach(each -> cluster.awaitResult("a delayed write", each.write()));
     cluster.settle();
     for (Delayed each : delayed) {
-      WriteOutcome outcome = cluster.result("a delayed write", each.write());
+      WriteOutcome outcome = cluster.awaitResult("a delayed write", each.write());
       Optional<StoredRecord> stored = b.current(each.key());
       if (outcome instanceof WriteOutcome.Conflict && value.equals(Client.text(stored))) {
         throw new AssertionError(
@@ -311,7 +311,7 @@ public class FaultRules {
     Client a = cluster.client("a");
     Client b = cluster.client("b");
     WatchedRecords watched = new WatchedRecords(cluster, a, b);
-    ServerLoss.inTurns(
+    ServerLoss.runInTurns(
         cluster,
         Fault.POWER_OFF_ONE_SERVER,
         loss -> {
@@ -321,7 +321,7 @@ public class FaultRules {
           Outage outage = loss.begin();
 
           long second = a.commitWhenPossible(key, version, "second");
-          b.catchUp(key, second);
+          b.awaitVersion(key, second);
           watched.requireHints(a, "while one server does not respond");
           outage.end();
           a.commitWhenPossible(key, second, "third");
@@ -371,17 +371,17 @@ public class FaultRules {
     cluster.disturb("a", Fault.SILENCE_CONNECTIONS);
 
     cluster.within( // The limit is tripled, because some clients, such as etcd's, need 40 s.
-        cluster.inTime().times(3),
+        cluster.eventLimit().times(3),
         "a write has a result after the connections became silent",
         () -> !(a.write(KEY, 0, Client.PROBE) instanceof WriteOutcome.Unknown));
     long second = a.commitWhenPossible(KEY, first, "second");
     int before = watch.count();
     long third = b.commit(KEY, second, "third");
     watch.await(cluster, before, third, "a change by another client, on a new connection");
-    a.catchUp(KEY, third);
+    a.awaitVersion(KEY, third);
   }
 
   private static boolean reads(Client client, String value) {
-    return value.equals(Client.text(client.readNow(KEY)));
+    return value.equals(Client.text(client.tryRead(KEY)));
   }
 }

@@ -63,7 +63,7 @@ public class HintRules {
     watches.forEach((key, watch) -> before.put(key, watch.count()));
     Map<RecordKey, CompletionStage<WriteOutcome>> writes = new HashMap<>();
     watches.keySet().forEach(key -> writes.put(key, a.sendWrite(key, 0, "with others")));
-    writes.forEach((key, write) -> cluster.result("a write to " + key, write));
+    writes.forEach((key, write) -> cluster.awaitResult("a write to " + key, write));
 
     watches.forEach(
         (key, watch) -> {
@@ -82,7 +82,7 @@ public class HintRules {
    * connecting, and then for a later watch.
    */
   private static void requireHintsFromTheStart(TckCluster cluster, Client writer, int number) {
-    Client watcher = cluster.disconnectedClient("b", cluster.namespace(), cluster.lease());
+    Client watcher = cluster.clientWithoutWaiting("b", cluster.namespace(), cluster.lease());
     for (String watch : List.of("first", "second")) {
       RecordKey key = new RecordKey("tck", "hint-" + number + "-" + watch);
       HintReader reader = new HintReader(watcher, key);
@@ -214,7 +214,7 @@ public class HintRules {
     cluster.until(
         "a hint for a watch that is still open after another one was closed",
         () -> open.count() > openBefore);
-    cluster.never("a hint for the closed watch", () -> closed.count() > before);
+    cluster.requireNever("a hint for the closed watch", () -> closed.count() > before);
   }
 
   @Rule("HINT-7")
@@ -231,7 +231,7 @@ public class HintRules {
     int before = watch.count();
     a.commit(KEY, version, "second");
 
-    cluster.never("a hint from a closed backend", () -> watch.count() > before);
+    cluster.requireNever("a hint from a closed backend", () -> watch.count() > before);
   }
 
   @Rule(value = "HINT-8", needs = Fault.RESTART_SERVICE, claims = Capability.SURVIVES_FULL_RESTART)
@@ -245,7 +245,7 @@ public class HintRules {
     cluster.restartStore();
     a.awaitStore(KEY);
     b.awaitStore(KEY);
-    b.catchUp(KEY, version);
+    b.awaitVersion(KEY, version);
     cluster.settle();
     int before = watch.count();
     long second = a.commitWhenPossible(KEY, version, "second");
@@ -259,7 +259,7 @@ public class HintRules {
     Client b = cluster.client("b");
     long version = a.commit(KEY, 0, "first");
     Client.Watch watch = b.watch(KEY);
-    b.catchUp(KEY, version);
+    b.awaitVersion(KEY, version);
 
     Outage outage = cluster.cutOff("b");
     cluster.settle();
@@ -287,7 +287,7 @@ public class HintRules {
 
     long version = a.commit(KEY, 0, "first");
     awaitReadInHint(cluster, "first", finished, 0);
-    cluster.pass(Duration.ofMillis(1));
+    cluster.sleep(Duration.ofMillis(1));
     int before = finished.size();
     a.commit(KEY, version, "second");
 
@@ -303,7 +303,7 @@ public class HintRules {
     cluster.until(
         "b receives a hint for '" + value + "', and a read that starts in its callback completes",
         () -> finished.size() > index);
-    cluster.result("a read inside a hint", finished.get(index));
+    cluster.awaitResult("a read inside a hint", finished.get(index));
   }
 
   @Rule(
@@ -314,7 +314,7 @@ public class HintRules {
     Client b = cluster.client("b");
     long version = a.commit(KEY, 0, "first");
     Client.Watch watch = b.watch(KEY);
-    b.catchUp(KEY, version);
+    b.awaitVersion(KEY, version);
 
     Outage outage = cluster.cutOff("b");
     int before = watch.count();
@@ -333,7 +333,7 @@ public class HintRules {
         before,
         last,
         CHANGES + " changes during the outage, which the log no longer contains");
-    b.catchUp(KEY, last);
+    b.awaitVersion(KEY, last);
     cluster.settle();
     int known = watch.count();
     long later = a.commitWhenPossible(KEY, last, "after the outage");

@@ -153,7 +153,7 @@ public class KeyRules {
     for (int i = 0; i < keys.size(); i++) {
       RecordKey key = keys.get(i);
       a.requireStored(key, key.toString());
-      a.catchUp(key, versions.get(i));
+      a.awaitVersion(key, versions.get(i));
       watches.get(i).await(cluster, earlier.get(i), versions.get(i), "the creation of " + key);
     }
   }
@@ -161,14 +161,14 @@ public class KeyRules {
   private static void requireUnchanged(
       TckCluster cluster, Client client, RecordKey key, byte[] value) {
     WriteOutcome outcome =
-        cluster.result("a write to " + key, client.sendWrite(key, 0, value.clone()));
+        cluster.awaitResult("a write to " + key, client.sendWrite(key, 0, value.clone()));
     if (!(outcome instanceof WriteOutcome.Committed committed)) {
       throw LateError.ofOutcome(
           outcome,
           "Created %s with %d bytes. Expected Committed, but the store returned %s"
               .formatted(key, value.length, CallLog.describe(outcome)));
     }
-    client.catchUp(key, committed.version());
+    client.awaitVersion(key, committed.version());
     Optional<StoredRecord> found = client.read(key);
     int same = found.map(record -> Arrays.mismatch(value, record.value())).orElse(0);
     if (found.isEmpty() || same >= 0) {

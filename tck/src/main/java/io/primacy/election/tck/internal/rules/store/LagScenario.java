@@ -40,8 +40,8 @@ final class LagScenario {
       return;
     }
     List<Client> clients = LETTERS.stream().map(cluster::client).toList();
-    int count = cluster.servers().each().size();
-    OptionalInt named = cluster.servers().leader();
+    int count = cluster.servers().perServerFaults().size();
+    OptionalInt named = cluster.servers().leaderIndex();
     List<Integer> followers = new ArrayList<>();
     for (int i = 0; i < count; i++) {
       int index = (named.orElse(0) + i) % count;
@@ -58,7 +58,7 @@ final class LagScenario {
 
   private LaggingServer nextTurn(int index) {
     if (turns > 0) { // Lets the server of the last turn catch up.
-      cluster.pass(cluster.lease());
+      cluster.sleep(cluster.lease());
     }
     return new LaggingServer(cluster, LETTERS, index, turns++);
   }
@@ -74,7 +74,7 @@ final class LagScenario {
     RecordKey newKey = server.key("created");
     long first = a.commitWhenPossible(oldKey, 0, "known to all servers");
     cluster.settle();
-    if (!server.isMissedWhenSuspended(a) && onlyLeader) {
+    if (!server.suspendAndCheckIfWritesStall(a) && onlyLeader) {
       server.end();
       return false;
     }
@@ -84,8 +84,8 @@ final class LagScenario {
     long created = a.commitWhenPossible(newKey, 0, MISSED);
     clients.get(1).current(oldKey);
     clients.get(1).current(newKey);
-    clients.get(2).catchUp(oldKey, replaced);
-    clients.get(2).catchUp(newKey, created);
+    clients.get(2).awaitVersion(oldKey, replaced);
+    clients.get(2).awaitVersion(newKey, created);
     StalenessProbes probes =
         new StalenessProbes(cluster, clients, Map.of(oldKey, replaced, newKey, created));
 
@@ -119,7 +119,7 @@ final class LagScenario {
     server.suspend();
     boolean isAvailable = server.commitsWithin(cluster.lease(), a);
     if (!isAvailable) {
-      server.keepNodesAway();
+      server.refuseNodes();
       isAvailable = server.commitsWithin(cluster.eventually(), a);
     }
     if (isAvailable) {
@@ -134,7 +134,7 @@ final class LagScenario {
     probes.readUntil(cluster.lease(), () -> false); // Gives the client time to reconnect.
 
     finish(server, probes);
-    a.catchUp(key, version);
+    a.awaitVersion(key, version);
   }
 
   private void finish(LaggingServer server, StalenessProbes probes) throws Exception {

@@ -34,17 +34,17 @@ final class LoneWriteScenario {
   }
 
   void run() throws Exception {
-    int count = cluster.servers().each().size();
+    int count = cluster.servers().perServerFaults().size();
     // Fewer than three servers are not tested: after a failure, the survivor of a pair can only
     // continue alone.
     boolean isDecided = count < 3;
     for (int round = 0; round < MAX_ROUNDS && !isDecided; round++) {
       isDecided = true;
-      OptionalInt named = cluster.servers().leader();
+      OptionalInt named = cluster.servers().leaderIndex();
       for (int i = 0; i < count; i++) {
         isDecided &= isolate((named.orElse(0) + i) % count, named.isPresent() && i == 0);
       }
-      cluster.pass(cluster.lease()); // Lets the servers find each other again.
+      cluster.sleep(cluster.lease()); // Lets the servers find each other again.
     }
   }
 
@@ -82,11 +82,11 @@ final class LoneWriteScenario {
 
   private void requireSurvival(LaggingServer server, RecordKey key, long version) throws Exception {
     server.suspend();
-    server.keepNodesAway();
+    server.refuseNodes();
     server.resumeOthers();
     // A new client reads, because the writer could hide the loss by refusing versions older than
     // its own.
-    Client reader = cluster.disconnectedClient("b", cluster.namespace(), cluster.lease());
+    Client reader = cluster.clientWithoutWaiting("b", cluster.namespace(), cluster.lease());
     requireNoLoss(reader, key, version);
     server.end();
     requireNoLoss(reader, key, version); // A server may discard its writes only when it rejoins.

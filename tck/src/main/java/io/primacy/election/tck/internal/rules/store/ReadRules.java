@@ -36,11 +36,11 @@ public class ReadRules {
     Client a = cluster.client("a");
     Client b = cluster.client("b");
     long version = b.commit(KEY, 0, "first");
-    b.catchUp(KEY, version);
+    b.awaitVersion(KEY, version);
 
     long later = a.commit(KEY, version, "second");
 
-    b.catchUp(KEY, later);
+    b.awaitVersion(KEY, later);
     b.requireRead(KEY, "second");
   }
 
@@ -54,10 +54,10 @@ public class ReadRules {
       CompletionStage<WriteOutcome> write = a.sendWrite(KEY, written, "write " + i);
       seen = requireNotOlder(b, seen);
       seen = requireNotOlder(b, seen);
-      written = version(cluster.result("a write to " + KEY, write));
+      written = version(cluster.awaitResult("a write to " + KEY, write));
       seen = requireNotOlder(b, seen);
     }
-    b.catchUp(KEY, written);
+    b.awaitVersion(KEY, written);
   }
 
   @Rule("READ-4")
@@ -68,7 +68,7 @@ public class ReadRules {
     for (int i = 1; i < WRITES; i++) {
       CompletionStage<WriteOutcome> write = a.sendWrite(KEY, written, String.valueOf(i));
       Optional<StoredRecord> seen = b.read(KEY);
-      long next = version(cluster.result("a write to " + KEY, write));
+      long next = version(cluster.awaitResult("a write to " + KEY, write));
       requireValueOfVersion(seen, written, i - 1);
       requireValueOfVersion(seen, next, i);
       written = next;
@@ -117,8 +117,8 @@ public class ReadRules {
       CompletionStage<WriteOutcome> write = client.sendWrite(KEY, written, "during reads " + i);
       CompletionStage<Optional<StoredRecord>> read =
           write.thenCompose(outcome -> client.sendRead(KEY));
-      written = version(cluster.result("a write to " + KEY, write));
-      requireNotOlder(cluster.result("a read of " + KEY, read), written);
+      written = version(cluster.awaitResult("a write to " + KEY, write));
+      requireNotOlder(cluster.awaitResult("a read of " + KEY, read), written);
     }
   }
 

@@ -50,7 +50,7 @@ final class StalenessProbes {
           for (Client client : clients) {
             known.forEach((key, version) -> read(client, key, version));
           }
-          cluster.pass(cluster.lease().dividedBy(READS_IN_LEASE));
+          cluster.sleep(cluster.lease().dividedBy(READS_IN_LEASE));
           requireNoWrongAnswer();
           return condition.getAsBoolean();
         });

@@ -116,7 +116,7 @@ public class VersionRules {
     Outage outage = cluster.disturb("c", Fault.HOLD_REQUESTS);
     String value = "delayed by the network";
     CompletionStage<WriteOutcome> write = c.sendWrite(DELAYED, 0, value);
-    cluster.pass(c.callTimeout().dividedBy(4));
+    cluster.sleep(c.callTimeout().dividedBy(4));
     long meanwhile = a.commit(new RecordKey("tck", "version-meanwhile"), 0, "not delayed");
     outage.end();
     a.awaitEffect(DELAYED, value, write);
@@ -136,7 +136,7 @@ public class VersionRules {
 
     long version = writeTwice(a);
 
-    b.catchUp(KEY, version);
+    b.awaitVersion(KEY, version);
     assertEquals(
         version,
         b.read(KEY).map(StoredRecord::version).orElse(0L),
@@ -155,13 +155,13 @@ public class VersionRules {
 
     // Asks a new client, because some libraries never reconnect to a server that has lost data.
     Client b = cluster.client("b");
-    if (b.readNow(KEY).isEmpty() && b.currentIfPresent(KEY).isEmpty()) {
+    if (b.tryRead(KEY).isEmpty() && b.currentIfPresent(KEY).isEmpty()) {
       throw new AssertionError(
           "A committed write has disappeared: %s had version %d, but does not exist after the restart"
               .formatted(KEY, version));
     }
     a.awaitStore(KEY);
-    a.catchUp(KEY, version);
+    a.awaitVersion(KEY, version);
     a.requireRead(KEY, "second");
   }
 
@@ -176,10 +176,10 @@ public class VersionRules {
     cluster.restartStore();
 
     a.awaitStore(KEY);
-    a.catchUp(KEY, before);
+    a.awaitVersion(KEY, before);
     long after = a.commitWhenPossible(KEY, before, "third");
     requireLarger(after, before);
-    a.conflict(KEY, before, "version is from before the restart");
+    a.requireConflict(KEY, before, "version is from before the restart");
   }
 
   @Rule(
@@ -216,7 +216,7 @@ public class VersionRules {
 
     Client.requireValue(
         "fourth",
-        a.conflict(KEY, before, "version is from before the deletion"),
+        a.requireConflict(KEY, before, "version is from before the deletion"),
         "The record in the Conflict");
   }
 
@@ -227,7 +227,7 @@ public class VersionRules {
 
     cluster.deleteRecord(KEY);
 
-    a.conflict(KEY, before, "record was deleted");
+    a.requireConflict(KEY, before, "record was deleted");
     cluster.until("a read shows that " + KEY + " was deleted", () -> a.read(KEY).isEmpty());
   }
 
