@@ -24,7 +24,7 @@ public final class PickListener implements LauncherDiscoveryListener {
   public void launcherDiscoveryStarted(LauncherDiscoveryRequest request) {
     List<Optional<Pick>> picks =
         request.getSelectorsByType(DiscoverySelector.class).stream()
-            .map(PickListener::pick)
+            .map(PickListener::toPick)
             .toList();
     // An unrecognized selector, such as a package, may include the whole kit. In that case no rule
     // counts as picked.
@@ -34,30 +34,30 @@ public final class PickListener implements LauncherDiscoveryListener {
             : List.of());
   }
 
-  private static Optional<Pick> pick(DiscoverySelector selector) {
-    if (selector instanceof ClassSelector whole) {
-      return Optional.of(new Pick(whole.getClassName(), "", ""));
+  private static Optional<Pick> toPick(DiscoverySelector selector) {
+    if (selector instanceof ClassSelector testClass) {
+      return Optional.of(new Pick(testClass.getClassName(), "", ""));
     }
     if (selector instanceof MethodSelector test) {
       return Optional.of(new Pick(test.getClassName(), "", test.getMethodName()));
     }
     if (selector instanceof NestedClassSelector chapter) {
-      return nested(chapter.getEnclosingClassNames().get(0), chapter.getNestedClassName(), "");
+      return nestedPick(chapter.getEnclosingClassNames().get(0), chapter.getNestedClassName(), "");
     }
     if (selector instanceof NestedMethodSelector rule) {
-      return nested(
+      return nestedPick(
           rule.getEnclosingClassNames().get(0), rule.getNestedClassName(), rule.getMethodName());
     }
     if (selector instanceof UniqueIdSelector unique) {
       UniqueId id = unique.getUniqueId();
       // Strip the declaring class and the parameter list, leaving the method name.
       String method = segment(id, "method").replaceAll(".*#|\\(.*", "");
-      return nested(segment(id, "class"), segment(id, "nested-class"), method);
+      return nestedPick(segment(id, "class"), segment(id, "nested-class"), method);
     }
     return Optional.empty();
   }
 
-  private static Optional<Pick> nested(String kit, String chapter, String method) {
+  private static Optional<Pick> nestedPick(String kit, String chapter, String method) {
     return Optional.of(new Pick(kit, chapter.substring(chapter.lastIndexOf('$') + 1), method));
   }
 
