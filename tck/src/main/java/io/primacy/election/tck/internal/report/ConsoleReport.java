@@ -15,9 +15,9 @@ public final class ConsoleReport {
   private ConsoleReport() {}
 
   /** Returns the progress line for a rule that has ended. */
-  public static String progress(Result result, int ended, long total) {
+  public static String progress(Result result, int rulesEnded, long total) {
     return "[%d/%d] %s %s: %s"
-        .formatted(ended, total, result.id(), result.verdict(), result.title());
+        .formatted(rulesEnded, total, result.id(), result.verdict(), result.title());
   }
 
   /** Returns the closing lines of a run, with its verdict and the path of the full report. */

@@ -18,15 +18,15 @@ import java.util.regex.Pattern;
  */
 public final class Specification {
 
-  private static final Pattern RULE = Pattern.compile("\\*\\*([A-Z]+-\\d+): (.+)\\*\\*.*");
-  private static final Pattern MUTANT = Pattern.compile("([^#].*): ([A-Z]+-\\d.*)");
-  private static final String WHY = "Why: ";
-  private static final String CHECK = "Check: ";
+  private static final Pattern RULE_HEADING = Pattern.compile("\\*\\*([A-Z]+-\\d+): (.+)\\*\\*.*");
+  private static final Pattern MUTANT_LINE = Pattern.compile("([^#].*): ([A-Z]+-\\d.*)");
+  private static final String REASON_PREFIX = "Why: ";
+  private static final String CHECK_PREFIX = "Check: ";
 
   /* The resources are read only once, because the report is written after every rule. */
-  private static final Map<String, RuleText> RULES = rules(lines("spec.md"));
-  private static final String VERSION = lines("version.txt").get(0);
-  private static final List<KnownMutant> MUTANTS = mutants(lines("mutants.txt"));
+  private static final Map<String, RuleText> RULES = rules(readResource("spec.md"));
+  private static final String VERSION = readResource("version.txt").get(0);
+  private static final List<KnownMutant> MUTANTS = mutants(readResource("mutants.txt"));
 
   private Specification() {}
 
@@ -56,16 +56,16 @@ public final class Specification {
    */
   public static Map<String, RuleText> rules(List<String> lines) {
     Map<String, RuleText> rules = new LinkedHashMap<>();
-    String reasonOfSection = "";
+    String sectionReason = "";
     for (String paragraph : String.join("\n", lines).strip().split("\n\n+", -1)) {
       List<String> parts = paragraph.lines().toList();
-      Matcher rule = RULE.matcher(parts.get(0));
+      Matcher rule = RULE_HEADING.matcher(parts.get(0));
       if (!rule.matches()) {
-        reasonOfSection = text("", "", parts, "").reason();
+        sectionReason = parseRule("", "", parts, "").reason();
         continue;
       }
-      List<String> below = parts.subList(1, parts.size());
-      RuleText text = text(rule.group(1), rule.group(2), below, reasonOfSection);
+      List<String> body = parts.subList(1, parts.size());
+      RuleText text = parseRule(rule.group(1), rule.group(2), body, sectionReason);
       if (rules.put(text.id(), text) != null) {
         throw new IllegalArgumentException("spec.md contains " + text.id() + " twice");
       }
@@ -82,22 +82,22 @@ public final class Specification {
   }
 
   /** Parses a rule. Its title is the first sentence of its requirement. */
-  private static RuleText text(
-      String id, String title, List<String> lines, String reasonOfSection) {
+  private static RuleText parseRule(
+      String id, String title, List<String> lines, String sectionReason) {
     StringBuilder requirement = new StringBuilder(title).append('.');
     StringBuilder reason = new StringBuilder();
     StringBuilder check = new StringBuilder();
     StringBuilder part = requirement;
     for (String line : lines) {
-      part = line.startsWith(WHY) ? reason : line.startsWith(CHECK) ? check : part;
+      part = line.startsWith(REASON_PREFIX) ? reason : line.startsWith(CHECK_PREFIX) ? check : part;
       part.append(part.isEmpty() ? "" : " ").append(line);
     }
     return new RuleText(
         id,
         title,
         requirement.toString(),
-        reason.isEmpty() ? reasonOfSection : reason.substring(WHY.length()),
-        check.isEmpty() ? "" : check.substring(CHECK.length()));
+        reason.isEmpty() ? sectionReason : reason.substring(REASON_PREFIX.length()),
+        check.isEmpty() ? "" : check.substring(CHECK_PREFIX.length()));
   }
 
   public static List<KnownMutant> mutants() {
@@ -107,7 +107,7 @@ public final class Specification {
   static List<KnownMutant> mutants(List<String> lines) {
     List<KnownMutant> mutants = new ArrayList<>();
     for (String line : lines) {
-      Matcher row = MUTANT.matcher(line);
+      Matcher row = MUTANT_LINE.matcher(line);
       if (row.matches()) {
         mutants.add(new KnownMutant(row.group(1), List.of(row.group(2).split(", ", -1))));
       }
@@ -115,7 +115,7 @@ public final class Specification {
     return mutants;
   }
 
-  private static List<String> lines(String document) {
+  private static List<String> readResource(String document) {
     try (InputStream in =
         Specification.class.getResourceAsStream("/io/primacy/election/tck/" + document)) {
       if (in == null) {

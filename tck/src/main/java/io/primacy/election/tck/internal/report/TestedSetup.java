@@ -31,8 +31,8 @@ public record TestedSetup(
           "Eviction of records when the store runs out of memory.",
           "Late expiry: the kit watches records for little more than a minute.");
 
-  private static final String FAILOVER = "CALL-8";
-  private static final String LAG = "READ-6";
+  private static final String FAILOVER_RULE = "CALL-8";
+  private static final String LAGGING_SERVER_RULE = "READ-6";
 
   /*
    * The guarantees to list as not claimed, most important first. Each is keyed by one rule that
@@ -41,8 +41,10 @@ public record TestedSetup(
   private static final List<Map.Entry<String, String>> GUARANTEES =
       List.of(
           Map.entry("VERSION-3", "Records and fencing tokens survive a restart of the store."),
-          Map.entry(FAILOVER, "Confirmed writes survive the loss of one server."),
-          Map.entry(LAG, "Reads never go backwards when a server lags behind the others."),
+          Map.entry(FAILOVER_RULE, "Confirmed writes survive the loss of one server."),
+          Map.entry(
+              LAGGING_SERVER_RULE,
+              "Reads never go backwards when a server lags behind the others."),
           Map.entry("MEND-6", "Elections continue while one server is frozen."),
           Map.entry("FAULT-11", "Writes continue while one server has no power."),
           Map.entry("VERSION-5", "Fencing tokens keep rising after an operator deletes a record."),
@@ -71,7 +73,8 @@ public record TestedSetup(
    * @param decidedRules the ids of the rules that have passed or failed
    */
   String replication(List<String> decidedRules) {
-    long decided = decidedRules.stream().filter(List.of(FAILOVER, LAG)::contains).count();
+    long decided =
+        decidedRules.stream().filter(List.of(FAILOVER_RULE, LAGGING_SERVER_RULE)::contains).count();
     // If the number of servers is unknown, only the rules decide.
     if (servers.orElse(2) < 2 || decided == 0) {
       return "untested";
@@ -80,8 +83,8 @@ public record TestedSetup(
   }
 
   List<String> guaranteesNotClaimed(List<String> capabilities) {
-    List<String> sentences = new ArrayList<>(unclaimedOf(GUARANTEES));
-    List<String> faults = unclaimedOf(NETWORK_FAULTS);
+    List<String> sentences = new ArrayList<>(unclaimedTexts(GUARANTEES));
+    List<String> faults = unclaimedTexts(NETWORK_FAULTS);
     if (!faults.isEmpty()) {
       sentences.add("The client copes with " + String.join(", ", faults) + ".");
     }
@@ -91,7 +94,7 @@ public record TestedSetup(
     return sentences;
   }
 
-  private List<String> unclaimedOf(List<Map.Entry<String, String>> texts) {
+  private List<String> unclaimedTexts(List<Map.Entry<String, String>> texts) {
     return texts.stream()
         .filter(text -> unclaimed.contains(text.getKey()))
         .map(Map.Entry::getValue)
