@@ -24,7 +24,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
  */
 public class CallbackRules {
 
-  private static final int TURNS = 6;
+  private static final int HANDOVERS = 6;
 
   @Rule("TELL-1")
   final void everyLeadershipHasOneGrantedAndOneRevokedCallback(TckCluster cluster) {
@@ -34,7 +34,7 @@ public class CallbackRules {
     cluster.awaitLeader(a);
     b.campaign();
 
-    for (int turn = 0; turn < TURNS; turn++) {
+    for (int turn = 0; turn < HANDOVERS; turn++) {
       TestNode from = turn % 2 == 0 ? a : b;
       TestNode to = turn % 2 == 0 ? b : a;
       from.handOverWhenPossible(to);
@@ -42,12 +42,12 @@ public class CallbackRules {
     }
 
     assertEquals(
-        TURNS + 1,
+        HANDOVERS + 1,
         cluster.history().events(TestNode.LEDGER, Kind.GRANTED).size(),
         "The number of granted callbacks");
     cluster.until(
         "every leadership that ended has a revoked callback",
-        () -> a.contender().revocations() + b.contender().revocations() == TURNS);
+        () -> a.contender().revocations() + b.contender().revocations() == HANDOVERS);
   }
 
   @Rule("TELL-2")
@@ -83,10 +83,10 @@ public class CallbackRules {
   final void anotherCandidateTakesOverWhenAContenderFailsToStart(TckCluster cluster) {
     TestNode a = cluster.startNode("a");
     TestNode b = cluster.startNode("b");
-    ExecutorService ended = Executors.newSingleThreadExecutor();
-    ended.shutdown();
+    ExecutorService stoppedExecutor = Executors.newSingleThreadExecutor();
+    stoppedExecutor.shutdown();
     // The callback throws, as it would in an application that has already stopped its threads.
-    a.contender().onGranted(leadership -> ended.execute(() -> {}));
+    a.contender().onGranted(leadership -> stoppedExecutor.execute(() -> {}));
 
     a.campaign();
     b.campaign();

@@ -200,7 +200,7 @@ public class HealingRules {
       claims = Capability.SURVIVES_OPERATOR_DELETION)
   final void everyCandidateCanLeadAfterTheElectionRecordWasDeleted(TckCluster cluster)
       throws Exception {
-    deleteAndRequire(cluster, leader -> new RecordKey("elections", TestNode.LEDGER));
+    requireRecoveryAfterDeletion(cluster, leader -> new RecordKey("elections", TestNode.LEDGER));
   }
 
   @Rule(
@@ -209,7 +209,7 @@ public class HealingRules {
       claims = Capability.SURVIVES_OPERATOR_DELETION)
   final void everyCandidateCanLeadAfterTheSessionRecordOfTheLeaderWasDeleted(TckCluster cluster)
       throws Exception {
-    deleteAndRequire(cluster, leader -> new RecordKey("sessions", leader.name()));
+    requireRecoveryAfterDeletion(cluster, leader -> new RecordKey("sessions", leader.name()));
   }
 
   @Rule("MEND-10")
@@ -283,14 +283,14 @@ public class HealingRules {
 
   /** Injects the fault into all nodes for two leases, then requires that each of them can lead. */
   private static void disturbAll(
-      TckCluster cluster, List<TestNode> nodes, Fault fault, Leadership... lasting)
+      TckCluster cluster, List<TestNode> nodes, Fault fault, Leadership... mustStayHeld)
       throws Exception {
     List<Outage> outages = new ArrayList<>();
     for (TestNode node : nodes) {
       outages.add(cluster.disturbNode(node.configuredName(), fault));
     }
     cluster.sleep(cluster.lease().multipliedBy(2));
-    for (Leadership leadership : lasting) {
+    for (Leadership leadership : mustStayHeld) {
       assertTrue(leadership.isHeld(), "A slow connection must not change the leader");
     }
     for (Outage outage : outages) {
@@ -300,14 +300,14 @@ public class HealingRules {
     cluster.requireEveryCandidateCanLead(nodes);
   }
 
-  private static void deleteAndRequire(TckCluster cluster, Function<TestNode, RecordKey> record)
-      throws Exception {
+  private static void requireRecoveryAfterDeletion(
+      TckCluster cluster, Function<TestNode, RecordKey> keyForLeader) throws Exception {
     TestNode a = cluster.startNode("a");
     a.campaign();
     Leadership old = cluster.awaitLeader(a);
     List<TestNode> nodes = List.of(a, cluster.startNode("b"), cluster.startNode("c"));
     nodes.subList(1, nodes.size()).forEach(TestNode::campaign);
-    RecordKey key = record.apply(a);
+    RecordKey key = keyForLeader.apply(a);
 
     cluster.deleteRecord(key);
 

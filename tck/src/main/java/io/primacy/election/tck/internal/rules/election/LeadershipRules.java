@@ -23,7 +23,7 @@ import java.util.concurrent.CompletionStage;
  */
 public class LeadershipRules {
 
-  private static final int MANY = 100;
+  private static final int ELECTION_COUNT = 100;
 
   @Rule("LEAD-1")
   final void oneOfSeveralCandidatesBecomesLeader(TckCluster cluster) {
@@ -170,10 +170,10 @@ public class LeadershipRules {
     TestNode a = cluster.startNode("a");
     TestNode b = cluster.startNode("b");
     List<CompletionStage<Void>> campaigns = new ArrayList<>();
-    for (int i = 0; i < MANY; i++) {
+    for (int i = 0; i < ELECTION_COUNT; i++) {
       campaigns.add(a.sendCampaign("many-" + i, Candidacy.plain()));
     }
-    for (int i = 0; i < MANY; i++) {
+    for (int i = 0; i < ELECTION_COUNT; i++) {
       cluster.awaitLeader(a, "many-" + i);
       campaigns.add(b.sendCampaign("many-" + i, Candidacy.plain()));
     }
@@ -182,7 +182,7 @@ public class LeadershipRules {
 
     a.close();
 
-    for (int i = 0; i < MANY; i++) {
+    for (int i = 0; i < ELECTION_COUNT; i++) {
       cluster.awaitLeader(b, "many-" + i);
     }
   }

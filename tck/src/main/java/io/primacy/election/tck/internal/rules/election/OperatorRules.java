@@ -27,13 +27,13 @@ import java.util.Optional;
  */
 public class OperatorRules {
 
-  private static final Duration LONG = Duration.ofHours(1);
+  private static final Duration ONE_HOUR = Duration.ofHours(1);
 
   @Rule("ORDER-1")
   final void aPreferredCandidateWinsRegardlessOfPriorities(TckCluster cluster) {
     TestNode a = cluster.startLeader("a");
-    TestNode b = candidate(cluster, "b", 9);
-    TestNode c = candidate(cluster, "c", 0);
+    TestNode b = startCandidate(cluster, "b", 9);
+    TestNode c = startCandidate(cluster, "c", 0);
     b.set(Directive.prefer(c.name(), TestNode.OPERATOR, now(cluster)));
 
     a.withdraw();
@@ -45,8 +45,8 @@ public class OperatorRules {
   @Rule("ORDER-2")
   final void anOperatorCanReplaceThePriorityOfACandidate(TckCluster cluster) {
     TestNode a = cluster.startLeader("a");
-    TestNode b = candidate(cluster, "b", 9);
-    TestNode c = candidate(cluster, "c", 0);
+    TestNode b = startCandidate(cluster, "b", 9);
+    TestNode c = startCandidate(cluster, "c", 0);
     b.set(Directive.priority(c.name(), 10, TestNode.OPERATOR, now(cluster)));
 
     a.withdraw();
@@ -58,7 +58,7 @@ public class OperatorRules {
   @Rule("ORDER-3")
   final void aDrainedLeaderHandsOver(TckCluster cluster) {
     TestNode a = cluster.startLeader("a");
-    TestNode b = candidate(cluster, "b", 0);
+    TestNode b = startCandidate(cluster, "b", 0);
     cluster.sleep(cluster.lease());
 
     b.set(Directive.drain(a.name(), TestNode.OPERATOR, now(cluster)));
@@ -71,7 +71,7 @@ public class OperatorRules {
   @Rule("ORDER-4")
   final void aDrainedNodeDoesNotBecomeLeader(TckCluster cluster) {
     TestNode a = cluster.startLeader("a");
-    TestNode b = candidate(cluster, "b", 0);
+    TestNode b = startCandidate(cluster, "b", 0);
     b.set(Directive.drain(b.name(), TestNode.OPERATOR, now(cluster)));
 
     a.close();
@@ -84,8 +84,8 @@ public class OperatorRules {
   @Rule("ORDER-5")
   final void noNewLeaderStartsWhileChangesArePaused(TckCluster cluster) {
     TestNode a = cluster.startLeader("a");
-    TestNode b = candidate(cluster, "b", 0);
-    b.set(Directive.pause(Optional.empty(), LONG, TestNode.OPERATOR, now(cluster)));
+    TestNode b = startCandidate(cluster, "b", 0);
+    b.set(Directive.pause(Optional.empty(), ONE_HOUR, TestNode.OPERATOR, now(cluster)));
     a.disconnect();
 
     cluster.sleep(cluster.lease().multipliedBy(3));
@@ -98,7 +98,7 @@ public class OperatorRules {
   @Rule("ORDER-6")
   final void aPauseEndsAutomatically(TckCluster cluster) {
     TestNode a = cluster.startLeader("a");
-    TestNode b = candidate(cluster, "b", 0);
+    TestNode b = startCandidate(cluster, "b", 0);
     Duration length = cluster.lease().multipliedBy(2);
     b.set(Directive.pause(Optional.empty(), length, TestNode.OPERATOR, now(cluster)));
 
@@ -111,8 +111,8 @@ public class OperatorRules {
   final void theLeaderRemainsWhileChangesArePaused(TckCluster cluster) {
     TestNode a = cluster.startLeader("a");
     Leadership before = a.leadership().orElseThrow();
-    TestNode b = candidate(cluster, "b", 9);
-    b.set(Directive.pause(Optional.empty(), LONG, TestNode.OPERATOR, now(cluster)));
+    TestNode b = startCandidate(cluster, "b", 9);
+    b.set(Directive.pause(Optional.empty(), ONE_HOUR, TestNode.OPERATOR, now(cluster)));
 
     HandoverOutcome outcome = b.requestHandover(b.name());
 
@@ -124,7 +124,7 @@ public class OperatorRules {
   @Rule("ORDER-8")
   final void anyProcessCanRequestAHandover(TckCluster cluster) {
     TestNode a = cluster.startLeader("a");
-    TestNode b = candidate(cluster, "b", 0);
+    TestNode b = startCandidate(cluster, "b", 0);
     TestNode desk = cluster.startNode("desk");
 
     HandoverOutcome outcome = desk.requestHandover(b.name());
@@ -138,7 +138,7 @@ public class OperatorRules {
   final void anImpossibleHandoverRequestChangesNothing(TckCluster cluster) {
     TestNode a = cluster.startLeader("a");
     Leadership before = a.leadership().orElseThrow();
-    candidate(cluster, "b", 0);
+    startCandidate(cluster, "b", 0);
     TestNode desk = cluster.startNode("desk");
 
     assertEquals(HandoverOutcome.TARGET_UNKNOWN, desk.requestHandover("nobody"));
@@ -156,11 +156,12 @@ public class OperatorRules {
   @Rule("ORDER-11")
   final void aLeaderThatStepsDownRemainsACandidateButDoesNotReturnImmediately(TckCluster cluster) {
     TestNode a = cluster.startLeader("a");
-    TestNode b = candidate(cluster, "b", 0);
+    TestNode b = startCandidate(cluster, "b", 0);
 
     cluster.until(
         "a steps down",
-        () -> cluster.awaitResult("the call of stepDown", a.election().stepDown(LONG)).isDone());
+        () ->
+            cluster.awaitResult("the call of stepDown", a.election().stepDown(ONE_HOUR)).isDone());
 
     cluster.awaitLeader(b);
     cluster.until("a remains a candidate", () -> b.seenCandidates().contains(a.name()));
@@ -173,7 +174,7 @@ public class OperatorRules {
     TestNode a = cluster.startNode("a");
     a.campaign(TestNode.LEDGER, Candidacy.plain().withFailback(Failback.after(cluster.lease())));
     Leadership before = cluster.awaitLeader(a);
-    TestNode b = candidate(cluster, "b", 5);
+    TestNode b = startCandidate(cluster, "b", 5);
 
     cluster.sleep(cluster.lease().dividedBy(2));
     assertTrue(before.isHeld(), "a must be the leader until the failback time ends");
@@ -186,7 +187,7 @@ public class OperatorRules {
   final void aLeaderWithoutFailbackDoesNotHandOverToABetterCandidate(TckCluster cluster) {
     TestNode a = cluster.startLeader("a");
     Leadership before = a.leadership().orElseThrow();
-    TestNode b = candidate(cluster, "b", 9);
+    TestNode b = startCandidate(cluster, "b", 9);
     b.set(Directive.prefer(b.name(), TestNode.OPERATOR, now(cluster)));
 
     cluster.sleep(cluster.lease().multipliedBy(3));
@@ -197,8 +198,8 @@ public class OperatorRules {
   @Rule("ORDER-14")
   final void deadCandidatesAreRemoved(TckCluster cluster) {
     TestNode a = cluster.startLeader("a");
-    TestNode b = candidate(cluster, "b", 9);
-    TestNode c = candidate(cluster, "c", 0);
+    TestNode b = startCandidate(cluster, "b", 9);
+    TestNode c = startCandidate(cluster, "c", 0);
     cluster.until("a sees b as a candidate", () -> a.seenCandidates().contains(b.name()));
 
     b.disconnect();
@@ -210,7 +211,7 @@ public class OperatorRules {
   @Rule("ORDER-15")
   final void theHistoryShowsWhoRequestedAChangeAndWhy(TckCluster cluster) {
     TestNode a = cluster.startLeader("a");
-    TestNode b = candidate(cluster, "b", 0);
+    TestNode b = startCandidate(cluster, "b", 0);
     TestNode desk = cluster.startNode("desk");
 
     desk.requestHandover(b.name());
@@ -225,14 +226,15 @@ public class OperatorRules {
     assertTrue(last.gapMillis().isPresent(), "The history must contain the time without a leader");
     desk.set(Directive.prefer(a.name(), TestNode.OPERATOR, now(cluster)));
     desk.clear(Directive.Kind.PREFER, Optional.of(a.name()));
-    cluster.until("b sees who removed the directive", () -> seesRemoved(b, a.name()));
+    cluster.until("b sees who removed the directive", () -> seesPreferenceCleared(b, a.name()));
   }
 
   @Rule("ORDER-16")
   final void allNodesSeeAllDirectives(TckCluster cluster) {
     TestNode a = cluster.startLeader("a");
-    TestNode b = candidate(cluster, "b", 0);
-    Directive pause = Directive.pause(Optional.of(b.name()), LONG, TestNode.OPERATOR, now(cluster));
+    TestNode b = startCandidate(cluster, "b", 0);
+    Directive pause =
+        Directive.pause(Optional.of(b.name()), ONE_HOUR, TestNode.OPERATOR, now(cluster));
     Directive drain = Directive.drain(b.name(), TestNode.OPERATOR, now(cluster));
 
     b.set(pause);
@@ -247,15 +249,15 @@ public class OperatorRules {
 
   @Rule("ORDER-17")
   final void anUnreadableElectionRecordCanBeReplaced(TckCluster cluster) {
-    replace(cluster, new RecordKey("elections", TestNode.LEDGER));
+    damageAndRepair(cluster, new RecordKey("elections", TestNode.LEDGER));
   }
 
   @Rule("ORDER-18")
   final void anUnreadableSessionRecordCanBeReplaced(TckCluster cluster) {
-    replace(cluster, new RecordKey("sessions", cluster.nameOf("a")));
+    damageAndRepair(cluster, new RecordKey("sessions", cluster.nameOf("a")));
   }
 
-  private static void replace(TckCluster cluster, RecordKey key) {
+  private static void damageAndRepair(TckCluster cluster, RecordKey key) {
     TestNode a = cluster.startLeader("a");
     Leadership old = a.leadership().orElseThrow();
     long version = cluster.damageRecord(key);
@@ -271,14 +273,14 @@ public class OperatorRules {
         () -> "Expected a token larger than " + old.token() + ", but found " + next.token());
   }
 
-  private static boolean seesRemoved(TestNode node, String preferred) {
+  private static boolean seesPreferenceCleared(TestNode node, String preferred) {
     return node.view().orElseThrow().cleared().stream()
         .filter(lifted -> lifted.kind() == Directive.Kind.PREFER)
         .filter(lifted -> lifted.node().equals(Optional.of(preferred)))
         .anyMatch(lifted -> lifted.by().equals(TestNode.OPERATOR));
   }
 
-  private static TestNode candidate(TckCluster cluster, String letter, int priority) {
+  private static TestNode startCandidate(TckCluster cluster, String letter, int priority) {
     TestNode node = cluster.startNode(letter);
     node.campaign(priority);
     return node;
@@ -325,13 +327,13 @@ public class OperatorRules {
     assertTrue(before.isHeld(), "a must still be the leader");
   }
 
-  private static ReapOutcome reap(TckCluster cluster, TestNode through, String node, String run) {
+  private static ReapOutcome reap(TckCluster cluster, TestNode caller, String node, String runId) {
     return cluster.awaitResult(
-        "the closing of the session", through.elections().operations().reap(node, run));
+        "the closing of the session", caller.elections().operations().reap(node, runId));
   }
 
-  private static NodeView session(TckCluster cluster, TestNode through, TestNode of) {
+  private static NodeView session(TckCluster cluster, TestNode caller, TestNode owner) {
     return cluster.awaitResult(
-        "a read of the session", through.elections().operations().node(of.name()));
+        "a read of the session", caller.elections().operations().node(owner.name()));
   }
 }

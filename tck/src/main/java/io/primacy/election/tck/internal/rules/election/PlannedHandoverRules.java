@@ -132,7 +132,8 @@ public class PlannedHandoverRules {
         heldAtStart.get() && heldAtEnd.get(),
         "a must hold its leadership until its contender returns");
     assertTrue(
-        time(cluster, Kind.REVOKED_RETURNED, a) <= time(cluster, Kind.GRANTED, b),
+        firstEventTime(cluster, Kind.REVOKED_RETURNED, a)
+            <= firstEventTime(cluster, Kind.GRANTED, b),
         "b must become leader after the contender of a has returned");
   }
 
@@ -154,7 +155,7 @@ public class PlannedHandoverRules {
     release.set(true);
   }
 
-  private static long time(TckCluster cluster, Kind kind, TestNode node) {
+  private static long firstEventTime(TckCluster cluster, Kind kind, TestNode node) {
     return cluster.history().events(TestNode.LEDGER, kind).stream()
         .filter(event -> event.member().equals(node.toString()))
         .findFirst()

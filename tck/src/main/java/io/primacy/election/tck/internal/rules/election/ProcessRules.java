@@ -23,7 +23,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
  */
 public class ProcessRules {
 
-  private static final String OTHER = "other";
+  private static final String OTHER_ELECTION = "other";
 
   @Rule("PROC-1")
   final void aNodeRespondsWhileACallbackIsBlocked(TckCluster cluster) {
@@ -45,8 +45,8 @@ public class ProcessRules {
     requireReturn(cluster, "session", () -> a.elections().session());
     requireReturn(cluster, "observe", () -> a.election().observe(view -> {}));
     requireReturn(cluster, "eligible", () -> a.election().eligible(true));
-    requireReturn(cluster, "campaign", () -> a.sendCampaign(OTHER, Candidacy.plain()));
-    cluster.awaitLeader(a, OTHER);
+    requireReturn(cluster, "campaign", () -> a.sendCampaign(OTHER_ELECTION, Candidacy.plain()));
+    cluster.awaitLeader(a, OTHER_ELECTION);
     blocked.set(false);
   }
 
@@ -59,12 +59,12 @@ public class ProcessRules {
       node.contender().onRevoked(leadership -> Thread.currentThread().interrupt());
     }
     CompletionStage<Void> campaign =
-        interrupted(() -> a.sendCampaign(TestNode.LEDGER, Candidacy.plain()));
+        callWhileInterrupted(() -> a.sendCampaign(TestNode.LEDGER, Candidacy.plain()));
     cluster.awaitResult("a becomes a candidate", campaign);
     cluster.awaitLeader(a);
     b.campaign();
 
-    CompletionStage<Void> leaving = interrupted(() -> a.election().withdraw());
+    CompletionStage<Void> leaving = callWhileInterrupted(() -> a.election().withdraw());
     cluster.awaitResult("a withdraws", leaving);
     cluster.awaitLeader(b);
     a.campaign();
@@ -82,7 +82,7 @@ public class ProcessRules {
     TestNode b = cluster.startNode("b");
     b.campaign();
 
-    runTwice(cluster);
+    startAndCloseDuplicate(cluster);
 
     cluster.requireEveryCandidateCanLead(List.of(a, b));
   }
@@ -90,18 +90,18 @@ public class ProcessRules {
   @Rule(value = "PROC-4", alone = true)
   final void repeatedStartsOfANodeLeakNothing(TckCluster cluster) {
     int repetitions = Math.max(20, cluster.harness().cycles() / 20);
-    LeakCheck.repeat(cluster, repetitions, () -> runOnce(cluster));
+    LeakCheck.repeat(cluster, repetitions, () -> startAndCloseLeader(cluster));
 
     cluster.startLeader("a");
   }
 
-  private static void runOnce(TckCluster cluster) {
+  private static void startAndCloseLeader(TckCluster cluster) {
     TestNode run = cluster.startLeader("a");
     run.close();
     cluster.forget(run);
   }
 
-  private static void runTwice(TckCluster cluster) {
+  private static void startAndCloseDuplicate(TckCluster cluster) {
     TestNode twin;
     try {
       twin = cluster.startNode("a");
@@ -119,7 +119,7 @@ public class ProcessRules {
   /*
    * Runs the call on its own thread, so that the rule fails instead of hanging if the call blocks.
    */
-  private static void requireReturn(TckCluster cluster, String what, Runnable call) {
+  private static void requireReturn(TckCluster cluster, String methodName, Runnable call) {
     CountDownLatch done = new CountDownLatch(1);
     Thread caller =
         new Thread(
@@ -130,22 +130,23 @@ public class ProcessRules {
             "tck-query");
     caller.setDaemon(true);
     caller.start();
-    Duration limit = cluster.eventually();
-    boolean answered;
+    Duration timeout = cluster.eventually();
+    boolean returned;
     try {
-      answered = done.await(limit.toMillis(), TimeUnit.MILLISECONDS);
+      returned = done.await(timeout.toMillis(), TimeUnit.MILLISECONDS);
     } catch (InterruptedException e) {
       throw new AssertionError("The rule was interrupted because it took too long", e);
     }
     assertTrue(
-        answered, () -> what + " must return within " + limit + " while a callback is blocked");
+        returned,
+        () -> methodName + " must return within " + timeout + " while a callback is blocked");
   }
 
   private interface Call<T> {
     T make();
   }
 
-  private static <T> T interrupted(Call<T> call) {
+  private static <T> T callWhileInterrupted(Call<T> call) {
     Thread.currentThread().interrupt();
     try {
       T result = call.make();

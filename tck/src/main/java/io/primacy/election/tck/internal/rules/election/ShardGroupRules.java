@@ -39,7 +39,7 @@ public class ShardGroupRules {
   /** A node and its membership in the group. */
   private record Member(TestNode node, Shards shards) {
 
-    int count() {
+    int ownedCount() {
       return shards.owned().size();
     }
 
@@ -79,12 +79,12 @@ public class ShardGroupRules {
   }
 
   /** Waits until each member owns its part of the shards, and each shard has a standby. */
-  private static void awaitShares(TckCluster cluster, Member... members) {
+  private static void awaitEvenDistribution(TckCluster cluster, Member... members) {
     cluster.within(
         cluster.eventLimit().times(3), // Several moves happen in sequence.
         "the shards are distributed over " + List.of(members),
         () ->
-            Stream.of(members).allMatch(member -> member.count() == SHARDS / members.length)
+            Stream.of(members).allMatch(member -> member.ownedCount() == SHARDS / members.length)
                 && hasNoProblems(cluster, members[0]));
   }
 
@@ -102,7 +102,7 @@ public class ShardGroupRules {
     Member a = join(cluster, "a");
     Member b = join(cluster, "b");
 
-    awaitShares(cluster, a, b);
+    awaitEvenDistribution(cluster, a, b);
 
     for (String id : List.of("alice", "bob", "carol", "dave")) {
       String owner = (a.shards().owned().contains(a.shards().shardOf(id)) ? a : b).node().name();
@@ -118,10 +118,10 @@ public class ShardGroupRules {
   final void aWrongPlanIsReplacedAndCausesNoSecondOwner(TckCluster cluster) {
     Member a = join(cluster, "a");
     Member b = join(cluster, "b");
-    awaitShares(cluster, a, b);
+    awaitEvenDistribution(cluster, a, b);
 
     // This plan assigns all shards to one node.
-    String wrong =
+    String wrongPlan =
         "primacy/1\nplan epoch=1 shards=%s\nowner %s %s=%s\n"
             .formatted(
                 SHARDS,
@@ -134,7 +134,7 @@ public class ShardGroupRules {
         "another planner writes a plan",
         () -> {
           long version = planner.tryRead(PLAN).map(StoredRecord::version).orElse(0L);
-          if (planner.write(PLAN, version, wrong) instanceof WriteOutcome.Committed committed) {
+          if (planner.write(PLAN, version, wrongPlan) instanceof WriteOutcome.Committed committed) {
             written.set(committed.version());
           }
           return written.get() > 0;
@@ -142,7 +142,7 @@ public class ShardGroupRules {
 
     // Wait until the real planner has replaced the wrong plan.
     planner.awaitVersion(PLAN, written.get() + 1);
-    awaitShares(cluster, a, b);
+    awaitEvenDistribution(cluster, a, b);
   }
 
   @Rule("SHARD-3")
@@ -151,30 +151,30 @@ public class ShardGroupRules {
     cluster.until(
         "a is the planner", () -> a.node().elections().election(GROUP).leadership().isPresent());
     Member b = join(cluster, "b");
-    awaitShares(cluster, a, b);
+    awaitEvenDistribution(cluster, a, b);
 
     a.node().disconnect();
-    cluster.until("b owns all shards", () -> b.count() == SHARDS);
-    assertEquals(0, a.count(), "The number of shards that a still owns");
+    cluster.until("b owns all shards", () -> b.ownedCount() == SHARDS);
+    assertEquals(0, a.ownedCount(), "The number of shards that a still owns");
 
     a.node().reconnect();
-    awaitShares(cluster, a, b);
+    awaitEvenDistribution(cluster, a, b);
   }
 
   @Rule("SHARD-4")
   final void onlyTheShardsOfANodeThatJoinsOrClosesMove(TckCluster cluster) {
     Member a = join(cluster, "a");
     Member b = join(cluster, "b");
-    awaitShares(cluster, a, b);
+    awaitEvenDistribution(cluster, a, b);
     Map<String, Long> before = tokens(a, b);
 
     Member c = join(cluster, "c");
-    awaitShares(cluster, a, b, c);
+    awaitEvenDistribution(cluster, a, b, c);
     Map<String, Long> kept = tokens(a, b);
     requireKept(before, kept, "when c joined");
 
     c.node().close();
-    awaitShares(cluster, a, b);
+    awaitEvenDistribution(cluster, a, b);
     Map<String, Long> after = tokens(a, b);
     after.keySet().retainAll(kept.keySet());
     requireKept(kept, after, "when c closed");
@@ -208,7 +208,7 @@ public class ShardGroupRules {
         };
     Member a = join(cluster, "a", restore);
     Member b = join(cluster, "b", restore);
-    awaitShares(cluster, a, b);
+    awaitEvenDistribution(cluster, a, b);
     String shard = a.shards().shardOf(id);
     boolean ownedByA = a.shards().owned().contains(shard);
     Member owner = ownedByA ? a : b;

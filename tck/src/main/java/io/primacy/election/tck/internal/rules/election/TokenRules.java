@@ -82,10 +82,10 @@ public class TokenRules {
     FencingToken first = cluster.awaitLeader(a).token();
     a.close();
 
-    TestNode again = cluster.startNode("a");
-    again.campaign();
+    TestNode restarted = cluster.startNode("a");
+    restarted.campaign();
 
-    requireLarger(cluster.awaitLeader(again).token(), first);
+    requireLarger(cluster.awaitLeader(restarted).token(), first);
   }
 
   @Rule("TOKEN-6")
@@ -95,10 +95,10 @@ public class TokenRules {
     Leadership old = cluster.awaitLeader(a);
     a.disconnect();
 
-    TestNode again = cluster.startNode("a");
-    again.campaign();
+    TestNode restarted = cluster.startNode("a");
+    restarted.campaign();
 
-    requireLarger(cluster.awaitLeader(again).token(), old.token());
+    requireLarger(cluster.awaitLeader(restarted).token(), old.token());
     assertFalse(old.isHeld(), "The lost process must not hold its leadership");
   }
 
