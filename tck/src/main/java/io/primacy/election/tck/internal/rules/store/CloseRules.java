@@ -58,8 +58,8 @@ public class CloseRules {
   }
 
   private static void requireCompletion(
-      TckCluster cluster, Limit limit, CompletionStage<?> call, String what) {
-    cluster.within(limit, what + " completes", () -> call.toCompletableFuture().isDone());
+      TckCluster cluster, Limit limit, CompletionStage<?> call, String description) {
+    cluster.within(limit, description + " completes", () -> call.toCompletableFuture().isDone());
   }
 
   @Rule(value = "CLOSE-4", needs = Fault.CUT_OFF_CLIENT)

@@ -127,7 +127,7 @@ public class FaultRules {
     long version = b.commit(KEY, 0, value);
     cluster.disturb("a", Fault.DRIP);
 
-    cluster.until("a slow read returns the complete value", () -> reads(a, value));
+    cluster.until("a slow read returns the complete value", () -> readsValue(a, value));
 
     long next = a.commitWhenPossible(KEY, version, value + value);
     b.awaitVersion(KEY, next);
@@ -241,11 +241,11 @@ public class FaultRules {
     outage.end();
     a.awaitStore(KEY);
     cluster.sleep(a.callTimeout().multipliedBy(2));
-    long later = requests.getAsLong() - before;
-    if (later > 0) {
+    long laterRequests = requests.getAsLong() - before;
+    if (laterRequests > 0) {
       throw new AssertionError(
           "The backend had returned Unknown for a write. Expected no other request with its value, but the backend sent %d"
-              .formatted(later));
+              .formatted(laterRequests));
     }
   }
 
@@ -265,7 +265,7 @@ public class FaultRules {
     b.requireStored(KEY, "second");
     Client c = cluster.client("c");
     for (int percent : List.of(50, 67, 80, 90)) {
-      requireRightOutcomes(cluster, c, b, percent);
+      requireCorrectOutcomes(cluster, c, b, percent);
     }
   }
 
@@ -275,24 +275,24 @@ public class FaultRules {
    * Holds writes back for the given percentage of the call timeout, and checks that each reported
    * outcome matches what was stored.
    */
-  private static void requireRightOutcomes(TckCluster cluster, Client c, Client b, int percent)
-      throws Exception {
+  private static void requireCorrectOutcomes(
+      TckCluster cluster, Client writer, Client observer, int percent) throws Exception {
     String value = "delivered after " + percent + " % of the call timeout";
     Map<RecordKey, Long> versions = new LinkedHashMap<>();
     for (int i = 0; i < REPETITIONS; i++) {
       RecordKey key = new RecordKey("tck", "fault-delayed-" + percent + "-" + i);
-      versions.put(key, b.commit(key, 0, "first"));
+      versions.put(key, observer.commit(key, 0, "first"));
     }
     List<Delayed> delayed = new ArrayList<>();
     Outage outage = cluster.disturb("c", Fault.HOLD_REQUESTS);
-    versions.forEach((key, v) -> delayed.add(new Delayed(key, c.sendWrite(key, v, value))));
-    cluster.sleep(c.callTimeout().multipliedBy(percent).dividedBy(100));
+    versions.forEach((key, v) -> delayed.add(new Delayed(key, writer.sendWrite(key, v, value))));
+    cluster.sleep(writer.callTimeout().multipliedBy(percent).dividedBy(100));
     outage.end();
     delayed.forEach(each -> cluster.awaitResult("a delayed write", each.write()));
     cluster.settle();
     for (Delayed each : delayed) {
       WriteOutcome outcome = cluster.awaitResult("a delayed write", each.write());
-      Optional<StoredRecord> stored = b.current(each.key());
+      Optional<StoredRecord> stored = observer.current(each.key());
       if (outcome instanceof WriteOutcome.Conflict && value.equals(Client.text(stored))) {
         throw new AssertionError(
             "The backend reported a write as Conflict, but it took effect: the network had delivered '%s'. A record that is unchanged after a timeout does not prove that the write failed"
@@ -333,12 +333,12 @@ public class FaultRules {
     Client a = cluster.client("a");
     long version = a.commit(KEY, 0, "0");
     Outage outage = cluster.fillDisks();
-    int number = 0;
-    while (number < REPETITIONS
-        && a.write(KEY, version, Integer.toString(number + 1))
+    int committedWrites = 0;
+    while (committedWrites < REPETITIONS
+        && a.write(KEY, version, Integer.toString(committedWrites + 1))
             instanceof WriteOutcome.Committed committed) {
       version = committed.version();
-      number++;
+      committedWrites++;
     }
 
     outage.end();
@@ -347,16 +347,16 @@ public class FaultRules {
     Optional<StoredRecord> found = a.currentIfPresent(KEY);
     long stored = found.map(StoredRecord::version).orElse(0L);
     // The last write, whose outcome was unknown, may have taken effect.
-    String expected = Integer.toString(stored > version ? number + 1 : number);
+    String expected = Integer.toString(stored > version ? committedWrites + 1 : committedWrites);
     if (stored < version || !expected.equals(Client.text(found))) {
       throw new AssertionError(
           "Committed writes have disappeared: the last one stored '%d' with version %d, but after the fault the store has %s"
-              .formatted(number, version, CallLog.describe(found)));
+              .formatted(committedWrites, version, CallLog.describe(found)));
     }
     a.commitWhenPossible(KEY, stored, "after the fault");
     // If no write failed, the fault does not affect this store, which may write through mapped
     // memory.
-    if (number == REPETITIONS) {
+    if (committedWrites == REPETITIONS) {
       cluster.markUnsupported(Fault.FILL_DISKS);
     }
   }
@@ -381,7 +381,7 @@ public class FaultRules {
     a.awaitVersion(KEY, third);
   }
 
-  private static boolean reads(Client client, String value) {
+  private static boolean readsValue(Client client, String value) {
     return value.equals(Client.text(client.tryRead(KEY)));
   }
 }

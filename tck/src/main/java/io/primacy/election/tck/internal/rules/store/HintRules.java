@@ -30,7 +30,7 @@ public class HintRules {
   private static final RecordKey KEY = new RecordKey("tck", "hint");
   private static final int CHANGES = 10;
   private static final int NEW_CLIENTS = 3;
-  private static final int TOGETHER = 20;
+  private static final int CONCURRENT_CHANGES = 20;
 
   @Rule("HINT-1")
   final void everyChangeByAnotherClientCausesAHint(TckCluster cluster) {
@@ -40,7 +40,7 @@ public class HintRules {
     b.read(KEY);
 
     requireHintForEachChange(cluster, a, watch);
-    requireHintsForChangesTogether(cluster, a, b);
+    requireHintsForConcurrentChanges(cluster, a, b);
     b.close();
     for (int i = 0; i < NEW_CLIENTS; i++) {
       requireHintsFromTheStart(cluster, a, i);
@@ -51,16 +51,16 @@ public class HintRules {
    * Checks that concurrent changes of several records each cause a hint, although a client library
    * may batch them into one notification.
    */
-  private static void requireHintsForChangesTogether(TckCluster cluster, Client a, Client b) {
+  private static void requireHintsForConcurrentChanges(TckCluster cluster, Client a, Client b) {
     Map<RecordKey, Client.Watch> watches = new LinkedHashMap<>();
-    for (int i = 0; i < TOGETHER; i++) {
+    for (int i = 0; i < CONCURRENT_CHANGES; i++) {
       RecordKey key = new RecordKey("tck", "hint-together-" + i);
       watches.put(key, b.watch(key));
     }
     b.read(KEY);
     cluster.settle(); // Lets the initial hints of the new watches arrive.
-    Map<RecordKey, Integer> before = new HashMap<>();
-    watches.forEach((key, watch) -> before.put(key, watch.count()));
+    Map<RecordKey, Integer> hintsBefore = new HashMap<>();
+    watches.forEach((key, watch) -> hintsBefore.put(key, watch.count()));
     Map<RecordKey, CompletionStage<WriteOutcome>> writes = new HashMap<>();
     watches.keySet().forEach(key -> writes.put(key, a.sendWrite(key, 0, "with others")));
     writes.forEach((key, write) -> cluster.awaitResult("a write to " + key, write));
@@ -71,9 +71,13 @@ public class HintRules {
           long version = a.commitWhenPossible(key, 0, "with others");
           watch.await(
               cluster,
-              requireNonNull(before.get(key)),
+              requireNonNull(hintsBefore.get(key)),
               version,
-              "a change of " + key + " together with " + (TOGETHER - 1) + " other records");
+              "a change of "
+                  + key
+                  + " together with "
+                  + (CONCURRENT_CHANGES - 1)
+                  + " other records");
         });
   }
 
@@ -93,7 +97,7 @@ public class HintRules {
           "b learns from a hint that a wrote "
               + key
               + " immediately after b called watch. Changes are lost while the watch is created",
-          () -> reader.knows(version));
+          () -> reader.hasSeen(version));
     }
     watcher.close();
   }
@@ -126,7 +130,7 @@ public class HintRules {
     }
 
     /** Returns whether a read has returned this version or a later one. Retries a failed read. */
-    boolean knows(long version) {
+    boolean hasSeen(long version) {
       if (hasFailed.getAndSet(false)) {
         read();
       }
@@ -147,9 +151,9 @@ public class HintRules {
       TckCluster cluster, Client writer, Client.Watch watch) {
     long version = 0;
     for (int i = 0; i < CHANGES; i++) {
-      int before = watch.count();
+      int hintsBefore = watch.count();
       long written = writer.commit(KEY, version, "change " + i);
-      watch.await(cluster, before, written, "the change to version " + written);
+      watch.await(cluster, hintsBefore, written, "the change to version " + written);
       version = written;
     }
   }
@@ -161,10 +165,10 @@ public class HintRules {
     Client.Watch watch = b.watch(KEY);
     b.read(KEY);
 
-    int before = watch.count();
+    int hintsBefore = watch.count();
     long version = a.commit(KEY, 0, "first");
 
-    watch.await(cluster, before, version, "the creation of the record");
+    watch.await(cluster, hintsBefore, version, "the creation of the record");
   }
 
   @Rule(value = "HINT-4", needs = Fault.DELETE_RECORD)
@@ -173,11 +177,11 @@ public class HintRules {
     a.commit(KEY, 0, "first");
     Client.Watch watch = a.watch(KEY);
     cluster.settle();
-    int before = watch.count();
+    int hintsBefore = watch.count();
 
     cluster.deleteRecord(KEY);
 
-    watch.awaitDeletion(cluster, before);
+    watch.awaitDeletion(cluster, hintsBefore);
   }
 
   @Rule("HINT-5")
@@ -207,14 +211,14 @@ public class HintRules {
     closed.registration().close();
     closed.registration().close();
     cluster.settle();
-    int before = closed.count();
+    int hintsBefore = closed.count();
     int openBefore = open.count();
     a.commit(KEY, version, "second");
 
     cluster.until(
         "a hint for a watch that is still open after another one was closed",
         () -> open.count() > openBefore);
-    cluster.requireNever("a hint for the closed watch", () -> closed.count() > before);
+    cluster.requireNever("a hint for the closed watch", () -> closed.count() > hintsBefore);
   }
 
   @Rule("HINT-7")
@@ -228,10 +232,10 @@ public class HintRules {
 
     b.close();
     cluster.settle();
-    int before = watch.count();
+    int hintsBefore = watch.count();
     a.commit(KEY, version, "second");
 
-    cluster.requireNever("a hint from a closed backend", () -> watch.count() > before);
+    cluster.requireNever("a hint from a closed backend", () -> watch.count() > hintsBefore);
   }
 
   @Rule(value = "HINT-8", needs = Fault.RESTART_SERVICE, claims = Capability.SURVIVES_FULL_RESTART)
@@ -247,10 +251,10 @@ public class HintRules {
     b.awaitStore(KEY);
     b.awaitVersion(KEY, version);
     cluster.settle();
-    int before = watch.count();
+    int hintsBefore = watch.count();
     long second = a.commitWhenPossible(KEY, version, "second");
 
-    watch.await(cluster, before, second, "a change after the restart");
+    watch.await(cluster, hintsBefore, second, "a change after the restart");
   }
 
   @Rule(value = "HINT-9", needs = Fault.CUT_OFF_CLIENT)
@@ -263,12 +267,12 @@ public class HintRules {
 
     Outage outage = cluster.cutOff("b");
     cluster.settle();
-    int before = watch.count();
+    int hintsBefore = watch.count();
     long second = a.commit(KEY, version, "second");
     cluster.settle();
     outage.end();
 
-    watch.await(cluster, before, second, "a change during the outage, after its end");
+    watch.await(cluster, hintsBefore, second, "a change during the outage, after its end");
   }
 
   @Rule("HINT-10")
@@ -288,10 +292,10 @@ public class HintRules {
     long version = a.commit(KEY, 0, "first");
     awaitReadInHint(cluster, "first", finished, 0);
     cluster.sleep(Duration.ofMillis(1));
-    int before = finished.size();
+    int hintsBefore = finished.size();
     a.commit(KEY, version, "second");
 
-    awaitReadInHint(cluster, "second", finished, before);
+    awaitReadInHint(cluster, "second", finished, hintsBefore);
   }
 
   /*
@@ -317,7 +321,7 @@ public class HintRules {
     b.awaitVersion(KEY, version);
 
     Outage outage = cluster.cutOff("b");
-    int before = watch.count();
+    int hintsBefore = watch.count();
     // Makes many changes, because compaction keeps the last change in some stores, and the last few
     // in others.
     for (int i = 0; i < CHANGES; i++) {
@@ -330,14 +334,14 @@ public class HintRules {
 
     watch.await(
         cluster,
-        before,
+        hintsBefore,
         last,
         CHANGES + " changes during the outage, which the log no longer contains");
     b.awaitVersion(KEY, last);
     cluster.settle();
-    int known = watch.count();
+    int hintsAfterOutage = watch.count();
     long later = a.commitWhenPossible(KEY, last, "after the outage");
-    watch.await(cluster, known, later, "a change after the outage");
+    watch.await(cluster, hintsAfterOutage, later, "a change after the outage");
   }
 
   @Rule("HINT-12")
@@ -351,7 +355,7 @@ public class HintRules {
       long written = a.commit(KEY, version, "change " + i);
       cluster.until(
           "a read that b starts when it receives a hint returns version " + written,
-          () -> reader.knows(written));
+          () -> reader.hasSeen(written));
       version = written;
     }
   }

@@ -22,7 +22,7 @@ public class KeyRules {
   private static final RecordKey KEY = new RecordKey("tck", "key");
 
   /** Distinct keys that some stores or encodings would confuse. */
-  private static final List<RecordKey> SIMILAR =
+  private static final List<RecordKey> SIMILAR_KEYS =
       List.of(
           new RecordKey("tck", "key"),
           new RecordKey("tck", "KEY"),
@@ -39,7 +39,7 @@ public class KeyRules {
   /**
    * Valid names that are illegal or ambiguous as messaging subjects, host names, files or numbers.
    */
-  private static final List<String> AWKWARD =
+  private static final List<String> AWKWARD_NAMES =
       List.of(
           "a",
           "a.",
@@ -62,9 +62,9 @@ public class KeyRules {
   final void differentKeysAreDifferentRecords(TckCluster cluster) {
     Client a = cluster.client("a");
 
-    SIMILAR.forEach(key -> a.commit(key, 0, key.toString()));
+    SIMILAR_KEYS.forEach(key -> a.commit(key, 0, key.toString()));
 
-    SIMILAR.forEach(key -> a.requireStored(key, key.toString()));
+    SIMILAR_KEYS.forEach(key -> a.requireStored(key, key.toString()));
   }
 
   @Rule("KEY-2")
@@ -117,7 +117,7 @@ public class KeyRules {
   @Rule("KEY-5")
   final void everyValidNameCanBeUsed(TckCluster cluster) {
     List<RecordKey> keys = new ArrayList<>();
-    for (String name : AWKWARD) {
+    for (String name : AWKWARD_NAMES) {
       keys.add(new RecordKey("tck", name));
       keys.add(new RecordKey(name, "tck"));
     }
@@ -125,19 +125,19 @@ public class KeyRules {
 
     // Escaping makes a name longer, so a store might truncate it. These kinds, names and namespaces
     // have the maximum length, and differ only in their last character.
-    String first = longest("X", "1");
-    String second = longest("X", "2");
-    List<RecordKey> longest =
+    String first = maxLengthName("X", "1");
+    String second = maxLengthName("X", "2");
+    List<RecordKey> maxLengthKeys =
         List.of(
             new RecordKey(first, first),
             new RecordKey(first, second),
             new RecordKey(second, first));
     for (String end : List.of(".", "-")) {
-      requireUsable(cluster, longest("0" + cluster.namespace(), end), longest);
+      requireUsable(cluster, maxLengthName("0" + cluster.namespace(), end), maxLengthKeys);
     }
   }
 
-  private static String longest(String start, String end) {
+  private static String maxLengthName(String start, String end) {
     return (start + "X.._".repeat(MAX_NAME_LENGTH)).substring(0, MAX_NAME_LENGTH - 1) + end;
   }
 
@@ -146,7 +146,7 @@ public class KeyRules {
     Client a = cluster.client("a", namespace, cluster.lease());
     List<Client.Watch> watches = keys.stream().map(a::watch).toList();
     cluster.settle();
-    List<Integer> earlier = watches.stream().map(Client.Watch::count).toList();
+    List<Integer> hintsBefore = watches.stream().map(Client.Watch::count).toList();
 
     List<Long> versions = keys.stream().map(key -> a.commit(key, 0, key.toString())).toList();
 
@@ -154,7 +154,7 @@ public class KeyRules {
       RecordKey key = keys.get(i);
       a.requireStored(key, key.toString());
       a.awaitVersion(key, versions.get(i));
-      watches.get(i).await(cluster, earlier.get(i), versions.get(i), "the creation of " + key);
+      watches.get(i).await(cluster, hintsBefore.get(i), versions.get(i), "the creation of " + key);
     }
   }
 
@@ -170,11 +170,11 @@ public class KeyRules {
     }
     client.awaitVersion(key, committed.version());
     Optional<StoredRecord> found = client.read(key);
-    int same = found.map(record -> Arrays.mismatch(value, record.value())).orElse(0);
-    if (found.isEmpty() || same >= 0) {
+    int mismatchIndex = found.map(record -> Arrays.mismatch(value, record.value())).orElse(0);
+    if (found.isEmpty() || mismatchIndex >= 0) {
       throw new AssertionError(
           "Wrote %d bytes to %s. Expected that a read returns them unchanged, but after %d bytes the value differs: found %s"
-              .formatted(value.length, key, same, CallLog.describe(found)));
+              .formatted(value.length, key, mismatchIndex, CallLog.describe(found)));
     }
   }
 }

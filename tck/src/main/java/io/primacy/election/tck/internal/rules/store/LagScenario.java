@@ -17,8 +17,8 @@ import java.util.OptionalInt;
  */
 final class LagScenario {
 
-  private static final List<String> LETTERS = List.of("a", "b", "c");
-  private static final String MISSED = "missed by one server";
+  private static final List<String> NODE_LETTERS = List.of("a", "b", "c");
+  private static final String MISSED_VALUE = "missed by one server";
 
   private final TckCluster cluster;
   private int turns;
@@ -35,24 +35,24 @@ final class LagScenario {
    */
   void run() throws Exception {
     if (cluster.servers().isPair()) {
-      lagOneOfTwo(0);
-      lagOneOfTwo(1);
+      runTurnForPair(0);
+      runTurnForPair(1);
       return;
     }
-    List<Client> clients = LETTERS.stream().map(cluster::client).toList();
+    List<Client> clients = NODE_LETTERS.stream().map(cluster::client).toList();
     int count = cluster.servers().perServerFaults().size();
-    OptionalInt named = cluster.servers().leaderIndex();
+    OptionalInt reportedLeader = cluster.servers().leaderIndex();
     List<Integer> followers = new ArrayList<>();
     for (int i = 0; i < count; i++) {
-      int index = (named.orElse(0) + i) % count;
-      if (!lag(index, clients, /* onlyLeader= */ true)) {
+      int index = (reportedLeader.orElse(0) + i) % count;
+      if (!runTurn(index, clients, /* onlyLeader= */ true)) {
         followers.add(index);
-      } else if (named.equals(OptionalInt.of(index))) {
+      } else if (reportedLeader.equals(OptionalInt.of(index))) {
         return;
       }
     }
     for (int index : followers) {
-      lag(index, clients, /* onlyLeader= */ false);
+      runTurn(index, clients, /* onlyLeader= */ false);
     }
   }
 
@@ -60,14 +60,14 @@ final class LagScenario {
     if (turns > 0) { // Lets the server of the last turn catch up.
       cluster.sleep(cluster.lease());
     }
-    return new LaggingServer(cluster, LETTERS, index, turns++);
+    return new LaggingServer(cluster, NODE_LETTERS, index, turns++);
   }
 
   /*
    * Makes one server lag, and checks its results. Returns false without testing the server if
    * onlyLeader is set and the server turns out to be a follower.
    */
-  private boolean lag(int index, List<Client> clients, boolean onlyLeader) throws Exception {
+  private boolean runTurn(int index, List<Client> clients, boolean onlyLeader) throws Exception {
     Client a = clients.get(0);
     LaggingServer server = nextTurn(index);
     RecordKey oldKey = server.key("replaced");
@@ -80,8 +80,8 @@ final class LagScenario {
     }
     server.fillBuffers(a);
     // The clients learn the new versions in different ways: Committed, Conflict, and a read.
-    long replaced = a.commitWhenPossible(oldKey, first, MISSED);
-    long created = a.commitWhenPossible(newKey, 0, MISSED);
+    long replaced = a.commitWhenPossible(oldKey, first, MISSED_VALUE);
+    long created = a.commitWhenPossible(newKey, 0, MISSED_VALUE);
     clients.get(1).current(oldKey);
     clients.get(1).current(newKey);
     clients.get(2).awaitVersion(oldKey, replaced);
@@ -110,7 +110,7 @@ final class LagScenario {
    * missing, and its client may need both servers. The client therefore keeps its connections for
    * as long as possible, and only confirmed writes are checked.
    */
-  private void lagOneOfTwo(int index) throws Exception {
+  private void runTurnForPair(int index) throws Exception {
     LaggingServer server = nextTurn(index);
     Client a = cluster.client("a");
     RecordKey key = server.key("replaced");
@@ -139,10 +139,10 @@ final class LagScenario {
 
   private void finish(LaggingServer server, StalenessProbes probes) throws Exception {
     probes.readUntil(cluster.lease(), () -> false);
-    probes.awaitAnswers();
+    probes.awaitResults();
     // Writes come last, because a write that waits for a majority can hold up reads.
     probes.write();
-    probes.awaitAnswers();
+    probes.awaitResults();
     server.end();
   }
 }

@@ -37,12 +37,13 @@ final class LoneWriteScenario {
     int count = cluster.servers().perServerFaults().size();
     // Fewer than three servers are not tested: after a failure, the survivor of a pair can only
     // continue alone.
-    boolean isDecided = count < 3;
-    for (int round = 0; round < MAX_ROUNDS && !isDecided; round++) {
-      isDecided = true;
-      OptionalInt named = cluster.servers().leaderIndex();
+    boolean isConclusive = count < 3;
+    for (int round = 0; round < MAX_ROUNDS && !isConclusive; round++) {
+      isConclusive = true;
+      OptionalInt reportedLeader = cluster.servers().leaderIndex();
       for (int i = 0; i < count; i++) {
-        isDecided &= isolate((named.orElse(0) + i) % count, named.isPresent() && i == 0);
+        isConclusive &=
+            isolate((reportedLeader.orElse(0) + i) % count, reportedLeader.isPresent() && i == 0);
       }
       cluster.sleep(cluster.lease()); // Lets the servers find each other again.
     }
@@ -53,31 +54,31 @@ final class LoneWriteScenario {
    * result is inconclusive: the server stopped confirming so early that all its writes may have
    * reached its peers through the socket buffers.
    */
-  private boolean isolate(int index, boolean isNamedLeader) throws Exception {
+  private boolean isolate(int index, boolean isReportedLeader) throws Exception {
     LaggingServer server = new LaggingServer(cluster, List.of("a", "b"), index, turns++);
     RecordKey key = server.key("alone");
     Client writer = cluster.client("a");
-    long shared = writer.commitWhenPossible(key, 0, "known to all servers");
-    boolean isDecided = true;
+    long replicatedVersion = writer.commitWhenPossible(key, 0, "known to all servers");
+    boolean isConclusive = true;
 
     // Suspending the leader can move its role to a server that has already been tested. The other
     // servers are therefore suspended only briefly, and not at all if this server is a follower
     // that accepts no writes.
     server.redirectNodes();
-    if (server.commitsWithin(isNamedLeader ? cluster.eventually() : cluster.lease(), writer)) {
+    if (server.commitsWithin(isReportedLeader ? cluster.eventually() : cluster.lease(), writer)) {
       server.suspendOthers();
-      Duration limit = cluster.lease().dividedBy(isNamedLeader ? 1 : 3);
-      OptionalLong first = writer.tryToCommit(limit, key, shared, "confirmed alone");
+      Duration timeout = cluster.lease().dividedBy(isReportedLeader ? 1 : 3);
+      OptionalLong first = writer.tryToCommit(timeout, key, replicatedVersion, "confirmed alone");
       if (first.isPresent()) {
         long filled = server.fillBuffersWhilePossible(writer, key, first.getAsLong());
-        OptionalLong last = writer.tryToCommit(limit, key, filled, "fits into no buffer");
+        OptionalLong last = writer.tryToCommit(timeout, key, filled, "fits into no buffer");
         requireSurvival(server, key, last.orElse(filled));
-        isDecided = last.isPresent();
+        isConclusive = last.isPresent();
       }
     }
     server.end();
     writer.close();
-    return isDecided;
+    return isConclusive;
   }
 
   private void requireSurvival(LaggingServer server, RecordKey key, long version) throws Exception {
@@ -95,12 +96,12 @@ final class LoneWriteScenario {
 
   /* Reads with a write that conflicts, because a plain read may be stale. */
   private void requireNoLoss(Client reader, RecordKey key, long version) {
-    Optional<WriteOutcome> answer = reader.tryToProbe(cluster.eventually(), key);
-    if (answer.isEmpty()) {
+    Optional<WriteOutcome> outcome = reader.tryToProbe(cluster.eventually(), key);
+    if (outcome.isEmpty()) {
       return;
     }
     Optional<StoredRecord> found =
-        answer.get() instanceof WriteOutcome.Conflict conflict
+        outcome.get() instanceof WriteOutcome.Conflict conflict
             ? conflict.current()
             : Optional.empty();
     if (found.map(StoredRecord::version).orElse(0L) < version

@@ -54,7 +54,7 @@ public class ReadRules {
       CompletionStage<WriteOutcome> write = a.sendWrite(KEY, written, "write " + i);
       seen = requireNotOlder(b, seen);
       seen = requireNotOlder(b, seen);
-      written = version(cluster.awaitResult("a write to " + KEY, write));
+      written = committedVersion(cluster.awaitResult("a write to " + KEY, write));
       seen = requireNotOlder(b, seen);
     }
     b.awaitVersion(KEY, written);
@@ -68,7 +68,7 @@ public class ReadRules {
     for (int i = 1; i < WRITES; i++) {
       CompletionStage<WriteOutcome> write = a.sendWrite(KEY, written, String.valueOf(i));
       Optional<StoredRecord> seen = b.read(KEY);
-      long next = version(cluster.awaitResult("a write to " + KEY, write));
+      long next = committedVersion(cluster.awaitResult("a write to " + KEY, write));
       requireValueOfVersion(seen, written, i - 1);
       requireValueOfVersion(seen, next, i);
       written = next;
@@ -89,7 +89,7 @@ public class ReadRules {
     AtomicBoolean isDone = new AtomicBoolean();
     keepReading(cluster, a, isDone);
     try {
-      requireNewReads(cluster, a, written);
+      requireFreshReads(cluster, a, written);
     } finally {
       isDone.set(true);
     }
@@ -111,13 +111,13 @@ public class ReadRules {
    * Checks that a read right after a write sees that write. Some libraries merge a read with one
    * that is in flight, which may have begun before the write.
    */
-  private static void requireNewReads(TckCluster cluster, Client client, long version) {
+  private static void requireFreshReads(TckCluster cluster, Client client, long version) {
     long written = version;
     for (int i = 0; i < WRITES; i++) {
       CompletionStage<WriteOutcome> write = client.sendWrite(KEY, written, "during reads " + i);
       CompletionStage<Optional<StoredRecord>> read =
           write.thenCompose(outcome -> client.sendRead(KEY));
-      written = version(cluster.awaitResult("a write to " + KEY, write));
+      written = committedVersion(cluster.awaitResult("a write to " + KEY, write));
       requireNotOlder(cluster.awaitResult("a read of " + KEY, read), written);
     }
   }
@@ -135,21 +135,21 @@ public class ReadRules {
     }
   }
 
-  private static long requireNotOlder(Client reader, long known) {
-    return requireNotOlder(reader.read(KEY), known);
+  private static long requireNotOlder(Client reader, long knownVersion) {
+    return requireNotOlder(reader.read(KEY), knownVersion);
   }
 
-  private static long requireNotOlder(Optional<StoredRecord> found, long known) {
-    long now = found.map(StoredRecord::version).orElse(0L);
-    if (now < known) {
+  private static long requireNotOlder(Optional<StoredRecord> found, long knownVersion) {
+    long readVersion = found.map(StoredRecord::version).orElse(0L);
+    if (readVersion < knownVersion) {
       throw new AssertionError(
           "A read returned %s, but an earlier call of this client returned version %d"
-              .formatted(CallLog.describe(found), known));
+              .formatted(CallLog.describe(found), knownVersion));
     }
-    return now;
+    return readVersion;
   }
 
-  private static long version(WriteOutcome outcome) {
+  private static long committedVersion(WriteOutcome outcome) {
     if (outcome instanceof WriteOutcome.Committed committed) {
       return committed.version();
     }

@@ -23,41 +23,41 @@ import java.util.function.BooleanSupplier;
  */
 final class StalenessProbes {
 
-  private static final int READS_IN_LEASE = 20;
-  private static final String LAG =
+  private static final int READS_PER_LEASE = 20;
+  private static final String LAG_EXPLANATION =
       ". The client could reach only a server that had missed this change, while the other servers were suspended";
 
   private final TckCluster cluster;
   private final List<Client> clients;
-  private final Map<RecordKey, Long> known;
-  private final List<CompletableFuture<?>> open = new ArrayList<>();
-  private final List<String> wrong = new CopyOnWriteArrayList<>();
+  private final Map<RecordKey, Long> knownVersions;
+  private final List<CompletableFuture<?>> calls = new ArrayList<>();
+  private final List<String> violations = new CopyOnWriteArrayList<>();
 
-  StalenessProbes(TckCluster cluster, List<Client> clients, Map<RecordKey, Long> known) {
+  StalenessProbes(TckCluster cluster, List<Client> clients, Map<RecordKey, Long> knownVersions) {
     this.cluster = cluster;
     this.clients = clients;
-    this.known = new TreeMap<>(Comparator.comparing(RecordKey::toString));
-    this.known.putAll(known);
+    this.knownVersions = new TreeMap<>(Comparator.comparing(RecordKey::toString));
+    this.knownVersions.putAll(knownVersions);
   }
 
   /**
    * Keeps reading until the condition holds or the timeout expires, and returns whether it holds.
    */
-  boolean readUntil(Duration limit, BooleanSupplier condition) {
+  boolean readUntil(Duration timeout, BooleanSupplier condition) {
     return cluster.holdsWithin(
-        limit,
+        timeout,
         () -> {
           for (Client client : clients) {
-            known.forEach((key, version) -> read(client, key, version));
+            knownVersions.forEach((key, version) -> read(client, key, version));
           }
-          cluster.sleep(cluster.lease().dividedBy(READS_IN_LEASE));
-          requireNoWrongAnswer();
+          cluster.sleep(cluster.lease().dividedBy(READS_PER_LEASE));
+          requireNoViolation();
           return condition.getAsBoolean();
         });
   }
 
   private void read(Client client, RecordKey key, long version) {
-    open.add(
+    calls.add(
         client
             .sendRead(key)
             .thenAccept(found -> check("A read of " + key, found, version))
@@ -69,12 +69,12 @@ final class StalenessProbes {
    */
   void write() {
     for (Client client : clients) {
-      known.forEach((key, version) -> write(client, key, version));
+      knownVersions.forEach((key, version) -> write(client, key, version));
     }
   }
 
   private void write(Client client, RecordKey key, long version) {
-    open.add(
+    calls.add(
         client
             .sendWrite(key, 0, Client.PROBE)
             .thenAccept(
@@ -82,7 +82,7 @@ final class StalenessProbes {
                   if (outcome instanceof WriteOutcome.Conflict conflict) {
                     check("A conflict of " + key, conflict.current(), version);
                   } else if (outcome instanceof WriteOutcome.Committed) {
-                    wrong.add(
+                    violations.add(
                         "A write created %s, which exists with version %d".formatted(key, version));
                   }
                 })
@@ -91,25 +91,25 @@ final class StalenessProbes {
 
   private void check(String source, Optional<StoredRecord> found, long version) {
     if (found.map(StoredRecord::version).orElse(0L) < version) {
-      wrong.add(
+      violations.add(
           "%s returned %s, but an earlier call of this client returned version %d"
               .formatted(source, CallLog.describe(found), version));
     }
   }
 
-  void awaitAnswers() {
+  void awaitResults() {
     BooleanSupplier isDecided =
-        () -> !wrong.isEmpty() || open.stream().allMatch(CompletableFuture::isDone);
+        () -> !violations.isEmpty() || calls.stream().allMatch(CompletableFuture::isDone);
     // The server need not respond, so the time limit for completion starts only after the call
     // timeout has passed.
     cluster.holdsWithin(clients.get(0).callTimeout(), isDecided);
     cluster.until("all calls to the server that lags complete", isDecided);
-    requireNoWrongAnswer();
+    requireNoViolation();
   }
 
-  private void requireNoWrongAnswer() {
-    if (!wrong.isEmpty()) {
-      throw new AssertionError(wrong.get(0) + LAG);
+  private void requireNoViolation() {
+    if (!violations.isEmpty()) {
+      throw new AssertionError(violations.get(0) + LAG_EXPLANATION);
     }
   }
 }

@@ -21,7 +21,7 @@ import java.util.concurrent.CompletionStage;
 public class VersionRules {
 
   private static final RecordKey KEY = new RecordKey("tck", "version");
-  private static final RecordKey DELAYED = new RecordKey("tck", "version-delayed");
+  private static final RecordKey DELAYED_KEY = new RecordKey("tck", "version-delayed");
   private static final int WRITES = 20;
   private static final int PAUSES = 3;
   private static final int DELETIONS = 10;
@@ -30,13 +30,13 @@ public class VersionRules {
    * No store commits this many writes per millisecond, so a version that grows faster is not a
    * counter.
    */
-  private static final double FASTEST_COUNTER = 100;
+  private static final double MAX_VERSIONS_PER_MILLI = 100;
 
   /**
    * The largest expected clock difference between this machine and a server. A counter is very
    * unlikely to be that close to the current time.
    */
-  private static final Duration CLOCK_DIFFERENCE = Duration.ofMinutes(10);
+  private static final Duration MAX_CLOCK_SKEW = Duration.ofMinutes(10);
 
   @Rule("VERSION-1")
   final void versionsIncreaseWithEveryWrite(TckCluster cluster) throws Exception {
@@ -46,11 +46,11 @@ public class VersionRules {
     long first = a.commit(KEY, 0, "first");
     long version = a.commit(KEY, first, "second");
     requireLarger(version, first);
-    boolean areTimes = true;
+    boolean areTimestamps = true;
     for (int i = 0; i < WRITES; i++) {
       long next = a.commit(KEY, version, "write " + i);
       requireLarger(next, version);
-      areTimes &= isNow(next, cluster.harness().environment().time().wallMillis());
+      areTimestamps &= isCurrentTime(next, cluster.harness().environment().time().wallMillis());
       version = behind.commit(KEY, next, "write " + i + " of a client whose clock is behind");
       if (version <= next) {
         throw new AssertionError(
@@ -59,8 +59,8 @@ public class VersionRules {
       }
     }
     if (cluster.harness().hasHybridClock()) {
-      requireClockOfStore(cluster, a);
-    } else if (areTimes || increaseWithTime(cluster, a, version)) {
+      requireStoreAssignsVersions(cluster, a);
+    } else if (areTimestamps || versionsGrowWithTime(cluster, a, version)) {
       throw new AssertionError(
           "Versions such as %d increase with the time. Clocks go back, and those of two writers differ, so a later write can get a smaller version. If they come from a hybrid logical clock of the store, which never goes back, return true from hasHybridClock() of the harness"
               .formatted(version));
@@ -71,13 +71,13 @@ public class VersionRules {
    * Returns whether a number is the current Unix time, in seconds or in any decimal fraction of a
    * second.
    */
-  static boolean isNow(long version, long wallMillis) {
+  static boolean isCurrentTime(long version, long wallMillis) {
     double inSeconds = version;
     double now = wallMillis / 1_000.0;
     while (inSeconds > 2 * now) {
       inSeconds /= 10;
     }
-    return Math.abs(inSeconds - now) < CLOCK_DIFFERENCE.toSeconds();
+    return Math.abs(inSeconds - now) < MAX_CLOCK_SKEW.toSeconds();
   }
 
   /*
@@ -85,7 +85,7 @@ public class VersionRules {
    * and with any epoch, for example in the version's high bits. Other rules' writes advance a
    * counter too, but much less and not as evenly.
    */
-  private static boolean increaseWithTime(TckCluster cluster, Client a, long before) {
+  private static boolean versionsGrowWithTime(TckCluster cluster, Client a, long before) {
     long version = a.commit(KEY, before, "before a pause");
     long time = cluster.nanoTime();
     double slowest = Double.MAX_VALUE;
@@ -94,34 +94,34 @@ public class VersionRules {
       cluster.settle();
       long next = a.commit(KEY, version, "after a pause");
       long now = cluster.nanoTime();
-      double inMillisecond =
+      double versionsPerMilli =
           (double) (next - version) * Duration.ofMillis(1).toNanos() / (now - time);
-      slowest = Math.min(slowest, inMillisecond);
-      fastest = Math.max(fastest, inMillisecond);
+      slowest = Math.min(slowest, versionsPerMilli);
+      fastest = Math.max(fastest, versionsPerMilli);
       version = next;
       time = now;
     }
-    return slowest > FASTEST_COUNTER && fastest < 2 * slowest;
+    return slowest > MAX_VERSIONS_PER_MILLI && fastest < 2 * slowest;
   }
 
   /*
    * Checks that the store assigns the version when a write takes effect, rather than the writer
    * when it sends the write.
    */
-  private static void requireClockOfStore(TckCluster cluster, Client a) throws Exception {
+  private static void requireStoreAssignsVersions(TckCluster cluster, Client a) throws Exception {
     if (!cluster.harness().faults().contains(Fault.HOLD_REQUESTS)) {
       return;
     }
     Client c = cluster.client("c");
     Outage outage = cluster.disturb("c", Fault.HOLD_REQUESTS);
     String value = "delayed by the network";
-    CompletionStage<WriteOutcome> write = c.sendWrite(DELAYED, 0, value);
+    CompletionStage<WriteOutcome> write = c.sendWrite(DELAYED_KEY, 0, value);
     cluster.sleep(c.callTimeout().dividedBy(4));
     long meanwhile = a.commit(new RecordKey("tck", "version-meanwhile"), 0, "not delayed");
     outage.end();
-    a.awaitEffect(DELAYED, value, write);
+    a.awaitEffect(DELAYED_KEY, value, write);
 
-    long delayed = a.currentVersion(DELAYED);
+    long delayed = a.currentVersion(DELAYED_KEY);
     if (delayed < meanwhile) {
       throw new AssertionError(
           "The network delivered a write after another record got version %d. Expected a later time, but the write got version %d: it depends on the clock of the writer"

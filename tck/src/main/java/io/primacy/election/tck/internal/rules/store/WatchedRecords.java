@@ -37,15 +37,17 @@ final class WatchedRecords {
    * single hint for all of them, as after a reconnection, cannot hide that their watches have
    * ended.
    */
-  void requireHints(Client writer, String when) {
+  void requireHints(Client writer, String situation) {
     watches.forEach(
-        (key, ofRecord) -> {
-          List<Integer> earlier = ofRecord.stream().map(Client.Watch::count).toList();
+        (key, recordWatches) -> {
+          List<Integer> hintsBefore = recordWatches.stream().map(Client.Watch::count).toList();
           long expected = versions.getOrDefault(key, 0L);
           long version = writer.commitWhenPossible(key, expected, "after " + expected);
           versions.put(key, version);
-          for (int i = 0; i < ofRecord.size(); i++) {
-            ofRecord.get(i).await(cluster, earlier.get(i), version, "a change " + when);
+          for (int i = 0; i < recordWatches.size(); i++) {
+            recordWatches
+                .get(i)
+                .await(cluster, hintsBefore.get(i), version, "a change " + situation);
           }
         });
   }
