@@ -41,7 +41,7 @@ final class TakenOnTrust {
   static List<String> of(StoreServers servers) {
     BackendHarness harness = servers.harness();
     List<String> assumptions = new ArrayList<>();
-    if (servers.group().filter(ServerGroup::hasNamedALeader).isPresent()) {
+    if (servers.group().filter(ServerGroup::hasReportedLeader).isPresent()) {
       assumptions.add("leader() names the store's leader. Most rules strike only that server.");
     }
     for (Claim claim : VENDOR_FAULT_CLAIMS) {

@@ -70,7 +70,7 @@ public final class ServerLoss {
     Optional<ServerGroup<?>> group = cluster.servers().group();
     if (fault != Fault.FREEZE_ONE_SERVER // A frozen server still accepts connections.
         && group.isPresent()
-        && !cluster.holdsWithin(cluster.lease(), group.get()::missesAServer)) {
+        && !cluster.holdsWithin(cluster.lease(), group.get()::isAnyServerDown)) {
       cluster.markNotInjected(fault, "all servers kept running");
     }
     return outage;

@@ -31,7 +31,7 @@ public record StoreServers(
 
   /** Returns a fault injector for each server, or an empty list if servers cannot be targeted. */
   public List<ServerFaults> perServerFaults() {
-    return usesBuiltInFaults ? group.orElseThrow().ownFaults() : harness.faultsOfEachServer();
+    return usesBuiltInFaults ? group.orElseThrow().builtInFaults() : harness.faultsOfEachServer();
   }
 
   /**
@@ -82,10 +82,11 @@ public record StoreServers(
           default -> throw new IllegalArgumentException("Not a fault of one server: " + fault);
         };
     List<Strike> strikes = new ArrayList<>();
-    if (group.isPresent() && group.get().size() > 1 && group.get().namedLeader().isEmpty()) {
+    if (group.isPresent() && group.get().size() > 1 && group.get().reportedLeader().isEmpty()) {
       for (int i = 0; i < group.get().size(); i++) {
         int index = i;
-        strikes.add(new Strike("server " + (i + 1), () -> group.get().aimAt(index, harnessFault)));
+        strikes.add(
+            new Strike("server " + (i + 1), () -> group.get().injectInto(index, harnessFault)));
       }
     } else {
       strikes.add(new Strike("the server that the harness chose", harnessFault));
@@ -93,7 +94,7 @@ public record StoreServers(
     // A vendor's freezeOneServer() may always pick the same server, or do nothing, so each server
     // is also frozen directly.
     if (fault == Fault.FREEZE_ONE_SERVER
-        && (group.isPresent() ? group.get().freezesInItsOwnWay() : leaderIndex().isEmpty())) {
+        && (group.isPresent() ? group.get().hasCustomFreeze() : leaderIndex().isEmpty())) {
       List<ServerFaults> servers = perServerFaults();
       for (int i = 0; i < servers.size(); i++) {
         strikes.add(new Strike("server " + (i + 1), servers.get(i)::freeze));
@@ -109,8 +110,8 @@ public record StoreServers(
   List<Strike> stopsOfEveryServer() throws Exception {
     List<Strike> strikes = new ArrayList<>(strikes(Fault.STOP_ONE_SERVER));
     // Signals may not reach servers that the vendor stops in another way.
-    if (group.isPresent() && group.get().size() > 2 && !group.get().stopsInItsOwnWay()) {
-      for (int index : group.get().namedFollowers()) {
+    if (group.isPresent() && group.get().size() > 2 && !group.get().hasCustomStop()) {
+      for (int index : group.get().reportedFollowers()) {
         strikes.add(new Strike("server " + (index + 1), () -> group.get().killAt(index)));
       }
     }

@@ -60,7 +60,7 @@ public record ContainerEngine(InetAddress address, boolean isLocal) {
    * Returns the bindings that publish a port. A local engine binds only the addresses that the
    * tests need, because test servers rarely have a password.
    */
-  List<PortBinding> publish(ExposedPort port, int hostPort) {
+  List<PortBinding> portBindings(ExposedPort port, int hostPort) {
     Stream<Binding> bindings =
         isLocal
             ? Stream.of(LOOPBACK, address.getHostAddress())

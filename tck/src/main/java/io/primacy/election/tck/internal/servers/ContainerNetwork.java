@@ -13,26 +13,26 @@ import org.testcontainers.containers.Network;
  */
 public final class ContainerNetwork implements AutoCloseable {
 
-  private static final int ATTEMPTS = 3;
+  private static final int MAX_ATTEMPTS = 3;
 
   private final Network network;
   private final String subnet;
-  private final int servers;
+  private final int serverCount;
 
-  private ContainerNetwork(String subnet, int servers) {
+  private ContainerNetwork(String subnet, int serverCount) {
     Ipam ipam = new Ipam().withConfig(new Ipam.Config().withSubnet(subnet));
     this.network = Network.builder().createNetworkCmdModifier(cmd -> cmd.withIpam(ipam)).build();
     this.subnet = subnet;
-    this.servers = servers;
+    this.serverCount = serverCount;
     network.getId(); // Creates the network.
   }
 
-  public static ContainerNetwork create(int servers) {
+  public static ContainerNetwork create(int serverCount) {
     for (int attempt = 1; ; attempt++) {
       try {
-        return new ContainerNetwork(freeSubnet(), servers);
+        return new ContainerNetwork(freeSubnet(), serverCount);
       } catch (DockerException e) { // Another process may have taken the subnet meanwhile.
-        if (attempt == ATTEMPTS) {
+        if (attempt == MAX_ATTEMPTS) {
           throw e;
         }
       }
@@ -69,9 +69,9 @@ public final class ContainerNetwork implements AutoCloseable {
    * belongs to the gateway, and the servers follow it.
    */
   static String address(String subnet, int server) {
-    int lastByte = subnet.lastIndexOf('.') + 1;
-    int gateway = Integer.parseInt(subnet.substring(lastByte, subnet.indexOf('/'))) + 1;
-    return subnet.substring(0, lastByte) + (gateway + server);
+    int lastOctetIndex = subnet.lastIndexOf('.') + 1;
+    int gateway = Integer.parseInt(subnet.substring(lastOctetIndex, subnet.indexOf('/'))) + 1;
+    return subnet.substring(0, lastOctetIndex) + (gateway + server);
   }
 
   /** Connects a container to this network. The container must not have been created yet. */
@@ -79,7 +79,7 @@ public final class ContainerNetwork implements AutoCloseable {
     container.withNetwork(network).withNetworkAliases(hostName(server));
     container.withCreateContainerCmdModifier(
         cmd -> cmd.withHostName(hostName(server)).withIpv4Address(address(subnet, server)));
-    for (int other = 1; other <= servers; other++) {
+    for (int other = 1; other <= serverCount; other++) {
       if (other != server) {
         container.withExtraHost(hostName(other), address(subnet, other));
       }

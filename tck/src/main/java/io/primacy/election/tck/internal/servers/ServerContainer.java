@@ -32,8 +32,8 @@ import org.testcontainers.containers.GenericContainer;
  */
 public final class ServerContainer implements ManagedServer {
 
-  private static final int PROBE_MILLIS = 500;
-  private static final int ENGINE_LIMIT_SECONDS = 60;
+  private static final int PROBE_TIMEOUT_MILLIS = 500;
+  private static final int ENGINE_TIMEOUT_SECONDS = 60;
 
   private final ServerLog log;
   private final Supplier<ContainerEngine> engine;
@@ -49,35 +49,35 @@ public final class ServerContainer implements ManagedServer {
   }
 
   /** Creates the container, starts it for the first time, and applies its own wait strategy. */
-  public void create(GenericContainer<?> described) throws IOException {
-    container = described;
+  public void create(GenericContainer<?> newContainer) throws IOException {
+    container = newContainer;
     // Without an exposed port, a wait strategy would have nothing to check.
-    described.addExposedPort(clientPort.getPort());
-    described.withCreateContainerCmdModifier(this::publishPorts);
+    newContainer.addExposedPort(clientPort.getPort());
+    newContainer.withCreateContainerCmdModifier(this::publishPorts);
     // The output is copied during the start, because Testcontainers removes a container that fails
     // to start, along with its output.
-    described.withLogConsumer(
+    newContainer.withLogConsumer(
         frame -> {
           if (!isCreated && frame.getBytes() != null) {
             log.append(frame.getBytes());
           }
         });
     try {
-      described.start();
+      newContainer.start();
     } catch (RuntimeException e) {
       throw new IllegalStateException(
           // The output comes first, because Testcontainers mostly reports only that it gave up
           // waiting.
-          log.explain("did not start") + "\nTestcontainers reports: " + reason(e), e);
+          log.explain("did not start") + "\nTestcontainers reports: " + rootCauseMessage(e), e);
     }
     isCreated = true;
   }
 
-  private static String reason(Throwable failure) {
+  private static String rootCauseMessage(Throwable failure) {
     Throwable cause = failure.getCause();
     return cause == null || cause.getMessage() == null
         ? String.valueOf(failure.getMessage()).strip()
-        : reason(cause);
+        : rootCauseMessage(cause);
   }
 
   /* Chooses the host ports, because the engine would pick new ones at every restart. */
@@ -88,7 +88,7 @@ public final class ServerContainer implements ManagedServer {
     List<PortBinding> bindings = new ArrayList<>();
     for (ExposedPort port : ports) {
       bindings.addAll(
-          engine.get().publish(port, port.equals(clientPort) ? hostPort : FreePorts.one()));
+          engine.get().portBindings(port, port.equals(clientPort) ? hostPort : FreePorts.one()));
     }
     command.withExposedPorts(List.copyOf(ports));
     requireNonNull(command.getHostConfig()).withPortBindings(bindings);
@@ -121,8 +121,8 @@ public final class ServerContainer implements ManagedServer {
   @Override
   public boolean acceptsConnections() {
     try (Socket probe = new Socket()) {
-      probe.connect(address(), PROBE_MILLIS);
-      probe.setSoTimeout(PROBE_MILLIS);
+      probe.connect(address(), PROBE_TIMEOUT_MILLIS);
+      probe.setSoTimeout(PROBE_TIMEOUT_MILLIS);
       try {
         return probe.getInputStream().read() >= 0;
       } catch (SocketTimeoutException waitsForARequest) {
@@ -155,7 +155,10 @@ public final class ServerContainer implements ManagedServer {
         throw e;
       }
     }
-    docker().waitContainerCmd(id()).start().awaitStatusCode(ENGINE_LIMIT_SECONDS, TimeUnit.SECONDS);
+    docker()
+        .waitContainerCmd(id())
+        .start()
+        .awaitStatusCode(ENGINE_TIMEOUT_SECONDS, TimeUnit.SECONDS);
   }
 
   @Override
@@ -196,7 +199,7 @@ public final class ServerContainer implements ManagedServer {
           }
         }) {
       docker().logContainerCmd(id()).withStdOut(true).withStdErr(true).exec(copy);
-      if (!copy.awaitCompletion(ENGINE_LIMIT_SECONDS, TimeUnit.SECONDS)) {
+      if (!copy.awaitCompletion(ENGINE_TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
         throw new IOException("The container engine did not deliver all output of " + this);
       }
     } catch (InterruptedException e) {

@@ -34,7 +34,7 @@ public final class ServerGroup<S> {
   public static final Duration EVENTUALLY = Duration.ofSeconds(20);
   public static final int RULES_AT_ONCE = 8;
 
-  private static final Duration START_LIMIT = Duration.ofSeconds(60);
+  private static final Duration START_TIMEOUT = Duration.ofSeconds(60);
   private static final long POLL_MILLIS = 20;
 
   /** The vendor's check of whether a server can serve clients. */
@@ -45,12 +45,12 @@ public final class ServerGroup<S> {
   private final BackendHarness harness;
   private final Class<?> baseClass;
   private final List<S> servers;
-  private final Function<S, ManagedServer> managed;
+  private final Function<S, ManagedServer> toManagedServer;
   private final Readiness<S> readiness;
-  private final Callable<S> leader;
-  private final AtomicLong guesses = new AtomicLong();
-  private volatile int aim;
-  private volatile boolean hasNamedALeader;
+  private final Callable<S> leaderLookup;
+  private final AtomicLong guessCount = new AtomicLong();
+  private volatile int targetIndex;
+  private volatile boolean hasReportedLeader;
   private final Map<String, NodeNetwork> networks = new ConcurrentHashMap<>();
   private final Set<S> frozen = ConcurrentHashMap.newKeySet();
 
@@ -61,15 +61,15 @@ public final class ServerGroup<S> {
       BackendHarness harness,
       Class<?> baseClass,
       List<S> servers,
-      Function<S, ManagedServer> managed,
+      Function<S, ManagedServer> toManagedServer,
       Readiness<S> readiness,
-      Callable<S> leader) {
+      Callable<S> leaderLookup) {
     this.harness = harness;
     this.baseClass = baseClass;
     this.servers = servers;
-    this.managed = managed;
+    this.toManagedServer = toManagedServer;
     this.readiness = readiness;
-    this.leader = leader;
+    this.leaderLookup = leaderLookup;
   }
 
   public int size() {
@@ -77,38 +77,40 @@ public final class ServerGroup<S> {
   }
 
   /**
-   * Implements the harness's default {@code leader()}: returns the server that {@link #aimAt} has
-   * selected, or else the first server.
+   * Implements the harness's default {@code leader()}: returns the server that {@link #injectInto}
+   * has selected, or else the first server.
    */
   public S guessLeader() {
-    guesses.incrementAndGet();
-    return servers.get(aim);
+    guessCount.incrementAndGet();
+    return servers.get(targetIndex);
   }
 
   /**
    * Returns the leader that the vendor's harness reports, or empty if the harness returns null or
    * falls back on {@link #guessLeader}.
    */
-  public Optional<S> namedLeader() throws Exception {
-    long before = guesses.get();
-    S found = leader.call();
-    if (guesses.get() != before || found == null) {
+  public Optional<S> reportedLeader() throws Exception {
+    long before = guessCount.get();
+    S found = leaderLookup.call();
+    if (guessCount.get() != before || found == null) {
       return Optional.empty();
     }
-    hasNamedALeader = true;
+    hasReportedLeader = true;
     return Optional.of(found);
   }
 
   /** Returns whether the harness has ever reported a leader, which the kit then had to trust. */
-  public boolean hasNamedALeader() {
-    return hasNamedALeader;
+  public boolean hasReportedLeader() {
+    return hasReportedLeader;
   }
 
   /** Returns the indexes of all servers but the reported leader; empty if no leader is reported. */
-  public List<Integer> namedFollowers() throws Exception {
-    return namedLeader()
+  public List<Integer> reportedFollowers() throws Exception {
+    return reportedLeader()
         .map(servers::indexOf)
-        .map(named -> IntStream.range(0, size()).filter(i -> i != named).boxed().toList())
+        .map(
+            leaderIndex ->
+                IntStream.range(0, size()).filter(i -> i != leaderIndex).boxed().toList())
         .orElse(List.of());
   }
 
@@ -120,12 +122,12 @@ public final class ServerGroup<S> {
    * Injects a fault into the given server, by making {@link #guessLeader} return that server
    * meanwhile. The fault goes through the harness, so that the vendor's overrides apply.
    */
-  public Outage aimAt(int index, Callable<Outage> fault) throws Exception {
-    aim = index;
+  public Outage injectInto(int index, Callable<Outage> fault) throws Exception {
+    targetIndex = index;
     try {
       return fault.call();
     } finally {
-      aim = 0;
+      targetIndex = 0;
     }
   }
 
@@ -133,8 +135,8 @@ public final class ServerGroup<S> {
    * Returns whether any server is down. Probes the servers rather than their processes, because a
    * process may be only a wrapper.
    */
-  public boolean missesAServer() {
-    if (!all().stream().allMatch(ManagedServer::acceptsConnections)) {
+  public boolean isAnyServerDown() {
+    if (!managedServers().stream().allMatch(ManagedServer::acceptsConnections)) {
       return true;
     }
     try {
@@ -209,12 +211,12 @@ public final class ServerGroup<S> {
         node,
         name ->
             NodeNetwork.toAddresses(
-                all().stream().map(ManagedServer::address).toList(), harness.lease()));
+                managedServers().stream().map(ManagedServer::address).toList(), harness.lease()));
   }
 
   /** Starts every server that is not running, including those that died from a fault. */
   public void startAll() throws Exception {
-    for (ManagedServer server : all()) {
+    for (ManagedServer server : managedServers()) {
       if (!server.isRunning()) {
         server.start();
       }
@@ -223,21 +225,23 @@ public final class ServerGroup<S> {
   }
 
   public void awaitReady() throws Exception {
-    long end = System.nanoTime() + START_LIMIT.toNanos();
+    long deadline = System.nanoTime() + START_TIMEOUT.toNanos();
     for (S server : servers) {
       while (!readiness.isReady(server)) {
         // A server that stays unready may be waiting for another one, which has exited.
-        boolean isLate = System.nanoTime() - end > 0;
-        for (ManagedServer each : isLate ? all() : List.of(managed.apply(server))) {
+        boolean timedOut = System.nanoTime() - deadline > 0;
+        for (ManagedServer each :
+            timedOut ? managedServers() : List.of(toManagedServer.apply(server))) {
           if (!each.isRunning()) {
             throw new IllegalStateException(each.log().explain("exited"));
           }
         }
-        if (isLate) {
+        if (timedOut) {
           String problem =
               "is not ready after %d s: check that it listens on %s"
-                  .formatted(START_LIMIT.toSeconds(), managed.apply(server).listenAddress());
-          throw new IllegalStateException(managed.apply(server).log().explain(problem));
+                  .formatted(
+                      START_TIMEOUT.toSeconds(), toManagedServer.apply(server).listenAddress());
+          throw new IllegalStateException(toManagedServer.apply(server).log().explain(problem));
         }
         TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
       }
@@ -245,17 +249,17 @@ public final class ServerGroup<S> {
   }
 
   public Outage killAll() {
-    all().forEach(ManagedServer::kill);
+    managedServers().forEach(ManagedServer::kill);
     return this::startAll;
   }
 
   public Outage kill(S server) {
-    managed.apply(server).kill();
+    toManagedServer.apply(server).kill();
     return this::startAll;
   }
 
   public Outage powerOff(S server) throws Exception {
-    Outage loss = managed.apply(server).powerOff();
+    Outage loss = toManagedServer.apply(server).powerOff();
     return () -> {
       loss.end();
       startAll();
@@ -263,10 +267,10 @@ public final class ServerGroup<S> {
   }
 
   public Outage freeze(S server) throws IOException {
-    managed.apply(server).pause();
+    toManagedServer.apply(server).pause();
     frozen.add(server);
     return () -> {
-      managed.apply(server).resume();
+      toManagedServer.apply(server).resume();
       frozen.remove(server);
       if (frozen.isEmpty()) { // A server may need the others to become ready.
         awaitReady();
@@ -279,18 +283,18 @@ public final class ServerGroup<S> {
    * freezeOneServer}, because the built-in way of freezing may then have no effect.
    */
   public List<ServerFaults> faultsOfEachServer() {
-    return freezesInItsOwnWay() ? List.of() : ownFaults();
+    return hasCustomFreeze() ? List.of() : builtInFaults();
   }
 
-  public boolean stopsInItsOwnWay() {
+  public boolean hasCustomStop() {
     return isOverridden("stopOneServer");
   }
 
-  public boolean freezesInItsOwnWay() {
+  public boolean hasCustomFreeze() {
     return isOverridden("freezeOneServer");
   }
 
-  public List<ServerFaults> ownFaults() {
+  public List<ServerFaults> builtInFaults() {
     return servers.stream().map(this::faultsOf).toList();
   }
 
@@ -313,7 +317,7 @@ public final class ServerGroup<S> {
 
       @Override
       public boolean isLeader() throws Exception {
-        return namedLeader().equals(Optional.of(server));
+        return reportedLeader().equals(Optional.of(server));
       }
     };
   }
@@ -321,25 +325,25 @@ public final class ServerGroup<S> {
   /** Closes the proxies and removes the servers. One failure does not leave the others running. */
   public void close() throws Exception {
     List<AutoCloseable> parts = new ArrayList<>(networks.values());
-    all().forEach(server -> parts.add(server::remove));
-    Exception first = null;
+    managedServers().forEach(server -> parts.add(server::remove));
+    Exception firstFailure = null;
     for (AutoCloseable part : parts) {
       try {
         part.close();
       } catch (Exception e) {
-        if (first == null) {
-          first = e;
+        if (firstFailure == null) {
+          firstFailure = e;
         } else {
-          first.addSuppressed(e);
+          firstFailure.addSuppressed(e);
         }
       }
     }
-    if (first != null) {
-      throw first;
+    if (firstFailure != null) {
+      throw firstFailure;
     }
   }
 
-  private List<ManagedServer> all() {
-    return servers.stream().map(managed).toList();
+  private List<ManagedServer> managedServers() {
+    return servers.stream().map(toManagedServer).toList();
   }
 }

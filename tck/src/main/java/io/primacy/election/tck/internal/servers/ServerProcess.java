@@ -34,8 +34,8 @@ public final class ServerProcess implements ManagedServer {
   public static final String CLIENTS = "clients";
 
   private static final Logger LOG = System.getLogger(ServerProcess.class.getName());
-  private static final int PROBE_MILLIS = 500;
-  private static final Duration PORT_LIMIT = Duration.ofSeconds(30);
+  private static final int PROBE_TIMEOUT_MILLIS = 500;
+  private static final Duration PORT_RELEASE_TIMEOUT = Duration.ofSeconds(30);
 
   private final Callable<List<String>> serverCommand;
   private final Path directory;
@@ -84,7 +84,7 @@ public final class ServerProcess implements ManagedServer {
     }
   }
 
-  private Process running() {
+  private Process requireProcess() {
     Process found = process;
     if (found == null) {
       throw new IllegalStateException(log.server() + " is not running");
@@ -101,7 +101,7 @@ public final class ServerProcess implements ManagedServer {
   @Override
   public boolean acceptsConnections() {
     try (Socket probe = new Socket()) {
-      probe.connect(address(), PROBE_MILLIS);
+      probe.connect(address(), PROBE_TIMEOUT_MILLIS);
       return true;
     } catch (IOException e) {
       return false;
@@ -142,19 +142,19 @@ public final class ServerProcess implements ManagedServer {
     if (!server.isAlive()) { // Its pid may belong to another process by now.
       return CompletableFuture.completedFuture(null);
     }
-    Set<ProcessHandle> all = new LinkedHashSet<>(withChildren(server));
+    Set<ProcessHandle> processes = new LinkedHashSet<>(withChildren(server));
     List<String> command = new ArrayList<>(List.of("sh", "-c", "kill -STOP \"$@\"", "stop"));
-    all.forEach(one -> command.add(Long.toString(one.pid())));
+    processes.forEach(handle -> command.add(Long.toString(handle.pid())));
     try {
       run(command.toArray(String[]::new));
     } catch (IOException e) { // If a process has just exited, the rest still get the signal.
       LOG.log(Level.DEBUG, "Cannot stop every process of " + log.server(), e);
     }
-    all.addAll(withChildren(server));
-    all.forEach(ProcessHandle::destroyForcibly);
+    processes.addAll(withChildren(server));
+    processes.forEach(ProcessHandle::destroyForcibly);
     // Waits for the Process too, because it learns of the exit later than its ProcessHandle.
     return CompletableFuture.allOf(
-        Stream.concat(Stream.of(server.onExit()), all.stream().map(ProcessHandle::onExit))
+        Stream.concat(Stream.of(server.onExit()), processes.stream().map(ProcessHandle::onExit))
             .toArray(CompletableFuture<?>[]::new));
   }
 
@@ -170,25 +170,25 @@ public final class ServerProcess implements ManagedServer {
 
   @Override
   public Outage powerOff() throws Exception {
-    CompletableFuture<Void> ended = killWithChildren(running());
+    CompletableFuture<Void> exited = killWithChildren(requireProcess());
     // Waits for the ports rather than for the exit. An orphaned child's exit can be reported
     // seconds later, and the ports must not refuse connections meanwhile.
     awaitFreePorts();
     PowerLoss loss = PowerLoss.afterEnd(ports());
     return () -> {
-      ended.join();
+      exited.join();
       loss.end();
     };
   }
 
   private void awaitFreePorts() throws IOException, InterruptedException {
-    long end = System.nanoTime() + PORT_LIMIT.toNanos();
+    long deadline = System.nanoTime() + PORT_RELEASE_TIMEOUT.toNanos();
     for (int port : ports()) {
       while (!FreePorts.isFree(port)) {
-        if (System.nanoTime() - end > 0) {
+        if (System.nanoTime() - deadline > 0) {
           throw new IOException(
               "Port %d is still in use %d s after %s was killed. Its command must run the server in the foreground."
-                  .formatted(port, PORT_LIMIT.toSeconds(), log.server()));
+                  .formatted(port, PORT_RELEASE_TIMEOUT.toSeconds(), log.server()));
         }
         TimeUnit.MILLISECONDS.sleep(1);
       }
@@ -218,11 +218,11 @@ public final class ServerProcess implements ManagedServer {
    * exited meanwhile, because it had finished or could not write.
    */
   private void runForEachProcess(Command command) throws IOException {
-    for (ProcessHandle one : withChildren(running())) {
+    for (ProcessHandle handle : withChildren(requireProcess())) {
       try {
-        run(command.forProcess(one.pid()).toArray(String[]::new));
+        run(command.forProcess(handle.pid()).toArray(String[]::new));
       } catch (IOException e) {
-        if (one.isAlive()) {
+        if (handle.isAlive()) {
           throw e;
         }
       }

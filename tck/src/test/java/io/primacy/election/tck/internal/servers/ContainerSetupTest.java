@@ -104,7 +104,7 @@ class ContainerSetupTest {
 
   private static List<String> bindings(String address, boolean isLocal) throws Exception {
     ContainerEngine engine = new ContainerEngine(InetAddress.getByName(address), isLocal);
-    return engine.publish(ExposedPort.tcp(7000), 12_000).stream()
+    return engine.portBindings(ExposedPort.tcp(7000), 12_000).stream()
         .map(port -> port.getBinding().toString())
         .toList();
   }
