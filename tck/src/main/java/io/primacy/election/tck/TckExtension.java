@@ -260,7 +260,7 @@ final class TckExtension
                           invocationContext.getExecutable(),
                           context.getRequiredTestInstance(),
                           repeated)));
-      leniency = leniency.and(Leniency.ofRepetition(reason.get())).and(cluster.leniency());
+      leniency = leniency.and(Leniency.forRepetition(reason.get())).and(cluster.leniency());
     }
     long millis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - start);
     Rule rule = rule(context);
@@ -292,7 +292,7 @@ final class TckExtension
     if (attempt.passed() && !cluster.inconclusiveReasons().isEmpty()) {
       return Optional.of(INCONCLUSIVE_REASON).filter(reason -> !earlierReasons.contains(reason));
     }
-    if (attempt.missedItsWrite()) {
+    if (attempt.failedOnlyByUnsentWrite()) {
       return Optional.of(UNSENT_WRITE_REASON)
           .filter(
               reason ->
@@ -407,7 +407,7 @@ final class TckExtension
   /* Returns whether load could explain the failure. Only election rules have an empty check(). */
   private static boolean mayBeCausedByLoad(ExtensionContext context, Attempt attempt) {
     Specification.RuleText rule = Specification.rules().get(rule(context).value());
-    return attempt.provesNothing(rule != null && rule.check().isEmpty());
+    return attempt.mayBeCausedByLoad(rule != null && rule.check().isEmpty());
   }
 
   private static Path reportsDirectory(ExtensionContext context) {

@@ -162,7 +162,7 @@ public final class Client {
     return commitWithin(limit, key, expected, value)
         .orElseThrow(
             () ->
-                LateError.ofEvent(
+                LateError.forEvent(
                     limit.granted(),
                     "Expected within %d ms, but did not happen: a write to %s with expected version %d is committed%s"
                         .formatted(
@@ -274,7 +274,7 @@ public final class Client {
             && found instanceof WriteOutcome.Conflict conflict
             && conflict.current().isPresent()
             && rule.writesTo(key) == 1;
-    return LateError.ofOutcome(
+    return LateError.forOutcome(
         found,
         "%s wrote %s. Expected %s, but the store returned %s%s"
             .formatted(

@@ -30,7 +30,7 @@ public record Attempt(
    * Returns whether the fault hit the client before it could send its write, and nothing else is
    * wrong.
    */
-  public boolean missedItsWrite() {
+  public boolean failedOnlyByUnsentWrite() {
     return thrown instanceof LateError.UnsentWrite && problems.size() == 1;
   }
 
@@ -40,7 +40,7 @@ public record Attempt(
    * A store rule (which calls the backend directly) is inconclusive only if the store was late or a
    * call failed, never after a wrong result.
    */
-  public boolean provesNothing(boolean isElectionRule) {
+  public boolean mayBeCausedByLoad(boolean isElectionRule) {
     if (passed() || isUnsafe || !load.isTooHigh()) {
       return false;
     }

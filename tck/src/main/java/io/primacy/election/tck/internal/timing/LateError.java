@@ -19,12 +19,12 @@ public sealed class LateError extends AssertionError {
   }
 
   /** Returns an error for a call that failed or took too long. */
-  public static LateError ofCall(String message) {
+  public static LateError forCall(String message) {
     return new LateError(Duration.ZERO, message);
   }
 
   /** Returns an error for an event that did not happen while the rule waited for it. */
-  public static LateError ofEvent(Duration waited, String message) {
+  public static LateError forEvent(Duration waited, String message) {
     return new LateError(waited, message);
   }
 
@@ -32,8 +32,8 @@ public sealed class LateError extends AssertionError {
    * Returns an error for an unexpected write outcome. It is a {@code LateError} only for {@code
    * Unknown}, because a slow machine cannot cause any other outcome.
    */
-  public static AssertionError ofOutcome(WriteOutcome found, String message) {
-    return found instanceof WriteOutcome.Unknown ? ofCall(message) : new AssertionError(message);
+  public static AssertionError forOutcome(WriteOutcome found, String message) {
+    return found instanceof WriteOutcome.Unknown ? forCall(message) : new AssertionError(message);
   }
 
   /**

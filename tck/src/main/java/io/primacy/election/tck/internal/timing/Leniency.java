@@ -22,15 +22,15 @@ public record Leniency(double leaseFactor, double limitFactor, List<String> repe
 
   public static final Leniency NONE = new Leniency(1, 1, List.of());
 
-  public static Leniency ofLease(Duration usual, Duration used) {
+  public static Leniency forStretchedLease(Duration usual, Duration used) {
     return new Leniency(factor(usual, used), 1, List.of());
   }
 
-  public static Leniency ofLimit(Duration usual, Duration used) {
+  public static Leniency forStretchedLimit(Duration usual, Duration used) {
     return new Leniency(1, factor(usual, used), List.of());
   }
 
-  public static Leniency ofRepetition(String reason) {
+  public static Leniency forRepetition(String reason) {
     return new Leniency(1, 1, List.of(reason));
   }
 
@@ -63,15 +63,15 @@ public record Leniency(double leaseFactor, double limitFactor, List<String> repe
   }
 
   /** Describes each allowance in a sentence for the report. */
-  public List<String> sentences() {
-    List<String> sentences = new ArrayList<>();
+  public List<String> descriptions() {
+    List<String> descriptions = new ArrayList<>();
     if (leaseFactor > 1) {
-      sentences.add("Lease stretched by a factor of " + leaseFactor + ".");
+      descriptions.add("Lease stretched by a factor of " + leaseFactor + ".");
     }
     if (limitFactor > 1) {
-      sentences.add("Time limits stretched by a factor of " + limitFactor + ".");
+      descriptions.add("Time limits stretched by a factor of " + limitFactor + ".");
     }
-    repetitions.forEach(reason -> sentences.add("Repeated because " + reason + "."));
-    return sentences;
+    repetitions.forEach(reason -> descriptions.add("Repeated because " + reason + "."));
+    return descriptions;
   }
 }

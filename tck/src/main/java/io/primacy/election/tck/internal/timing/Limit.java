@@ -28,7 +28,7 @@ public record Limit(Duration usual, Duration granted) {
    * Returns whether something that took this long was accepted only because the limit was
    * stretched.
    */
-  public boolean excuses(Duration taken) {
-    return granted.compareTo(usual) > 0 && taken.compareTo(usual) > 0;
+  public boolean neededStretch(Duration elapsed) {
+    return granted.compareTo(usual) > 0 && elapsed.compareTo(usual) > 0;
   }
 }

@@ -9,11 +9,11 @@ public interface LoadMeter extends AutoCloseable {
    * Returns the highest average load in any {@code window}, for example one lease, within the most
    * recent {@code period}.
    */
-  MachineLoad highest(Duration last, Duration part);
+  MachineLoad highest(Duration period, Duration window);
 
   /** Returns the average load over the most recent period of this length. */
-  default MachineLoad of(Duration last) {
-    return highest(last, last);
+  default MachineLoad average(Duration period) {
+    return highest(period, period);
   }
 
   @Override

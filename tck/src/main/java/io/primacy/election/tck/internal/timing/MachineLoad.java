@@ -48,9 +48,10 @@ public record MachineLoad(double slowdown, double average, int processors) {
    * Stretches a duration in proportion to the current or recent load, in whole milliseconds.
    * Stretching begins at half of {@code BUSY_SLOWDOWN}.
    */
-  public Duration extend(Duration time) {
+  public Duration stretch(Duration duration) {
     double factor = 2 * Math.max(slowdown, loadPerProcessor()) / BUSY_SLOWDOWN;
-    return Duration.ofMillis((long) (time.toMillis() * Math.min(MAX_STRETCH, Math.max(1, factor))));
+    return Duration.ofMillis(
+        (long) (duration.toMillis() * Math.min(MAX_STRETCH, Math.max(1, factor))));
   }
 
   /** Describes the load for messages. */

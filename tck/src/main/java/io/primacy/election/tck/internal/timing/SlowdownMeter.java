@@ -16,18 +16,18 @@ import java.util.function.LongSupplier;
  */
 public final class SlowdownMeter implements LoadMeter {
 
-  private static final long PAUSE = Duration.ofMillis(200).toNanos();
+  private static final long PAUSE_NANOS = Duration.ofMillis(200).toNanos();
 
   /*
    * The CPU time of one measurement. It is longer than a scheduler time slice, so that other
    * runnable threads get to preempt the work.
    */
-  private static final long WORK = Duration.ofMillis(5).toNanos();
+  private static final long WORK_NANOS = Duration.ofMillis(5).toNanos();
 
   /*
    * If the work takes longer than this, the whole process was paused.
    */
-  private static final long LONGEST_WORK = 50 * WORK;
+  private static final long MAX_WORK_NANOS = 50 * WORK_NANOS;
 
   /* This many samples cover the longest rule. */
   private static final int MAX_SAMPLES = 2_000;
@@ -48,20 +48,20 @@ public final class SlowdownMeter implements LoadMeter {
    * One measurement: a pause, and the work after it. All times are in nanoseconds.
    *
    * @param end when the work ended
-   * @param late how much longer than planned the pause was
-   * @param taken how long the work took
-   * @param worked the CPU time that the work used
+   * @param lateness how much longer than planned the pause was
+   * @param elapsed how long the work took
+   * @param cpuTime the CPU time that the work used
    */
-  record Sample(long end, long late, long taken, long worked) {
+  record Sample(long end, long lateness, long elapsed, long cpuTime) {
 
     /** Returns the time in which the work ran or competed with other threads for a processor. */
-    private long shared() {
-      return Math.min(taken, LONGEST_WORK);
+    private long runnableTime() {
+      return Math.min(elapsed, MAX_WORK_NANOS);
     }
 
     /** Returns the time in which the whole process is assumed to have been paused. */
-    private long stoodStill() {
-      return late + taken - shared();
+    private long stalledTime() {
+      return lateness + elapsed - runnableTime();
     }
   }
 
@@ -77,27 +77,27 @@ public final class SlowdownMeter implements LoadMeter {
   static SlowdownMeter start(LongSupplier wallMillis) {
     SlowdownMeter meter = new SlowdownMeter(wallMillis);
     if (THREADS.isCurrentThreadCpuTimeSupported()) {
-      meter.pause();
+      meter.scheduleMeasurement();
     }
     return meter;
   }
 
-  private void pause() {
-    long planned = System.nanoTime() + PAUSE;
-    loop.schedule(Duration.ofNanos(PAUSE), () -> measure(planned));
+  private void scheduleMeasurement() {
+    long plannedStart = System.nanoTime() + PAUSE_NANOS;
+    loop.schedule(Duration.ofNanos(PAUSE_NANOS), () -> measure(plannedStart));
   }
 
-  private void measure(long planned) {
+  private void measure(long plannedStart) {
     long start = System.nanoTime();
     long before = THREADS.getCurrentThreadCpuTime();
-    long worked = 0;
-    while (worked < WORK) {
-      worked = THREADS.getCurrentThreadCpuTime() - before;
+    long cpuTime = 0;
+    while (cpuTime < WORK_NANOS) {
+      cpuTime = THREADS.getCurrentThreadCpuTime() - before;
     }
     long end = System.nanoTime();
-    add(new Sample(end, Math.max(0, start - planned), end - start, worked));
-    noteSuspension();
-    pause();
+    add(new Sample(end, Math.max(0, start - plannedStart), end - start, cpuTime));
+    detectSuspension();
+    scheduleMeasurement();
   }
 
   /*
@@ -105,11 +105,11 @@ public final class SlowdownMeter implements LoadMeter {
    * laptop or a virtual machine is suspended. The wall clock then jumps ahead, which ends the
    * nodes' leases just as a stall of that length would.
    */
-  private synchronized void noteSuspension() {
+  private synchronized void detectSuspension() {
     long offset = wallOffset();
     long suspended = offset - lastWallOffset;
     lastWallOffset = offset;
-    if (suspended > PAUSE) {
+    if (suspended > PAUSE_NANOS) {
       add(new Sample(System.nanoTime(), suspended, 0, 0));
     }
   }
@@ -126,15 +126,15 @@ public final class SlowdownMeter implements LoadMeter {
   }
 
   @Override
-  public MachineLoad highest(Duration last, Duration part) {
+  public MachineLoad highest(Duration period, Duration window) {
     List<Sample> all;
     synchronized (this) {
       if (!samples.isEmpty()) {
-        noteSuspension(); // A rule can fail before the next measurement.
+        detectSuspension(); // A rule can fail before the next measurement.
       }
       all = List.copyOf(samples);
     }
-    return MachineLoad.now(highest(all, System.nanoTime(), last.toNanos(), part.toNanos()));
+    return MachineLoad.now(highest(all, System.nanoTime(), period.toNanos(), window.toNanos()));
   }
 
   /**
@@ -143,12 +143,12 @@ public final class SlowdownMeter implements LoadMeter {
    *
    * @return 0 if nothing has been measured
    */
-  static double highest(List<Sample> samples, long now, long last, long part) {
-    double highest = slowdown(samples, now, part);
+  static double highest(List<Sample> samples, long now, long period, long window) {
+    double highest = slowdown(samples, now, window);
     for (int i = 0; i < samples.size(); i++) {
       long end = samples.get(i).end();
-      if (now - end <= last - part) {
-        highest = Math.max(highest, slowdown(samples.subList(0, i + 1), end, part));
+      if (now - end <= period - window) {
+        highest = Math.max(highest, slowdown(samples.subList(0, i + 1), end, window));
       }
     }
     return highest;
@@ -159,21 +159,21 @@ public final class SlowdownMeter implements LoadMeter {
       return 0;
     }
     // Both sums start at 1, so that their ratio is 1 if the period contains no sample.
-    long shared = 1;
-    long worked = 1;
+    long runnableTime = 1;
+    long cpuTime = 1;
     // The next sample may be overdue, which also counts as a stall.
-    long stoodStill =
-        Math.max(0, end - samples.get(samples.size() - 1).end() - PAUSE - LONGEST_WORK);
+    long stalledTime =
+        Math.max(0, end - samples.get(samples.size() - 1).end() - PAUSE_NANOS - MAX_WORK_NANOS);
     for (Sample sample : samples) {
       if (end - sample.end() < period) {
-        shared += sample.shared();
-        worked += sample.worked();
-        stoodStill += sample.stoodStill();
+        runnableTime += sample.runnableTime();
+        cpuTime += sample.cpuTime();
+        stalledTime += sample.stalledTime();
       }
     }
-    long ran = Math.max(period - stoodStill, period / MAX_SLOWDOWN);
+    long unstalledTime = Math.max(period - stalledTime, period / MAX_SLOWDOWN);
     // The slowdown from stalls is multiplied by the slowdown from competing threads.
-    return Math.min(MAX_SLOWDOWN, (double) period / ran * shared / worked);
+    return Math.min(MAX_SLOWDOWN, (double) period / unstalledTime * runnableTime / cpuTime);
   }
 
   @Override

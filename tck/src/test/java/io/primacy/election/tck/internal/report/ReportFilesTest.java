@@ -30,7 +30,7 @@ final class ReportFilesTest {
             1,
             "expected <a|b>",
             List.of(),
-            Leniency.ofRepetition("<b> was late"));
+            Leniency.forRepetition("<b> was late"));
     Duration second = Duration.ofSeconds(1);
     TckReport report =
         new TckReport(

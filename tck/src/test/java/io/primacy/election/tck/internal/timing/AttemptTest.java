@@ -21,8 +21,8 @@ class AttemptTest {
 
   static Stream<Arguments> onABusyMachine() {
     Throwable wrong = new AssertionError("two writes were committed");
-    Throwable lateCall = LateError.ofCall("a write is unknown");
-    Throwable lost = LateError.ofEvent(Duration.ofSeconds(20), "no hint");
+    Throwable lateCall = LateError.forCall("a write is unknown");
+    Throwable lost = LateError.forEvent(Duration.ofSeconds(20), "no hint");
     Throwable harness = new IOException("the server did not start in time");
     return Stream.of(
         Arguments.of(lateCall, false, STORE_RULE, true),
@@ -43,14 +43,14 @@ class AttemptTest {
     Attempt quiet = new Attempt(List.of("a problem"), thrown, false, answersFast, MachineLoad.NONE);
     Attempt unsafe = new Attempt(List.of("two leaders"), thrown, true, answersFast, HIGH);
 
-    assertEquals(provesNothing, busy.provesNothing(isElection));
-    assertEquals(false, quiet.provesNothing(isElection));
-    assertEquals(false, unsafe.provesNothing(isElection));
+    assertEquals(provesNothing, busy.mayBeCausedByLoad(isElection));
+    assertEquals(false, quiet.mayBeCausedByLoad(isElection));
+    assertEquals(false, unsafe.mayBeCausedByLoad(isElection));
   }
 
   @Test
   void aRuleThatPassedIsNotRepeated() {
     assertEquals(
-        false, new Attempt(List.of(), null, false, false, HIGH).provesNothing(ELECTION_RULE));
+        false, new Attempt(List.of(), null, false, false, HIGH).mayBeCausedByLoad(ELECTION_RULE));
   }
 }

@@ -23,7 +23,7 @@ class MachineLoadTest {
   void aBusyMachineGetsMoreTime(double slowdown, double average, long seconds, boolean isTooHigh) {
     MachineLoad load = new MachineLoad(slowdown, average, 2);
 
-    assertEquals(Duration.ofSeconds(seconds), load.extend(Duration.ofSeconds(10)));
+    assertEquals(Duration.ofSeconds(seconds), load.stretch(Duration.ofSeconds(10)));
     assertEquals(isTooHigh, load.isTooHigh());
   }
 }

@@ -79,11 +79,11 @@ class SlowdownMeterTest {
     Duration lease = Duration.ofMinutes(10);
     AtomicLong jump = new AtomicLong();
     try (SlowdownMeter meter = SlowdownMeter.start(() -> System.currentTimeMillis() + jump.get())) {
-      await("a measurement").until(() -> meter.of(lease).slowdown() > 0);
+      await("a measurement").until(() -> meter.average(lease).slowdown() > 0);
 
       jump.set(lease.toMillis());
 
-      assertThat(meter.of(lease).slowdown()).isEqualTo(100);
+      assertThat(meter.average(lease).slowdown()).isEqualTo(100);
     }
   }
 
@@ -105,7 +105,7 @@ class SlowdownMeterTest {
     }
     try (SlowdownMeter meter = SlowdownMeter.start()) {
       Duration second = Duration.ofSeconds(1);
-      await().until(() -> meter.of(second).isTooHigh());
+      await().until(() -> meter.average(second).isTooHigh());
     } finally {
       isDone.set(true);
       for (Thread thread : threads) {

@@ -163,7 +163,7 @@ public class KeyRules {
     WriteOutcome outcome =
         cluster.awaitResult("a write to " + key, client.sendWrite(key, 0, value.clone()));
     if (!(outcome instanceof WriteOutcome.Committed committed)) {
-      throw LateError.ofOutcome(
+      throw LateError.forOutcome(
           outcome,
           "Created %s with %d bytes. Expected Committed, but the store returned %s"
               .formatted(key, value.length, CallLog.describe(outcome)));

@@ -153,7 +153,7 @@ public class ReadRules {
     if (outcome instanceof WriteOutcome.Committed committed) {
       return committed.version();
     }
-    throw LateError.ofOutcome(
+    throw LateError.forOutcome(
         outcome,
         "Expected Committed for the only writer, but the store returned "
             + CallLog.describe(outcome));
