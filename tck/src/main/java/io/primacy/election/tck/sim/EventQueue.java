@@ -21,7 +21,7 @@ final class EventQueue {
   }
 
   private final PriorityQueue<Event> events = new PriorityQueue<>();
-  private long added;
+  private long nextOrder;
   private volatile long now;
 
   /** Returns the virtual time, in nanoseconds since the start. */
@@ -30,7 +30,7 @@ final class EventQueue {
   }
 
   Event add(long at, Runnable task) {
-    Event event = new Event(at, added++, task);
+    Event event = new Event(at, nextOrder++, task);
     events.add(event);
     return event;
   }

@@ -24,7 +24,7 @@ public final class Machine implements Environment {
   private final Environment world;
   private final EventLoop timers;
   private final List<Runnable> onThaw = new ArrayList<>(); // Guarded by this.
-  private int freezes; // Guarded by this.
+  private int activeFreezes; // Guarded by this.
   private volatile long wallOffsetMillis;
 
   private final TimeSource clock =
@@ -54,7 +54,7 @@ public final class Machine implements Environment {
   /** Stops the machine for some time. */
   public void freeze(Duration duration) {
     synchronized (this) {
-      freezes++;
+      activeFreezes++;
     }
     timers.schedule(duration, this::thaw);
   }
@@ -80,11 +80,11 @@ public final class Machine implements Environment {
 
   @Override
   public Executor newCallbacks(String name) {
-    Executor base =
+    Executor delegate =
         world instanceof VirtualTime time
             ? time.newCallbacks(this::isFrozen)
             : world.newCallbacks(name);
-    FreezableCallbacks callbacks = new FreezableCallbacks(base);
+    FreezableCallbacks callbacks = new FreezableCallbacks(delegate);
     synchronized (this) {
       onThaw.add(callbacks::wake);
     }
@@ -102,13 +102,13 @@ public final class Machine implements Environment {
   }
 
   private synchronized boolean isFrozen() {
-    return freezes > 0;
+    return activeFreezes > 0;
   }
 
   private void thaw() {
     List<Runnable> toWake;
     synchronized (this) {
-      freezes--;
+      activeFreezes--;
       toWake = isFrozen() ? List.of() : List.copyOf(onThaw);
     }
     toWake.forEach(Runnable::run);
@@ -116,16 +116,16 @@ public final class Machine implements Environment {
 
   private final class FreezableLoop implements EventLoop {
 
-    private final EventLoop base;
-    private final ArrayDeque<Runnable> due = new ArrayDeque<>(); // Confined to the loop.
+    private final EventLoop delegate;
+    private final ArrayDeque<Runnable> deferred = new ArrayDeque<>(); // Confined to the loop.
 
-    FreezableLoop(EventLoop base) {
-      this.base = base;
+    FreezableLoop(EventLoop delegate) {
+      this.delegate = delegate;
     }
 
     @Override
     public void execute(Runnable task) {
-      base.execute(() -> pass(task));
+      delegate.execute(() -> runOrDefer(task));
     }
 
     @Override
@@ -137,7 +137,7 @@ public final class Machine implements Environment {
               task.run();
             }
           };
-      Registration timer = base.schedule(delay, () -> pass(unlessCancelled));
+      Registration timer = delegate.schedule(delay, () -> runOrDefer(unlessCancelled));
       return () -> {
         cancelled.set(true);
         timer.close();
@@ -146,42 +146,42 @@ public final class Machine implements Environment {
 
     @Override
     public void close() {
-      base.close();
+      delegate.close();
     }
 
     void wake() {
-      base.execute(this::drain);
+      delegate.execute(this::drain);
     }
 
-    private void pass(Runnable task) {
-      due.add(task);
+    private void runOrDefer(Runnable task) {
+      deferred.add(task);
       drain();
     }
 
     private void drain() {
-      while (!due.isEmpty() && !isFrozen()) {
-        due.remove().run();
+      while (!deferred.isEmpty() && !isFrozen()) {
+        deferred.remove().run();
       }
     }
   }
 
   private final class FreezableCallbacks implements Executor, AutoCloseable {
 
-    private final Executor base;
-    private final List<Runnable> due = new ArrayList<>(); // Guarded by this.
+    private final Executor delegate;
+    private final List<Runnable> deferred = new ArrayList<>(); // Guarded by this.
 
-    FreezableCallbacks(Executor base) {
-      this.base = base;
+    FreezableCallbacks(Executor delegate) {
+      this.delegate = delegate;
     }
 
     @Override
     public void execute(Runnable task) {
-      base.execute(() -> pass(task));
+      delegate.execute(() -> runOrDefer(task));
     }
 
     @Override
     public void close() {
-      if (base instanceof AutoCloseable closeable) {
+      if (delegate instanceof AutoCloseable closeable) {
         try {
           closeable.close();
         } catch (Exception e) {
@@ -191,14 +191,14 @@ public final class Machine implements Environment {
     }
 
     synchronized void wake() {
-      due.forEach(this::execute);
-      due.clear();
+      deferred.forEach(this::execute);
+      deferred.clear();
     }
 
-    private void pass(Runnable task) {
+    private void runOrDefer(Runnable task) {
       synchronized (this) {
         if (isFrozen()) {
-          due.add(task);
+          deferred.add(task);
           return;
         }
       }

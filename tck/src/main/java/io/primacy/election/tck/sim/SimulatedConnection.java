@@ -35,7 +35,7 @@ final class SimulatedConnection implements ElectionBackend {
 
     WriteOutcome write(String namespace, RecordKey key, long expectedVersion, byte[] value);
 
-    void disconnected(SimulatedConnection connection);
+    void onDisconnected(SimulatedConnection connection);
   }
 
   private final Server store;
@@ -44,7 +44,7 @@ final class SimulatedConnection implements ElectionBackend {
   private final EventLoop loop;
 
   private final ArrayDeque<Runnable> requests = new ArrayDeque<>(); // Guarded by this.
-  private final ArrayDeque<Runnable> answers = new ArrayDeque<>(); // Guarded by this.
+  private final ArrayDeque<Runnable> responses = new ArrayDeque<>(); // Guarded by this.
   // The failure handler of each call in progress. Guarded by this.
   private final Set<Consumer<BackendException>> openCalls = new LinkedHashSet<>();
   private final Set<Watch> watches = new LinkedHashSet<>(); // Guarded by this.
@@ -60,20 +60,20 @@ final class SimulatedConnection implements ElectionBackend {
 
   @Override
   public CompletionStage<Optional<StoredRecord>> read(RecordKey key) {
-    CompletableFuture<Optional<StoredRecord>> answer = new CompletableFuture<>();
-    call(() -> store.read(context.namespace(), key), answer, answer::completeExceptionally);
-    return answer;
+    CompletableFuture<Optional<StoredRecord>> response = new CompletableFuture<>();
+    call(() -> store.read(context.namespace(), key), response, response::completeExceptionally);
+    return response;
   }
 
   @Override
   public CompletionStage<WriteOutcome> write(RecordKey key, long expectedVersion, byte[] value) {
-    CompletableFuture<WriteOutcome> answer = new CompletableFuture<>();
+    CompletableFuture<WriteOutcome> response = new CompletableFuture<>();
     network.countSent(context.node(), value);
     call(
         () -> store.write(context.namespace(), key, expectedVersion, value),
-        answer,
-        cause -> answer.complete(new WriteOutcome.Unknown(cause)));
-    return answer;
+        response,
+        cause -> response.complete(new WriteOutcome.Unknown(cause)));
+    return response;
   }
 
   @Override
@@ -97,7 +97,7 @@ final class SimulatedConnection implements ElectionBackend {
       closed = true;
       watches.clear();
     }
-    store.disconnected(this);
+    store.onDisconnected(this);
     failOpenCalls("The backend was closed during the call");
   }
 
@@ -106,25 +106,25 @@ final class SimulatedConnection implements ElectionBackend {
   }
 
   /** Sends a hint with the current version to the watches of a key. */
-  void changed(String namespace, RecordKey key, long version) {
+  void onRecordChanged(String namespace, RecordKey key, long version) {
     if (namespace.equals(context.namespace())) {
-      hint(version, watch -> watch.key.equals(key));
+      sendHints(version, watch -> watch.key.equals(key));
     }
   }
 
   /** Sends a hint to all watches, because changes may have been missed. */
-  void reconnected() {
-    hint(Hint.UNKNOWN, watch -> true);
+  void onReconnected() {
+    sendHints(Hint.UNKNOWN, watch -> true);
   }
 
   /** Drops the connection and opens a new one. Calls in progress have an unknown outcome. */
   void reset() {
     synchronized (this) {
-      lose(requests);
-      lose(answers);
+      dropMessages(requests);
+      dropMessages(responses);
     }
     failOpenCalls("The connection was lost");
-    reconnected();
+    onReconnected();
   }
 
   private void failOpenCalls(String reason) {
@@ -136,12 +136,12 @@ final class SimulatedConnection implements ElectionBackend {
     toFail.forEach(call -> call.accept(new BackendException(reason)));
   }
 
-  private void hint(long version, Predicate<Watch> filter) {
+  private void sendHints(long version, Predicate<Watch> filter) {
     List<Watch> toHint;
     synchronized (this) {
       toHint = watches.stream().filter(filter).toList();
     }
-    toHint.forEach(watch -> answer(() -> deliver(watch, version)));
+    toHint.forEach(watch -> sendResponse(() -> deliver(watch, version)));
   }
 
   private void deliver(Watch watch, long version) {
@@ -155,55 +155,60 @@ final class SimulatedConnection implements ElectionBackend {
   }
 
   private <T> void call(
-      Supplier<T> operation, CompletableFuture<T> answer, Consumer<BackendException> fail) {
+      Supplier<T> operation,
+      CompletableFuture<T> response,
+      Consumer<BackendException> failureHandler) {
     synchronized (this) {
       if (closed) {
-        fail.accept(new BackendException("The backend is closed; open the elections again"));
+        failureHandler.accept(
+            new BackendException("The backend is closed; open the elections again"));
         return;
       }
-      openCalls.add(fail);
+      openCalls.add(failureHandler);
     }
     Registration timer =
         loop.schedule(
             context.callTimeout(),
-            () -> fail.accept(new BackendException("No answer within " + context.callTimeout())));
-    CompletionStage<T> stage = answer;
+            () ->
+                failureHandler.accept(
+                    new BackendException("No answer within " + context.callTimeout())));
+    CompletionStage<T> stage = response;
     stage.whenComplete(
         (result, failure) -> {
           synchronized (this) {
-            openCalls.remove(fail);
+            openCalls.remove(failureHandler);
           }
           timer.close();
         });
     Runnable request =
         () -> {
           T result = operation.get();
-          answer(() -> answer.complete(result));
+          sendResponse(() -> response.complete(result));
         };
     send(requests, () -> network.losesRequests(node()), () -> network.receive(request));
   }
 
-  private void answer(Runnable message) {
-    send(answers, () -> network.losesAnswers(node()), message);
+  private void sendResponse(Runnable message) {
+    send(responses, () -> network.losesAnswers(node()), message);
   }
 
-  private void send(ArrayDeque<Runnable> direction, BooleanSupplier lost, Runnable message) {
+  private void send(ArrayDeque<Runnable> queue, BooleanSupplier isDropped, Runnable message) {
     synchronized (this) {
-      direction.add(message);
+      queue.add(message);
     }
-    loop.schedule(network.latency(node()), () -> arrive(direction, lost));
+    loop.schedule(network.latency(node()), () -> deliverOldest(queue, isDropped));
   }
 
   /*
    * Delivers the oldest message, unless a fault drops it. Random latencies make the timers fire out
    * of order, so a timer does not belong to a particular message.
    */
-  private void arrive(ArrayDeque<Runnable> direction, BooleanSupplier lost) {
+  private void deliverOldest(ArrayDeque<Runnable> queue, BooleanSupplier isDropped) {
     Runnable message;
     synchronized (this) {
-      message = direction.remove();
+      message = queue.remove();
     }
-    if (!lost.getAsBoolean()) {
+    if (!isDropped.getAsBoolean()) {
       message.run();
     }
   }
@@ -212,10 +217,10 @@ final class SimulatedConnection implements ElectionBackend {
    * Replaces the messages with no-ops instead of removing them, because each pending timer removes
    * one.
    */
-  private static void lose(ArrayDeque<Runnable> direction) {
-    int count = direction.size();
-    direction.clear();
-    direction.addAll(Collections.nCopies(count, () -> {}));
+  private static void dropMessages(ArrayDeque<Runnable> queue) {
+    int count = queue.size();
+    queue.clear();
+    queue.addAll(Collections.nCopies(count, () -> {}));
   }
 
   /* This is not a record, because two watches with the same key and callback must stay distinct. */

@@ -21,7 +21,7 @@ final class SimulatedNetwork {
   private final ArrayDeque<Runnable> heldRequests = new ArrayDeque<>(); // Guarded by this.
   private boolean holdsRequests; // Guarded by this.
   private volatile boolean stopped;
-  private final List<CountedWrite> counted = new CopyOnWriteArrayList<>();
+  private final List<CountedWrite> writeCounters = new CopyOnWriteArrayList<>();
 
   /** The faults of the link between one node and the store. */
   record Link(boolean losesRequests, boolean losesAnswers, Duration delay) {
@@ -36,10 +36,10 @@ final class SimulatedNetwork {
 
   /** Adds a fault to those that a node already has. */
   void disturb(String node, Link fault) {
-    links.merge(node, fault, SimulatedNetwork::both);
+    links.merge(node, fault, SimulatedNetwork::combine);
   }
 
-  private static Link both(Link before, Link added) {
+  private static Link combine(Link before, Link added) {
     return new Link(
         before.losesRequests || added.losesRequests,
         before.losesAnswers || added.losesAnswers,
@@ -62,19 +62,19 @@ final class SimulatedNetwork {
   /** Ends {@link #holdRequests}, and returns the requests that were held. */
   synchronized List<Runnable> releaseRequests() {
     holdsRequests = false;
-    List<Runnable> late = List.copyOf(heldRequests);
+    List<Runnable> released = List.copyOf(heldRequests);
     heldRequests.clear();
-    return late;
+    return released;
   }
 
   LongSupplier countWrites(String node, byte[] value) {
     CountedWrite write = new CountedWrite(node, ByteBuffer.wrap(value.clone()), new AtomicLong());
-    counted.add(write);
+    writeCounters.add(write);
     return write.count()::get;
   }
 
   void countSent(String node, byte[] value) {
-    counted.stream()
+    writeCounters.stream()
         .filter(write -> write.node().equals(node) && write.value().equals(ByteBuffer.wrap(value)))
         .forEach(write -> write.count().incrementAndGet());
   }

@@ -49,7 +49,7 @@ public final class SimulatedStore implements ElectionProvider, AutoCloseable {
   private final Set<SimulatedConnection> connections = new LinkedHashSet<>(); // Guarded by this.
   private final Map<String, Machine> machines = new HashMap<>(); // Guarded by this.
   private final Set<String> nodes = new ConcurrentSkipListSet<>(); // All that were ever opened.
-  private final Set<String> readOnly = ConcurrentHashMap.newKeySet();
+  private final Set<String> readOnlyNamespaces = ConcurrentHashMap.newKeySet();
 
   private record Place(String namespace, RecordKey key) {}
 
@@ -103,10 +103,10 @@ public final class SimulatedStore implements ElectionProvider, AutoCloseable {
    * Rejects an unknown name. A fault for a misspelled name would have no effect, and the test would
    * prove nothing.
    */
-  private static void requireKnown(String what, String name, Set<String> known) {
+  private static void requireKnown(String kind, String name, Set<String> known) {
     if (!known.contains(name)) {
       throw new IllegalArgumentException(
-          "This store has no " + what + " '" + name + "'. It has: " + new TreeSet<>(known) + ".");
+          "This store has no " + kind + " '" + name + "'. It has: " + new TreeSet<>(known) + ".");
     }
   }
 
@@ -139,7 +139,7 @@ public final class SimulatedStore implements ElectionProvider, AutoCloseable {
   public void reconnect(String node) {
     requireKnown("node", node, nodes);
     network.heal(node);
-    connectionsOf(node).forEach(SimulatedConnection::reconnected);
+    connectionsOf(node).forEach(SimulatedConnection::onReconnected);
   }
 
   /** Closes the connection of a node. Calls in progress have an unknown outcome. */
@@ -155,12 +155,12 @@ public final class SimulatedStore implements ElectionProvider, AutoCloseable {
 
   /** Refuses all writes in a namespace until {@link #acceptWrites}. */
   public void refuseWrites(String namespace) {
-    readOnly.add(namespace);
+    readOnlyNamespaces.add(namespace);
   }
 
   /** Ends {@link #refuseWrites}. */
   public void acceptWrites(String namespace) {
-    readOnly.remove(namespace);
+    readOnlyNamespaces.remove(namespace);
   }
 
   /** Holds all requests until {@link #releaseRequests}. They then take effect late. */
@@ -181,13 +181,14 @@ public final class SimulatedStore implements ElectionProvider, AutoCloseable {
   /** Ends {@link #stop}. The records are unchanged. */
   public void start() {
     network.setStopped(false);
-    allConnections().forEach(SimulatedConnection::reconnected);
+    allConnections().forEach(SimulatedConnection::onReconnected);
   }
 
   /** Deletes a record, like an operator with the store's own tools. */
   public void deleteRecord(String namespace, RecordKey key) {
     if (records.delete(new Place(namespace, key))) {
-      allConnections().forEach(connection -> connection.changed(namespace, key, Hint.UNKNOWN));
+      allConnections()
+          .forEach(connection -> connection.onRecordChanged(namespace, key, Hint.UNKNOWN));
     }
   }
 
@@ -230,13 +231,13 @@ public final class SimulatedStore implements ElectionProvider, AutoCloseable {
   }
 
   WriteOutcome write(String namespace, RecordKey key, long expectedVersion, byte[] value) {
-    if (readOnly.contains(namespace)) {
+    if (readOnlyNamespaces.contains(namespace)) {
       return new WriteOutcome.Unknown(new BackendException("The store refuses writes"));
     }
     WriteOutcome outcome = records.write(new Place(namespace, key), expectedVersion, value);
     if (outcome instanceof WriteOutcome.Committed committed) {
       allConnections()
-          .forEach(connection -> connection.changed(namespace, key, committed.version()));
+          .forEach(connection -> connection.onRecordChanged(namespace, key, committed.version()));
     }
     return outcome;
   }
@@ -262,7 +263,7 @@ public final class SimulatedStore implements ElectionProvider, AutoCloseable {
     }
 
     @Override
-    public void disconnected(SimulatedConnection connection) {
+    public void onDisconnected(SimulatedConnection connection) {
       synchronized (SimulatedStore.this) {
         connections.remove(connection);
       }

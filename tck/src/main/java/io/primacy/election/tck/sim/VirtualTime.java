@@ -79,12 +79,12 @@ public final class VirtualTime implements Environment {
    */
   public boolean runUntil(BooleanSupplier condition, Duration limit) {
     long end = events.now() + limit.toNanos();
-    BooleanSupplier over = () -> condition.getAsBoolean() || events.now() >= end;
-    if (callbacks.isCallback()) {
+    BooleanSupplier wakeCondition = () -> condition.getAsBoolean() || events.now() >= end;
+    if (callbacks.isCallbackThread()) {
       synchronized (this) {
         events.add(end, () -> {}); // Makes the clock reach the end.
       }
-      callbacks.park(over);
+      callbacks.park(wakeCondition);
       return condition.getAsBoolean();
     }
     while (!condition.getAsBoolean()) {
@@ -122,7 +122,7 @@ public final class VirtualTime implements Environment {
    *     resumed
    */
   Executor newCallbacks(BooleanSupplier frozen) {
-    return task -> addNow(() -> callbacks.run(task, frozen));
+    return task -> addWithJitter(() -> callbacks.run(task, frozen));
   }
 
   @Override
@@ -134,7 +134,7 @@ public final class VirtualTime implements Environment {
     return events.takeUntil(end);
   }
 
-  private synchronized void addNow(Runnable task) {
+  private synchronized void addWithJitter(Runnable task) {
     events.add(events.now() + random.nextInt(JITTER_NANOS), task);
   }
 
@@ -156,7 +156,7 @@ public final class VirtualTime implements Environment {
       synchronized (VirtualTime.this) {
         if (!closed) {
           tasks.add(task);
-          addNow(this::turn);
+          addWithJitter(this::runOldestTask);
         }
       }
     }
@@ -178,7 +178,7 @@ public final class VirtualTime implements Environment {
       }
     }
 
-    private void turn() {
+    private void runOldestTask() {
       Runnable task;
       synchronized (VirtualTime.this) {
         task = tasks.poll();
@@ -207,7 +207,7 @@ public final class VirtualTime implements Environment {
   private static final class Callbacks {
 
     /** The real time after which a callback is assumed to be blocked outside virtual time. */
-    private static final long STUCK_SECONDS = 20;
+    private static final long STUCK_TIMEOUT_SECONDS = 20;
 
     private final ExecutorService threads =
         Executors.newCachedThreadPool(
@@ -217,7 +217,7 @@ public final class VirtualTime implements Environment {
               return thread;
             });
     // Released when the running callback ends or parks.
-    private final Semaphore returned = new Semaphore(0);
+    private final Semaphore yielded = new Semaphore(0);
 
     /*
      * This list needs no lock, because the clock's thread and the callbacks never run at the same
@@ -227,7 +227,7 @@ public final class VirtualTime implements Environment {
 
     private volatile @Nullable Callback running;
 
-    boolean isCallback() {
+    boolean isCallbackThread() {
       Callback callback = running;
       return callback != null && callback.thread == Thread.currentThread();
     }
@@ -241,11 +241,11 @@ public final class VirtualTime implements Environment {
     }
 
     /** Parks the calling callback until a condition holds. */
-    void park(BooleanSupplier over) {
+    void park(BooleanSupplier wakeCondition) {
       Callback callback = requireNonNull(running);
-      callback.over = over;
+      callback.wakeCondition = wakeCondition;
       parked.add(callback);
-      returned.release();
+      yielded.release();
       callback.resume.acquireUninterruptibly();
     }
 
@@ -255,7 +255,7 @@ public final class VirtualTime implements Environment {
      */
     boolean resumeOne() {
       for (Callback callback : parked) {
-        if (!callback.frozen.getAsBoolean() && callback.over.getAsBoolean()) {
+        if (!callback.frozen.getAsBoolean() && callback.wakeCondition.getAsBoolean()) {
           parked.remove(callback);
           running = callback;
           callback.resume.release();
@@ -268,7 +268,7 @@ public final class VirtualTime implements Environment {
 
     private void await(Callback callback) {
       try {
-        if (!returned.tryAcquire(STUCK_SECONDS, TimeUnit.SECONDS)) {
+        if (!yielded.tryAcquire(STUCK_TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
           throw new IllegalStateException(
               "A callback blocks its thread, but only virtual time can pass here. It must wait with"
                   + " VirtualTime.runUntil or VirtualTime.advance.");
@@ -289,7 +289,7 @@ public final class VirtualTime implements Environment {
       private final Runnable task;
       private final BooleanSupplier frozen;
       private final Semaphore resume = new Semaphore(0);
-      private BooleanSupplier over = () -> true; // Confined like the parked list.
+      private BooleanSupplier wakeCondition = () -> true; // Confined like the parked list.
       private volatile @Nullable Thread thread;
       private @Nullable Throwable failure; // Confined like the parked list.
 
@@ -306,7 +306,7 @@ public final class VirtualTime implements Environment {
         } catch (RuntimeException | Error e) {
           failure = e;
         } finally {
-          returned.release();
+          yielded.release();
         }
       }
     }
