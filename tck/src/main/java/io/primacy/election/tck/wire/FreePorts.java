@@ -26,9 +26,10 @@ import java.util.stream.Stream;
  */
 public final class FreePorts {
 
-  private static final Path OUTGOING_PORTS = Path.of("/proc/sys/net/ipv4/ip_local_port_range");
-  private static final int ATTEMPTS = 1000;
-  private static final FileChannel LOCKS = open();
+  private static final Path EPHEMERAL_RANGE_FILE =
+      Path.of("/proc/sys/net/ipv4/ip_local_port_range");
+  private static final int MAX_ATTEMPTS = 1000;
+  private static final FileChannel LOCK_FILE = openLockFile();
 
   private FreePorts() {}
 
@@ -45,9 +46,9 @@ public final class FreePorts {
   public static synchronized List<Integer> inRows(int rows, int length) {
     Range range = range();
     List<Integer> found = new ArrayList<>();
-    for (int attempt = 0; attempt < ATTEMPTS && found.size() < rows; attempt++) {
+    for (int attempt = 0; attempt < MAX_ATTEMPTS && found.size() < rows; attempt++) {
       int first = ThreadLocalRandom.current().nextInt(range.first(), range.last() + 2 - length);
-      if (take(first, length)) {
+      if (tryReserve(first, length)) {
         found.add(first);
       }
     }
@@ -73,7 +74,7 @@ public final class FreePorts {
    * listens on the port for a moment, which would disturb the server of a process that has reserved
    * it. Locks on unused ports are never released; there are enough ports.
    */
-  static boolean take(int first, int length) {
+  static boolean tryReserve(int first, int length) {
     for (int port = first; port < first + length; port++) {
       if (!lock(port) || !isFree(port)) {
         return false;
@@ -84,8 +85,8 @@ public final class FreePorts {
 
   private static boolean lock(int port) {
     try {
-      return LOCKS.tryLock(port, 1, false) != null;
-    } catch (OverlappingFileLockException ofThisProcess) {
+      return LOCK_FILE.tryLock(port, 1, false) != null;
+    } catch (OverlappingFileLockException lockedByThisProcess) {
       return false;
     } catch (IOException e) {
       throw new UncheckedIOException(e);
@@ -94,14 +95,14 @@ public final class FreePorts {
 
   private static Range range() {
     // Files.lines is buffered, which matters because this /proc file must be read in one call.
-    try (Stream<String> lines = Files.lines(OUTGOING_PORTS)) {
+    try (Stream<String> lines = Files.lines(EPHEMERAL_RANGE_FILE)) {
       return Range.outside(lines.findFirst().orElse(""));
     } catch (IOException e) {
       return Range.DEFAULT;
     }
   }
 
-  private static FileChannel open() {
+  private static FileChannel openLockFile() {
     // Each user has a separate file, because other users' files are not writable.
     String user = System.getProperty("user.name");
 
@@ -121,8 +122,8 @@ public final class FreePorts {
   record Range(int first, int last) {
 
     private static final Pattern NUMBERS = Pattern.compile("(\\d{1,5})\\s+(\\d{1,5})");
-    private static final int LOWEST = 10_000; // Many services have their default port below this.
-    private static final int HIGHEST = 65_535;
+    private static final int MIN_PORT = 10_000; // Many services have their default port below this.
+    private static final int MAX_PORT = 65_535;
     private static final int MIN_SIZE = 2_000;
 
     /** A range below the default range for outgoing connections on all common systems. */
@@ -139,8 +140,8 @@ public final class FreePorts {
       if (!numbers.find()) {
         return DEFAULT;
       }
-      Range below = new Range(LOWEST, Integer.parseInt(numbers.group(1)) - 1);
-      Range above = new Range(Integer.parseInt(numbers.group(2)) + 1, HIGHEST);
+      Range below = new Range(MIN_PORT, Integer.parseInt(numbers.group(1)) - 1);
+      Range above = new Range(Integer.parseInt(numbers.group(2)) + 1, MAX_PORT);
       Range larger = below.size() > above.size() ? below : above;
       return larger.size() < MIN_SIZE ? DEFAULT : larger;
     }

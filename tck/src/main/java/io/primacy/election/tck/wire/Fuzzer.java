@@ -19,16 +19,16 @@ public final class Fuzzer {
   private static final String DEFAULT_SECONDS = "0.2";
 
   /** The timeout for one input. It is generous, because the machine may be busy. */
-  private static final Duration TIME_LIMIT = Duration.ofSeconds(60);
+  private static final Duration INPUT_TIMEOUT = Duration.ofSeconds(60);
 
   /** The memory that the test may allocate for one input, in bytes. */
-  private static final long MAX_ALLOCATED = 256L << 20;
+  private static final long MAX_ALLOCATED_BYTES = 256L << 20;
 
-  private static final int MAX_INPUT = 200_000;
-  private static final int MAX_CHANGES = 6;
-  private static final int MAX_SHOWN = 1_000;
+  private static final int MAX_INPUT_BYTES = 200_000;
+  private static final int MAX_MUTATIONS = 6;
+  private static final int MAX_SHOWN_BYTES = 1_000;
 
-  private static final List<String> NUMBERS =
+  private static final List<String> BOUNDARY_NUMBERS =
       List.of(
           "0",
           "-1",
@@ -43,7 +43,7 @@ public final class Fuzzer {
           "1e400");
 
   /* Control characters, invalid UTF-8, and characters that are not letters. */
-  private static final List<byte[]> UNUSUAL =
+  private static final List<byte[]> UNUSUAL_BYTES =
       List.of(
           new byte[] {0},
           new byte[] {0x1b, '[', '2', 'J'},
@@ -95,39 +95,39 @@ public final class Fuzzer {
     Thread thread = WireThreads.start("fuzz", () -> runAll(trial));
     int before = 0;
     while (thread.isAlive()) {
-      thread.join(TIME_LIMIT.toMillis());
-      Current now = current;
+      thread.join(INPUT_TIMEOUT.toMillis());
+      Current inProgress = current;
       // The trial hangs if it is still on the same input as one timeout ago.
-      if (thread.isAlive() && now != null && now.number == before) {
-        AssertionError hangs =
-            new AssertionError("does not end within " + TIME_LIMIT.toSeconds() + " s");
-        hangs.setStackTrace(thread.getStackTrace());
-        throw failed(now, hangs);
+      if (thread.isAlive() && inProgress != null && inProgress.number == before) {
+        AssertionError timeoutError =
+            new AssertionError("does not end within " + INPUT_TIMEOUT.toSeconds() + " s");
+        timeoutError.setStackTrace(thread.getStackTrace());
+        throw failureFor(inProgress, timeoutError);
       }
-      before = now == null ? 0 : now.number;
+      before = inProgress == null ? 0 : inProgress.number;
     }
     Current last = current;
     Throwable thrown = failure;
     if (thrown != null && last != null) {
-      throw failed(last, thrown);
+      throw failureFor(last, thrown);
     }
   }
 
   private void runAll(Trial trial) {
     double seconds = Double.parseDouble(System.getProperty("fuzz.seconds", DEFAULT_SECONDS));
-    long first = Long.getLong("fuzz.seed", 1);
-    long begin = System.nanoTime();
+    long firstSeed = Long.getLong("fuzz.seed", 1);
+    long startNanos = System.nanoTime();
     int number = 0;
     try {
       for (byte[] sample : samples) {
         run(trial, new Current("a valid input", sample, ++number));
       }
-      long seed = first;
+      long seed = firstSeed;
       do {
-        run(trial, new Current("-Dfuzz.seed=" + seed, damage(seed), ++number));
+        run(trial, new Current("-Dfuzz.seed=" + seed, damagedInput(seed), ++number));
         seed++;
-      } while (System.nanoTime() - begin < seconds * 1e9);
-      System.out.printf("fuzz: %d inputs, seeds from %d%n", number, first);
+      } while (System.nanoTime() - startNanos < seconds * 1e9);
+      System.out.printf("fuzz: %d inputs, seeds from %d%n", number, firstSeed);
     } catch (Throwable e) { // Rethrown by the waiting thread.
       failure = e;
     }
@@ -138,7 +138,7 @@ public final class Fuzzer {
     long before = allocated();
     trial.run(next.input.clone());
     long used = allocated() - before;
-    if (used > MAX_ALLOCATED) {
+    if (used > MAX_ALLOCATED_BYTES) {
       throw new AssertionError("allocated " + used + " bytes");
     }
   }
@@ -148,48 +148,52 @@ public final class Fuzzer {
         .getThreadAllocatedBytes(Thread.currentThread().getId());
   }
 
-  private static AssertionError failed(Current with, Throwable cause) {
-    String input = new String(with.input, StandardCharsets.ISO_8859_1);
+  private static AssertionError failureFor(Current failedInput, Throwable cause) {
+    String input = new String(failedInput.input, StandardCharsets.ISO_8859_1);
     StringBuilder shown = new StringBuilder();
-    for (char c : input.substring(0, Math.min(MAX_SHOWN, input.length())).toCharArray()) {
+    for (char c : input.substring(0, Math.min(MAX_SHOWN_BYTES, input.length())).toCharArray()) {
       boolean plain = c == '\n' || (c >= ' ' && c < 0x7f && c != '\\');
       shown.append(plain ? Character.toString(c) : String.format("\\x%02x", (int) c));
     }
     return new AssertionError(
         "Failed with "
-            + with.name
+            + failedInput.name
             + ", input "
-            + with.number
+            + failedInput.number
             + " of this run: "
             + cause
             + "\nThe input, "
-            + with.input.length
+            + failedInput.input.length
             + " bytes:\n"
             + shown,
         cause);
   }
 
-  private byte[] damage(long seed) {
+  private byte[] damagedInput(long seed) {
     SplittableRandom random = new SplittableRandom(seed);
-    byte[] input = any(samples, random);
-    for (int left = 1 + random.nextInt(MAX_CHANGES); left > 0; left--) {
-      input = change(input, random);
+    byte[] input = pickRandom(samples, random);
+    for (int left = 1 + random.nextInt(MAX_MUTATIONS); left > 0; left--) {
+      input = mutate(input, random);
     }
-    return input.length > MAX_INPUT ? Arrays.copyOf(input, MAX_INPUT) : input;
+    return input.length > MAX_INPUT_BYTES ? Arrays.copyOf(input, MAX_INPUT_BYTES) : input;
   }
 
   /** Applies one random mutation, such as deleting, repeating or replacing a range of bytes. */
-  private byte[] change(byte[] input, SplittableRandom random) {
+  private byte[] mutate(byte[] input, SplittableRandom random) {
     int from = random.nextInt(input.length + 1);
     int to = Math.min(input.length, from + 1 + random.nextInt(1 << random.nextInt(1, 9)));
     byte[] part = Arrays.copyOfRange(input, from, to);
     return switch (random.nextInt(9)) {
       case 0 -> replaced(input, from, to, new byte[0]);
       case 1 -> replaced(input, from, to, repeated(part, 1 << random.nextInt(1, 16)));
-      case 2 -> replaced(input, from, from, any(UNUSUAL, random));
-      case 3 -> withNumber(input, from, any(NUMBERS, random).getBytes(StandardCharsets.US_ASCII));
+      case 2 -> replaced(input, from, from, pickRandom(UNUSUAL_BYTES, random));
+      case 3 ->
+          withNumber(
+              input,
+              from,
+              pickRandom(BOUNDARY_NUMBERS, random).getBytes(StandardCharsets.US_ASCII));
       case 4 -> {
-        byte[] other = any(samples, random);
+        byte[] other = pickRandom(samples, random);
         int start = random.nextInt(other.length + 1);
         int end = random.nextInt(start, other.length + 1);
         yield replaced(input, from, to, Arrays.copyOfRange(other, start, end));
@@ -201,7 +205,7 @@ public final class Fuzzer {
         bytes[0] = (byte) random.nextInt(256);
         yield replaced(input, from, Math.min(input.length, from + bytes.length), bytes);
       }
-      case 6 -> replaced(input, from, to, any(UNUSUAL, random));
+      case 6 -> replaced(input, from, to, pickRandom(UNUSUAL_BYTES, random));
       case 7 -> replaced(input, random.nextInt(input.length + 1), part);
       default -> {
         byte[] flipped = input.clone();
@@ -230,27 +234,27 @@ public final class Fuzzer {
     return b >= '0' && b <= '9';
   }
 
-  private static <T> T any(List<T> of, SplittableRandom random) {
-    return of.get(random.nextInt(of.size()));
+  private static <T> T pickRandom(List<T> choices, SplittableRandom random) {
+    return choices.get(random.nextInt(choices.size()));
   }
 
   private static byte[] repeated(byte[] part, int times) {
-    int length = Math.min(MAX_INPUT, part.length * times);
-    byte[] all = new byte[length];
+    int length = Math.min(MAX_INPUT_BYTES, part.length * times);
+    byte[] result = new byte[length];
     for (int i = 0; i < length; i++) {
-      all[i] = part[i % part.length];
+      result[i] = part[i % part.length];
     }
-    return all;
+    return result;
   }
 
-  private static byte[] replaced(byte[] input, int at, byte[] by) {
-    return replaced(input, at, at, by);
+  private static byte[] replaced(byte[] input, int at, byte[] replacement) {
+    return replaced(input, at, at, replacement);
   }
 
-  private static byte[] replaced(byte[] input, int from, int to, byte[] by) {
-    byte[] all = Arrays.copyOf(input, input.length - (to - from) + by.length);
-    System.arraycopy(by, 0, all, from, by.length);
-    System.arraycopy(input, to, all, from + by.length, input.length - to);
-    return all;
+  private static byte[] replaced(byte[] input, int from, int to, byte[] replacement) {
+    byte[] result = Arrays.copyOf(input, input.length - (to - from) + replacement.length);
+    System.arraycopy(replacement, 0, result, from, replacement.length);
+    System.arraycopy(input, to, result, from + replacement.length, input.length - to);
+    return result;
   }
 }

@@ -36,21 +36,21 @@ public final class NodeNetwork implements AutoCloseable {
               Fault.DELAY,
               Fault.DRIP));
 
-  private static final long MIN_RESET_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
-  private static final int MORE_RESET_NANOS = (int) TimeUnit.MILLISECONDS.toNanos(250);
+  private static final long MIN_RESET_INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
+  private static final int RESET_JITTER_NANOS = (int) TimeUnit.MILLISECONDS.toNanos(250);
 
   /** Resets that last longer than this end only when the client begins a backoff pause. */
-  private static final long LONG_NANOS = TimeUnit.SECONDS.toNanos(30);
+  private static final long LONG_OUTAGE_NANOS = TimeUnit.SECONDS.toNanos(30);
 
-  private static final long LONGEST_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(60);
+  private static final long MAX_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(60);
   private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
   /*
    * The time without connection attempts that counts as a backoff pause. It is longer than the gap
    * between a client's attempts on one server and on the next.
    */
-  private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
-  private static final int ATTEMPTS_WITHOUT_PAUSE = 20;
+  private static final long MIN_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+  private static final int MAX_ATTEMPTS_WITHOUT_PAUSE = 20;
 
   private final List<TcpProxy> proxies;
   private final Duration lease;
@@ -87,21 +87,21 @@ public final class NodeNetwork implements AutoCloseable {
 
   /** Implements {@link io.primacy.election.tck.BackendHarness#cutOff}. */
   public Outage cutOff() {
-    return all(TcpProxy::dropAll);
+    return applyToAllProxies(TcpProxy::dropAll);
   }
 
   /** Implements {@link io.primacy.election.tck.BackendHarness#disturb}. */
   public Outage disturb(Fault fault) {
     return switch (fault) {
-      case LOSE_REQUESTS -> all(TcpProxy::dropRequests);
-      case LOSE_ANSWERS -> all(TcpProxy::dropAnswers);
+      case LOSE_REQUESTS -> applyToAllProxies(TcpProxy::dropRequests);
+      case LOSE_ANSWERS -> applyToAllProxies(TcpProxy::dropAnswers);
       case HOLD_REQUESTS -> {
         proxies.forEach(TcpProxy::holdRequests);
         yield () -> proxies.forEach(TcpProxy::release);
       }
-      case SILENCE_CONNECTIONS -> all(TcpProxy::silence);
-      case DELAY -> all(proxy -> proxy.delay(fault.delay(lease)));
-      case DRIP -> all(TcpProxy::drip);
+      case SILENCE_CONNECTIONS -> applyToAllProxies(TcpProxy::silence);
+      case DELAY -> applyToAllProxies(proxy -> proxy.delay(fault.delay(lease)));
+      case DRIP -> applyToAllProxies(TcpProxy::drip);
       case RESET_CONNECTIONS -> resetRepeatedly();
       default -> throw new IllegalArgumentException("Not a network fault: " + fault);
     };
@@ -141,7 +141,7 @@ public final class NodeNetwork implements AutoCloseable {
     }
   }
 
-  private Outage all(Consumer<TcpProxy> fault) {
+  private Outage applyToAllProxies(Consumer<TcpProxy> fault) {
     proxies.forEach(fault);
     return () -> proxies.forEach(TcpProxy::heal);
   }
@@ -151,19 +151,20 @@ public final class NodeNetwork implements AutoCloseable {
    * more between connection attempts. The fault is ended just as a pause begins, so that the whole
    * pause delays the next call; otherwise the result would depend on chance.
    */
-  private void awaitEndOfAttempt() throws InterruptedException {
+  private void awaitBackoffPause() throws InterruptedException {
     long start = System.nanoTime();
-    long before = attempts();
-    long seen = before;
-    long lastSeen = start;
-    while (System.nanoTime() - start < LONGEST_PAUSE_NANOS
-        && seen - before < ATTEMPTS_WITHOUT_PAUSE
-        && (seen == before || System.nanoTime() - lastSeen < PAUSE_NANOS)) {
+    long initialAttempts = attempts();
+    long seenAttempts = initialAttempts;
+    long lastAttemptNanos = start;
+    while (System.nanoTime() - start < MAX_PAUSE_NANOS
+        && seenAttempts - initialAttempts < MAX_ATTEMPTS_WITHOUT_PAUSE
+        && (seenAttempts == initialAttempts
+            || System.nanoTime() - lastAttemptNanos < MIN_PAUSE_NANOS)) {
       TimeUnit.NANOSECONDS.sleep(POLL_NANOS);
-      long now = attempts();
-      if (now != seen) {
-        seen = now;
-        lastSeen = System.nanoTime();
+      long currentAttempts = attempts();
+      if (currentAttempts != seenAttempts) {
+        seenAttempts = currentAttempts;
+        lastAttemptNanos = System.nanoTime();
       }
     }
   }
@@ -184,12 +185,13 @@ public final class NodeNetwork implements AutoCloseable {
               Random random = new Random(1);
               do {
                 proxies.forEach(TcpProxy::reset);
-              } while (WireThreads.sleep(MIN_RESET_NANOS + random.nextInt(MORE_RESET_NANOS)));
+              } while (WireThreads.sleep(
+                  MIN_RESET_INTERVAL_NANOS + random.nextInt(RESET_JITTER_NANOS)));
             });
     long start = System.nanoTime();
     return () -> {
-      if (System.nanoTime() - start > LONG_NANOS) {
-        awaitEndOfAttempt();
+      if (System.nanoTime() - start > LONG_OUTAGE_NANOS) {
+        awaitBackoffPause();
       }
       resetting.interrupt();
       resetting.join();

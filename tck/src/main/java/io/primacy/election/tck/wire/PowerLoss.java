@@ -24,12 +24,12 @@ import java.util.concurrent.TimeUnit;
 public final class PowerLoss implements Outage {
 
   /** On loopback, connecting takes longer than this only if the kernel drops the request. */
-  private static final int CONNECT_MILLIS = 100;
+  private static final int CONNECT_TIMEOUT_MILLIS = 100;
 
   /** More connections than fit into an accept queue, whose size is a 16-bit number. */
   private static final int MAX_CONNECTIONS = 70_000;
 
-  private static final long PORT_NANOS = TimeUnit.SECONDS.toNanos(10);
+  private static final long BIND_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(10);
 
   private static final long NO_PROCESS = 0;
 
@@ -87,10 +87,10 @@ public final class PowerLoss implements Outage {
     for (int port : ports) {
       InetSocketAddress address = new InetSocketAddress(InetAddress.getLoopbackAddress(), port);
       try {
-        fillQueue(address);
+        fillAcceptQueue(address);
       } catch (ConnectException nobodyListens) {
         standIns.add(listen(address));
-        fillQueue(address);
+        fillAcceptQueue(address);
       }
     }
   }
@@ -100,12 +100,13 @@ public final class PowerLoss implements Outage {
    * only shortly after the process has ended.
    */
   private static ServerSocket listen(InetSocketAddress address) throws IOException {
-    long end = System.nanoTime() + PORT_NANOS;
+    long deadline = System.nanoTime() + BIND_TIMEOUT_NANOS;
     while (true) {
       try {
         return new ServerSocket(address.getPort(), 1, address.getAddress());
       } catch (BindException e) {
-        if (System.nanoTime() - end > 0 || !WireThreads.sleep(TimeUnit.MILLISECONDS.toNanos(1))) {
+        if (System.nanoTime() - deadline > 0
+            || !WireThreads.sleep(TimeUnit.MILLISECONDS.toNanos(1))) {
           throw e;
         }
       }
@@ -116,10 +117,10 @@ public final class PowerLoss implements Outage {
    * Connects until the accept queue is full. The sockets can be closed at once, because their
    * connections stay in the queue until the server accepts them.
    */
-  private static void fillQueue(InetSocketAddress address) throws IOException {
+  private static void fillAcceptQueue(InetSocketAddress address) throws IOException {
     for (int i = 0; i < MAX_CONNECTIONS; i++) {
       try (Socket socket = new Socket()) {
-        socket.connect(address, CONNECT_MILLIS);
+        socket.connect(address, CONNECT_TIMEOUT_MILLIS);
       } catch (SocketTimeoutException dropped) {
         return;
       }

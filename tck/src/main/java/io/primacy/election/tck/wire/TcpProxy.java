@@ -29,20 +29,20 @@ import java.util.function.LongSupplier;
  */
 public final class TcpProxy implements AutoCloseable {
 
-  private static final int BUFFER = 64 * 1024;
+  private static final int BUFFER_BYTES = 64 * 1024;
   private static final int MAX_COUNTED_BYTES = 256;
   // Connecting needs a timeout, because a powered-off server neither accepts nor refuses.
-  private static final int CONNECT_MILLIS = 1_000;
-  private static final long BETWEEN_BYTES_NANOS = TimeUnit.MICROSECONDS.toNanos(100);
+  private static final int CONNECT_TIMEOUT_MILLIS = 1_000;
+  private static final long DRIP_INTERVAL_NANOS = TimeUnit.MICROSECONDS.toNanos(100);
 
-  private final ServerSocket listening;
+  private final ServerSocket serverSocket;
   private final InetSocketAddress target;
   private final Set<Socket> sockets = ConcurrentHashMap.newKeySet();
-  private final Set<Socket> silent = ConcurrentHashMap.newKeySet();
+  private final Set<Socket> silencedSockets = ConcurrentHashMap.newKeySet();
 
   private final AtomicLong attempts = new AtomicLong();
-  private final List<Counted> counted = new CopyOnWriteArrayList<>();
-  private final Object held = new Object();
+  private final List<Counted> counters = new CopyOnWriteArrayList<>();
+  private final Object holdLock = new Object();
   private boolean holdsRequests; // Guarded by holdLock.
 
   private volatile boolean refuses;
@@ -58,13 +58,13 @@ public final class TcpProxy implements AutoCloseable {
 
   TcpProxy(InetSocketAddress target) throws IOException {
     this.target = target;
-    this.listening = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
+    this.serverSocket = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
     start("accept", this::accept);
   }
 
   /** Returns the address of the proxy, as {@code host:port}. */
   public String connect() {
-    return "127.0.0.1:" + listening.getLocalPort();
+    return "127.0.0.1:" + serverSocket.getLocalPort();
   }
 
   /** Returns how often a client has tried to connect. */
@@ -90,16 +90,16 @@ public final class TcpProxy implements AutoCloseable {
 
   /** Holds the data from clients until {@link #release}. The connections stay open. */
   public void holdRequests() {
-    synchronized (held) {
+    synchronized (holdLock) {
       holdsRequests = true;
     }
   }
 
   /** Forwards the held data, even if the client has closed the connection. */
   public void release() {
-    synchronized (held) {
+    synchronized (holdLock) {
       holdsRequests = false;
-      held.notifyAll();
+      holdLock.notifyAll();
     }
   }
 
@@ -114,9 +114,9 @@ public final class TcpProxy implements AutoCloseable {
       throw new IllegalArgumentException(
           "Only 1 to " + MAX_COUNTED_BYTES + " bytes can be counted");
     }
-    Counted wanted = new Counted(new String(content, ISO_8859_1), new AtomicLong());
-    counted.add(wanted);
-    return wanted.count()::get;
+    Counted counter = new Counted(new String(content, ISO_8859_1), new AtomicLong());
+    counters.add(counter);
+    return counter.countOccurrences()::get;
   }
 
   /** Delays data in each direction, at most by twice this duration. */
@@ -134,7 +134,7 @@ public final class TcpProxy implements AutoCloseable {
    * the other closes. New connections are not affected.
    */
   public void silence() {
-    silent.addAll(sockets);
+    silencedSockets.addAll(sockets);
   }
 
   /** Closes all connections. Active faults continue to apply to new connections. */
@@ -144,7 +144,7 @@ public final class TcpProxy implements AutoCloseable {
       closeQuietly(socket);
       sockets.remove(socket);
     }
-    silent.clear();
+    silencedSockets.clear();
   }
 
   /** Closes all present and new connections until {@link #heal}. */
@@ -167,13 +167,13 @@ public final class TcpProxy implements AutoCloseable {
 
   @Override
   public void close() throws IOException {
-    listening.close();
+    serverSocket.close();
     heal();
   }
 
   private void accept() throws IOException {
-    while (!listening.isClosed()) {
-      Socket client = listening.accept();
+    while (!serverSocket.isClosed()) {
+      Socket client = serverSocket.accept();
       attempts.incrementAndGet();
       // A refused client is never connected to the server, whose accept queue would fill up while
       // it is suspended.
@@ -193,7 +193,7 @@ public final class TcpProxy implements AutoCloseable {
   private void connect(Socket client) throws IOException {
     Socket server = new Socket();
     try {
-      server.connect(target, CONNECT_MILLIS);
+      server.connect(target, CONNECT_TIMEOUT_MILLIS);
     } catch (IOException e) {
       server.close();
       throw e;
@@ -210,26 +210,26 @@ public final class TcpProxy implements AutoCloseable {
     start("answers", () -> pump(server, client, false));
   }
 
-  private void pump(Socket from, Socket to, boolean requests) throws IOException {
+  private void pump(Socket from, Socket to, boolean fromClient) throws IOException {
     try {
       InputStream in = from.getInputStream();
       OutputStream out = to.getOutputStream();
-      byte[] buffer = new byte[BUFFER];
-      String before = "";
+      byte[] buffer = new byte[BUFFER_BYTES];
+      String previousTail = "";
       int count = in.read(buffer);
       while (count >= 0) {
-        if (requests) {
-          before = count(before, new String(buffer, 0, count, ISO_8859_1));
+        if (fromClient) {
+          previousTail = countOccurrences(previousTail, new String(buffer, 0, count, ISO_8859_1));
           awaitRelease();
         }
         WireThreads.sleep(delayNanos);
-        if (!(requests ? dropsRequests : dropsAnswers) && !silent.contains(from)) {
+        if (!(fromClient ? dropsRequests : dropsAnswers) && !silencedSockets.contains(from)) {
           forward(out, buffer, count);
         }
         count = in.read(buffer);
       }
     } finally {
-      if (silent.contains(from)) {
+      if (silencedSockets.contains(from)) {
         closeQuietly(from);
       } else {
         closeBoth(from, to);
@@ -241,27 +241,27 @@ public final class TcpProxy implements AutoCloseable {
    * Counts occurrences, treating each byte as one character. Content that spans two reads is found
    * on the second. Returns the tail of the data, to be passed to the next call.
    */
-  private String count(String before, String piece) {
-    if (counted.isEmpty()) {
+  private String countOccurrences(String previousTail, String chunk) {
+    if (counters.isEmpty()) {
       return "";
     }
-    String text = before + piece;
-    for (Counted wanted : counted) {
-      int from = Math.max(0, before.length() - wanted.content().length() + 1);
-      for (int at = text.indexOf(wanted.content(), from);
+    String text = previousTail + chunk;
+    for (Counted counter : counters) {
+      int from = Math.max(0, previousTail.length() - counter.content().length() + 1);
+      for (int at = text.indexOf(counter.content(), from);
           at >= 0;
-          at = text.indexOf(wanted.content(), at + 1)) {
-        wanted.count().incrementAndGet();
+          at = text.indexOf(counter.content(), at + 1)) {
+        counter.countOccurrences().incrementAndGet();
       }
     }
     return text.substring(Math.max(0, text.length() - MAX_COUNTED_BYTES));
   }
 
   private void awaitRelease() throws IOException {
-    synchronized (held) {
+    synchronized (holdLock) {
       while (holdsRequests) {
         try {
-          held.wait();
+          holdLock.wait();
         } catch (InterruptedException e) {
           Thread.currentThread().interrupt();
           throw new InterruptedIOException("The proxy was interrupted");
@@ -273,12 +273,12 @@ public final class TcpProxy implements AutoCloseable {
   private void forward(OutputStream out, byte[] buffer, int count) throws IOException {
     int sent = 0;
     while (sent < count) {
-      int some = drips ? 1 : count - sent;
-      out.write(buffer, sent, some);
+      int length = drips ? 1 : count - sent;
+      out.write(buffer, sent, length);
       out.flush();
-      sent += some;
+      sent += length;
       if (drips) {
-        LockSupport.parkNanos(BETWEEN_BYTES_NANOS); // Thread.sleep takes at least 1 ms.
+        LockSupport.parkNanos(DRIP_INTERVAL_NANOS); // Thread.sleep takes at least 1 ms.
       }
     }
   }
@@ -311,7 +311,7 @@ public final class TcpProxy implements AutoCloseable {
   }
 
   /** Content, one character for each byte, and how often it was sent. */
-  private record Counted(String content, AtomicLong count) {}
+  private record Counted(String content, AtomicLong countOccurrences) {}
 
   private interface Body {
     void run() throws IOException;

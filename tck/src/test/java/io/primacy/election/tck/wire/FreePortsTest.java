@@ -46,8 +46,8 @@ final class FreePortsTest {
   @Test
   void aPortIsGivenOnce() {
     int port = FreePorts.one();
-    assertFalse(FreePorts.take(port, 1), "given, though nobody listens yet");
-    assertFalse(FreePorts.take(port - 2, 3), "the last of a row");
+    assertFalse(FreePorts.tryReserve(port, 1), "given, though nobody listens yet");
+    assertFalse(FreePorts.tryReserve(port - 2, 3), "the last of a row");
   }
 
   /** Starts another process, which tries to reserve the ports of this one. */
@@ -72,7 +72,7 @@ final class FreePortsTest {
     public static void main(String[] ports) {
       String takes =
           Stream.of(ports)
-              .map(port -> String.valueOf(FreePorts.take(Integer.parseInt(port), 1)))
+              .map(port -> String.valueOf(FreePorts.tryReserve(Integer.parseInt(port), 1)))
               .collect(Collectors.joining(" "));
       boolean another = !List.of(ports).contains(String.valueOf(FreePorts.one()));
       System.out.println(takes + (another ? ", but another" : ", and one of these"));
