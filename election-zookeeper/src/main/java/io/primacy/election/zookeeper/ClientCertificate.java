@@ -22,7 +22,7 @@ final class ClientCertificate {
   private final String password;
 
   // The file's modification time and size when it was last read. Guarded by this.
-  private List<Long> stamp = List.of();
+  private List<Long> fileStamp = List.of();
   private Optional<Instant> expiry = Optional.empty(); // Guarded by this.
 
   ClientCertificate(ZKClientConfig config) {
@@ -39,34 +39,37 @@ final class ClientCertificate {
    */
   synchronized Optional<Instant> expiry() {
     if (file.isPresent()) {
-      List<Long> now = List.of(file.get().lastModified(), file.get().length());
-      if (!now.equals(stamp) || expiry.isEmpty()) {
-        stamp = now;
-        expiry = read(file.get());
+      List<Long> currentStamp = List.of(file.get().lastModified(), file.get().length());
+      if (!currentStamp.equals(fileStamp) || expiry.isEmpty()) {
+        fileStamp = currentStamp;
+        expiry = readExpiry(file.get());
       }
     }
     return expiry;
   }
 
   /** Returns a warning if the certificate expires soon. */
-  Optional<String> warning() {
+  Optional<String> expiryWarning() {
     return expiry()
-        .flatMap(end -> TlsFiles.expiryWarning(file.orElseThrow().toPath(), end, Instant.now()));
+        .flatMap(
+            expiresAt ->
+                TlsFiles.expiryWarning(file.orElseThrow().toPath(), expiresAt, Instant.now()));
   }
 
   /** Reads the expiry from a Java key store or, if the file is not one, from a PEM file. */
-  private Optional<Instant> read(File keys) {
-    if (!keys.isFile() || keys.length() > TlsFiles.LARGEST) {
+  private Optional<Instant> readExpiry(File keyStoreFile) {
+    if (!keyStoreFile.isFile() || keyStoreFile.length() > TlsFiles.LARGEST) {
       return Optional.empty();
     }
     try {
       try {
-        return Optional.of(TlsFiles.expiry(KeyStore.getInstance(keys, password.toCharArray())))
+        return Optional.of(
+                TlsFiles.expiry(KeyStore.getInstance(keyStoreFile, password.toCharArray())))
             .filter(Instant.MAX::isAfter);
       } catch (KeyStoreException otherFormat) {
-        return PemReader.readCertificateChain(keys).stream()
+        return PemReader.readCertificateChain(keyStoreFile).stream()
             .findFirst()
-            .map(own -> own.getNotAfter().toInstant());
+            .map(certificate -> certificate.getNotAfter().toInstant());
       }
     } catch (IOException | GeneralSecurityException | IllegalArgumentException e) {
       return Optional.empty(); // TlsProbe reports the file when a connection needs it.

@@ -29,7 +29,7 @@ record ClientSetup(
         new ClientCertificate(config));
   }
 
-  String connect() {
+  String connectString() {
     return context.settings().get(ZookeeperSettings.CONNECT);
   }
 

@@ -20,13 +20,13 @@ import org.apache.zookeeper.common.X509Util;
  */
 final class ClientVersion {
 
-  static final boolean HAS_PERSISTENT_WATCHES = has(ZooKeeper.class, "addWatch");
-  static final boolean BATCHES_READS = has(Op.class, "getData");
-  private static final boolean EVENTS_HAVE_ZXID = has(WatchedEvent.class, "getZxid");
+  static final boolean HAS_PERSISTENT_WATCHES = hasMethod(ZooKeeper.class, "addWatch");
+  static final boolean SUPPORTS_BATCHED_READS = hasMethod(Op.class, "getData");
+  private static final boolean EVENTS_HAVE_ZXID = hasMethod(WatchedEvent.class, "getZxid");
 
   private ClientVersion() {}
 
-  private static boolean has(Class<?> type, String name) {
+  private static boolean hasMethod(Class<?> type, String name) {
     return Stream.of(type.getMethods()).anyMatch(method -> method.getName().equals(name));
   }
 

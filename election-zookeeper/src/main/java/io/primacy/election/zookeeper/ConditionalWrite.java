@@ -41,7 +41,7 @@ final class ConditionalWrite {
   private final LongSupplier nonces;
 
   private final String path;
-  private final long expected;
+  private final long expectedVersion;
   private final byte[] value;
   private final WritePurpose purpose;
   private final CompletableFuture<WriteOutcome> call;
@@ -49,7 +49,7 @@ final class ConditionalWrite {
   ConditionalWrite(
       Context context,
       String path,
-      long expected,
+      long expectedVersion,
       byte[] value,
       WritePurpose purpose,
       CompletableFuture<WriteOutcome> call) {
@@ -60,15 +60,15 @@ final class ConditionalWrite {
     this.root = context.root();
     this.nonces = context.nonces();
     this.path = path;
-    this.expected = expected;
+    this.expectedVersion = expectedVersion;
     this.value = value;
     this.purpose = purpose;
     this.call = call;
   }
 
   /** Starts the write. An expected version of 0 means that the record must not exist yet. */
-  void begin() {
-    if (expected == 0) {
+  void start() {
+    if (expectedVersion == 0) {
       create();
       return;
     }
@@ -77,19 +77,21 @@ final class ConditionalWrite {
         call,
         session ->
             versions
-                .cached(path, expected)
+                .findTrusted(path, expectedVersion)
                 .ifPresentOrElse(
-                    seen -> update(session, seen),
-                    () -> reader.readCurrent(call, path, this::updateIfExpected, this::end)));
+                    cachedVersion -> update(session, cachedVersion),
+                    () ->
+                        reader.readCurrent(
+                            call, path, this::updateIfExpected, this::completeAsUnknown)));
   }
 
   private void updateIfExpected(Optional<Found> found) {
-    if (isExpected(found)) {
+    if (hasExpectedVersion(found)) {
       connection.whenConnected(call, session -> update(session, found.orElseThrow().version()));
-    } else if (found.isPresent() && found.get().version().version() < expected) {
-      testPermission(found);
+    } else if (found.isPresent() && found.get().version().version() < expectedVersion) {
+      probePermission(found);
     } else {
-      conflict(found);
+      completeAsConflict(found);
     }
   }
 
@@ -98,7 +100,7 @@ final class ConditionalWrite {
    * wants to know whether it may write. This method sends an update that cannot match, which is
    * enough because servers check permissions before versions.
    */
-  private void testPermission(Optional<Found> found) {
+  private void probePermission(Optional<Found> found) {
     connection.whenConnected(
         call,
         session ->
@@ -106,12 +108,12 @@ final class ConditionalWrite {
                 session,
                 found.orElseThrow().version().markId(),
                 NO_DATA_VERSION,
-                () -> conflict(found)));
+                () -> completeAsConflict(found)));
   }
 
   private void create() {
     Layout.Content content = new Layout.Content(nonces.getAsLong(), value);
-    String mark = Layout.mark(path, content.markId());
+    String mark = Layout.markPath(path, content.markId());
     // The setData on the mark changes nothing; it is there because its result contains the
     // transaction's zxid.
     connection.whenConnected(
@@ -120,18 +122,18 @@ final class ConditionalWrite {
             commit(
                 session,
                 List.of(
-                    session.creation(path, content.encode()),
-                    session.creation(mark, EMPTY),
+                    session.createOp(path, content.encode()),
+                    session.createOp(mark, EMPTY),
                     Op.setData(mark, EMPTY, 0)),
-                results -> committed(stat(results, 2).getMzxid(), 0, content.markId()),
-                code -> refusedToCreate(session, code)));
+                results -> completeAsCommitted(stat(results, 2).getMzxid(), 0, content.markId()),
+                code -> handleRejectedCreate(session, code)));
   }
 
-  private void refusedToCreate(ZookeeperSession session, Code code) {
+  private void handleRejectedCreate(ZookeeperSession session, Code code) {
     switch (code) {
-      case NODEEXISTS -> readBack(this::conflict);
+      case NODEEXISTS -> readBack(this::completeAsConflict);
       case NONODE -> createParents(session, Layout.parent(path), this::create);
-      default -> end(errors.refused("create", path, code));
+      default -> completeAsUnknown(errors.reportFailure("create", path, code));
     }
   }
 
@@ -140,27 +142,30 @@ final class ConditionalWrite {
    * lack permission to read above it, and ZooKeeper checks the permission before it reports that a
    * znode exists. Creates the root, but never its parent.
    */
-  private void createParents(ZookeeperSession session, String parent, Runnable then) {
+  private void createParents(ZookeeperSession session, String parent, Runnable onCreated) {
     session.create(
         parent,
-        then,
+        onCreated,
         code -> {
           if (code == Code.NODEEXISTS) {
-            then.run();
+            onCreated.run();
           } else if (code != Code.NONODE) {
-            end(errors.refused("create", parent, code));
+            completeAsUnknown(errors.reportFailure("create", parent, code));
           } else if (parent.equals(root) || Layout.parent(parent).equals("/")) {
-            end(errors.missingParent(parent));
+            completeAsUnknown(errors.missingParent(parent));
           } else {
             createParents(
-                session, Layout.parent(parent), () -> createParents(session, parent, then));
+                session, Layout.parent(parent), () -> createParents(session, parent, onCreated));
           }
         });
   }
 
-  private void update(ZookeeperSession session, CachedVersion seen) {
+  private void update(ZookeeperSession session, CachedVersion cachedVersion) {
     replace(
-        session, seen.markId(), seen.dataVersion(), () -> readBack(this::conflictOrReplaceMark));
+        session,
+        cachedVersion.markId(),
+        cachedVersion.dataVersion(),
+        () -> readBack(this::conflictOrReplaceMark));
   }
 
   /*
@@ -168,10 +173,10 @@ final class ConditionalWrite {
    * missing, so a new mark is created.
    */
   private void conflictOrReplaceMark(Optional<Found> found) {
-    if (isExpected(found)) {
+    if (hasExpectedVersion(found)) {
       connection.whenConnected(call, this::replaceMark);
     } else {
-      conflict(found);
+      completeAsConflict(found);
     }
   }
 
@@ -181,17 +186,17 @@ final class ConditionalWrite {
    * not been recreated since the read.
    */
   private void replaceMark(ZookeeperSession session) {
-    long id = nonces.getAsLong();
-    String mark = Layout.mark(path, id);
+    long markId = nonces.getAsLong();
+    String mark = Layout.markPath(path, markId);
     session.create(
         mark,
         () ->
             readBack(
                 found -> {
-                  if (isExpected(found)) {
+                  if (hasExpectedVersion(found)) {
                     replace(
                         session,
-                        id,
+                        markId,
                         found.orElseThrow().version().dataVersion(),
                         () -> {
                           deleteMark(session, mark);
@@ -199,34 +204,35 @@ final class ConditionalWrite {
                         });
                   } else {
                     deleteMark(session, mark);
-                    conflict(found);
+                    completeAsConflict(found);
                   }
                 }),
         code -> {
           if (code == Code.NONODE) {
-            readBack(this::conflict);
+            readBack(this::completeAsConflict);
           } else {
-            end(errors.refused("write", path, code));
+            completeAsUnknown(errors.reportFailure("write", path, code));
           }
         });
   }
 
   /** Writes the value if the mark exists and the znode has the given {@code dataVersion}. */
-  private void replace(ZookeeperSession session, long id, int dataVersion, Runnable refused) {
+  private void replace(
+      ZookeeperSession session, long markId, int dataVersion, Runnable onMismatch) {
     commit(
         session,
         List.of(
-            Op.check(Layout.mark(path, id), -1),
-            Op.setData(path, new Layout.Content(id, value).encode(), dataVersion)),
+            Op.check(Layout.markPath(path, markId), -1),
+            Op.setData(path, new Layout.Content(markId, value).encode(), dataVersion)),
         results -> {
           Stat stat = stat(results, 1);
-          committed(stat.getMzxid(), stat.getVersion(), id);
+          completeAsCommitted(stat.getMzxid(), stat.getVersion(), markId);
         },
         code -> {
           if (code == Code.BADVERSION || code == Code.NONODE) {
-            refused.run();
+            onMismatch.run();
           } else {
-            end(errors.refused("write", path, code));
+            completeAsUnknown(errors.reportFailure("write", path, code));
           }
         });
   }
@@ -234,39 +240,40 @@ final class ConditionalWrite {
   private void commit(
       ZookeeperSession session,
       List<Op> operations,
-      Consumer<List<OpResult>> then,
-      Consumer<Code> refused) {
-    session.commit(new WriteBatcher.Write(call, operations, value.length, purpose, then, refused));
+      Consumer<List<OpResult>> onSuccess,
+      Consumer<Code> onFailure) {
+    session.commit(
+        new WriteBatcher.Write(call, operations, value.length, purpose, onSuccess, onFailure));
   }
 
   /*
    * Reads the record after a rejected write. No sync is needed, because a session's next read is at
    * least as recent as the state that rejected its write.
    */
-  private void readBack(Consumer<Optional<Found>> then) {
-    reader.read(call, path, then, this::end);
+  private void readBack(Consumer<Optional<Found>> onResult) {
+    reader.read(call, path, onResult, this::completeAsUnknown);
   }
 
   private void deleteMark(ZookeeperSession session, String mark) {
     session.delete(mark, code -> {});
   }
 
-  private boolean isExpected(Optional<Found> found) {
-    return found.isPresent() && found.get().stored().version() == expected;
+  private boolean hasExpectedVersion(Optional<Found> found) {
+    return found.isPresent() && found.get().stored().version() == expectedVersion;
   }
 
-  private void committed(long version, int dataVersion, long markId) {
-    connection.committed();
+  private void completeAsCommitted(long version, int dataVersion, long markId) {
+    connection.onWriteCommitted();
     versions.remember(path, new CachedVersion(version, dataVersion, markId, true));
     call.complete(new WriteOutcome.Committed(version));
   }
 
-  private void conflict(Optional<Found> found) {
+  private void completeAsConflict(Optional<Found> found) {
     Optional<StoredRecord> current = found.map(Found::stored);
     call.complete(new WriteOutcome.Conflict(current));
   }
 
-  private void end(BackendException cause) {
+  private void completeAsUnknown(BackendException cause) {
     call.complete(new WriteOutcome.Unknown(cause));
   }
 

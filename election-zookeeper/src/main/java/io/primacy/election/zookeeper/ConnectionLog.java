@@ -20,7 +20,7 @@ final class ConnectionLog {
   /** The time between two TLS probes while there is no connection. */
   private static final Duration TLS_PROBE_INTERVAL = Duration.ofMinutes(1);
 
-  private static final String TOO_OLD =
+  private static final String SERVER_TOO_OLD =
       "The server is too old, and closes the connection at each request that it does not know. Use"
           + " ZooKeeper 3.6 or later.";
 
@@ -30,7 +30,7 @@ final class ConnectionLog {
   private final TimeSource time;
   private final TlsProbe tlsProbe;
 
-  private volatile boolean everAnswered;
+  private volatile boolean everResponded;
   private volatile boolean lacksLogin;
   private volatile boolean serverIsTooOld;
 
@@ -43,17 +43,17 @@ final class ConnectionLog {
   private boolean everConnected;
   private boolean warnedOfTimeout;
   private boolean isAuthenticationFailing;
-  private long changedAt;
-  private long nextTlsProbeAt;
+  private long stateChangedNanos;
+  private long nextTlsProbeNanos;
 
   ConnectionLog(ClientSetup setup) {
     this.context = setup.context();
-    this.servers = setup.connect();
+    this.servers = setup.connectString();
     this.sasl = setup.sasl();
     this.time = context.environment().time();
-    this.changedAt = time.nanoTime();
-    this.nextTlsProbeAt = changedAt;
-    this.tlsProbe = new TlsProbe(setup, this::noteProblem);
+    this.stateChangedNanos = time.nanoTime();
+    this.nextTlsProbeNanos = stateChangedNanos;
+    this.tlsProbe = new TlsProbe(setup, this::reportProblem);
   }
 
   /** Describes the state of the connection, for error messages. */
@@ -72,11 +72,11 @@ final class ConnectionLog {
             .map(cause -> cause + " Otherwise, check")
             .orElse("Check");
     return "%s: %s for %d ms. %s that a majority of the servers are running and reachable."
-        .formatted(servers, state, sinceChange().toMillis(), advice);
+        .formatted(servers, state, timeInCurrentState().toMillis(), advice);
   }
 
   /** Logs a problem once per outage. A call that times out reports the most recent problem. */
-  synchronized void noteProblem(String problem) {
+  synchronized void reportProblem(String problem) {
     if (!problems.remove(problem) && !closed) {
       LOG.log(Level.WARNING, problem);
     }
@@ -87,41 +87,41 @@ final class ConnectionLog {
    * Logs that the connection was established or lost. Logs nothing while authentication is failing,
    * because each attempt to authenticate opens and closes a connection.
    */
-  synchronized void stateChanged(KeeperState state, boolean nowUsable) {
+  synchronized void onStateChanged(KeeperState state, boolean nowUsable) {
     if (state == KeeperState.SyncConnected && !usable) {
       if (!isAuthenticationFailing) {
         String verb = everConnected ? "Reconnected to " : "Connected to ";
-        LOG.log(Level.INFO, verb + servers + " after " + sinceChange().toMillis() + " ms");
+        LOG.log(Level.INFO, verb + servers + " after " + timeInCurrentState().toMillis() + " ms");
       }
       everConnected = true;
       problems.clear();
       tlsProblem = Optional.empty();
-      changedAt = time.nanoTime();
-      nextTlsProbeAt = changedAt;
+      stateChangedNanos = time.nanoTime();
+      nextTlsProbeNanos = stateChangedNanos;
     } else if (usable && !nowUsable) {
       if (!isAuthenticationFailing) {
         LOG.log(Level.WARNING, "Connection to " + servers + " lost (" + state + ")");
       }
-      changedAt = time.nanoTime();
+      stateChangedNanos = time.nanoTime();
     }
     usable = nowUsable;
   }
 
-  synchronized void sessionReplaced() {
+  synchronized void onSessionReplaced() {
     usable = false;
   }
 
-  synchronized void closed() {
+  synchronized void onClosed() {
     usable = false;
     closed = true;
   }
 
-  void cannotCreateSession(Throwable failure) {
+  void onSessionCreationFailed(Throwable failure) {
     LOG.log(Level.WARNING, "Cannot create a session with " + servers + ". Still trying", failure);
   }
 
-  void serverAnswered(boolean loginFailed) {
-    everAnswered = true;
+  void onServerResponded(boolean loginFailed) {
+    everResponded = true;
     lacksLogin = loginFailed;
   }
 
@@ -130,16 +130,16 @@ final class ConnectionLog {
     return lacksLogin;
   }
 
-  void serverIsTooOld(boolean tooOld) {
+  void setServerTooOld(boolean tooOld) {
     serverIsTooOld = tooOld;
   }
 
   /** Returns why calls get no response, if an earlier error has revealed the cause. */
   Optional<String> knownCause() {
-    return serverIsTooOld ? Optional.of(TOO_OLD) : Optional.empty();
+    return serverIsTooOld ? Optional.of(SERVER_TOO_OLD) : Optional.empty();
   }
 
-  synchronized void authenticationFailed() {
+  synchronized void onAuthenticationFailed() {
     if (!isAuthenticationFailing) {
       isAuthenticationFailing = true;
       LOG.log(Level.WARNING, authenticationWarning());
@@ -150,34 +150,34 @@ final class ConnectionLog {
     return isAuthenticationFailing;
   }
 
-  synchronized void authenticated() {
+  synchronized void onAuthenticated() {
     isAuthenticationFailing = false;
     LOG.log(Level.INFO, "Connected to " + servers + " after a failed authentication");
   }
 
   private String authenticationWarning() {
     String advice =
-        sasl.whyLoginCannotWork()
+        sasl.configurationProblem()
             .or(() -> sasl.usesKerberos() ? Optional.of(sasl.loginAdvice()) : Optional.empty())
             .orElse(
                 "Correct primacy.election.zookeeper.auth-scheme and auth, or the SASL configuration, or"
                     + " start its key server."
-                    + sasl.hintAboutServers());
+                    + sasl.serverFipsHint());
     return "Authentication with " + servers + " failed. " + advice + " Still trying.";
   }
 
   void warnIfNeverConnected() {
-    if (!everAnswered) {
+    if (!everResponded) {
       LOG.log(
           Level.WARNING,
           ("No server of %s answered within %d ms. Check primacy.election.zookeeper.connect and the"
                   + " servers. Still trying.")
-              .formatted(servers, sinceChange().toMillis()));
+              .formatted(servers, timeInCurrentState().toMillis()));
     }
   }
 
   /** Warns, at most once, if the server granted a different session timeout than requested. */
-  void warnOfTimeout(Duration granted) {
+  void warnIfTimeoutAdjusted(Duration granted) {
     Duration requested = ZookeeperSettings.sessionTimeout(context);
     synchronized (this) {
       if (granted.equals(requested) || warnedOfTimeout) {
@@ -210,27 +210,27 @@ final class ConnectionLog {
    * Starts a {@link TlsProbe} if the client has been disconnected for longer than the connection
    * timeout. The probe blocks, so it runs on its own thread.
    */
-  void probeTls() {
+  void probeTlsIfDue() {
     if (!context.settings().get(ZookeeperSettings.TLS)) {
       return;
     }
     Duration timeout = context.settings().get(ZookeeperSettings.CONNECTION_TIMEOUT);
     synchronized (this) {
       long now = time.nanoTime();
-      if (usable || sinceChange().compareTo(timeout) <= 0 || now - nextTlsProbeAt < 0) {
+      if (usable || timeInCurrentState().compareTo(timeout) <= 0 || now - nextTlsProbeNanos < 0) {
         return;
       }
-      nextTlsProbeAt = now + TLS_PROBE_INTERVAL.toNanos();
+      nextTlsProbeNanos = now + TLS_PROBE_INTERVAL.toNanos();
     }
     try {
-      ZookeeperThreads.daemon("zookeeper-tls", () -> noteTlsProblem(tlsProbe.run())).start();
+      ZookeeperThreads.daemon("zookeeper-tls", () -> reportTlsProblem(tlsProbe.run())).start();
     } catch (OutOfMemoryError noThread) {
       LOG.log(
           Level.WARNING, "Cannot create a thread to check the TLS settings. Trying again later.");
     }
   }
 
-  private void noteTlsProblem(Optional<String> found) {
+  private void reportTlsProblem(Optional<String> found) {
     synchronized (this) {
       if (usable || closed || found.equals(tlsProblem)) {
         return;
@@ -240,7 +240,7 @@ final class ConnectionLog {
     found.ifPresent(problem -> LOG.log(Level.WARNING, problem + ". Still trying."));
   }
 
-  private synchronized Duration sinceChange() {
-    return Duration.ofNanos(time.nanoTime() - changedAt);
+  private synchronized Duration timeInCurrentState() {
+    return Duration.ofNanos(time.nanoTime() - stateChangedNanos);
   }
 }

@@ -50,10 +50,10 @@ final class EnsembleCheck {
   private final Duration lease;
   private final Duration surveyTimeout;
   private final VersionCache versions;
-  private final Set<String> warned = ConcurrentHashMap.newKeySet();
+  private final Set<String> loggedWarnings = ConcurrentHashMap.newKeySet();
 
   private EnsembleState state = EnsembleState.INITIAL; // Guarded by this.
-  private @Nullable ConnectionCheck latest; // Guarded by this.
+  private @Nullable ConnectionCheck latestCheck; // Guarded by this.
 
   EnsembleCheck(
       ClientSetup setup,
@@ -61,7 +61,7 @@ final class EnsembleCheck {
       ZookeeperErrors errors,
       EventLoop loop,
       VersionCache versions) {
-    this.namespacePath = layout.space();
+    this.namespacePath = layout.namespacePath();
     this.errors = errors;
     this.loop = loop;
     this.lease = setup.context().lease();
@@ -72,17 +72,17 @@ final class EnsembleCheck {
   /**
    * A newly established connection, which has yet to be checked.
    *
-   * @param use puts the connection into use; runs on ZooKeeper's event thread, and so in order with
-   *     the connection's events
-   * @param leave ends the session for the given reason; may be called after {@code onAccepted} has
-   *     run
+   * @param onAccepted puts the connection into use; runs on ZooKeeper's event thread, and so in
+   *     order with the connection's events
+   * @param onRefused ends the session for the given reason; may be called after {@code onAccepted}
+   *     has run
    */
   record Connection(
       ZookeeperSession session,
       InetSocketAddress server,
       ServerSurvey survey,
-      Runnable use,
-      Consumer<String> leave) {
+      Runnable onAccepted,
+      Consumer<String> onRefused) {
 
     private boolean isAlive() {
       return session.zooKeeper().getState().isAlive();
@@ -94,7 +94,7 @@ final class EnsembleCheck {
   }
 
   /** Starts checking a new connection. Must be called on ZooKeeper's event thread. */
-  void connected(Connection connection, boolean isNewSession) {
+  void onConnected(Connection connection, boolean isNewSession) {
     ConnectionCheck check;
     List<Action> actions;
     synchronized (this) {
@@ -102,39 +102,42 @@ final class EnsembleCheck {
         // This session has ended, so its late event must not displace the next session's check.
         return;
       }
-      check = new ConnectionCheck(connection, watchOf(connection.session()));
-      latest = check;
-      actions = advance(new Connected(isNewSession, connection.survey().listsSeveral()));
+      check = new ConnectionCheck(connection, watchFor(connection.session()));
+      latestCheck = check;
+      actions = applyRules(new Connected(isNewSession, connection.survey().hasMultipleServers()));
     }
     actions.forEach(check::perform);
   }
 
-  void disconnected(ZookeeperSession session) {
-    note(session, Missing.DISCONNECTED);
+  void onDisconnected(ZookeeperSession session) {
+    onSessionEvent(session, Missing.DISCONNECTED);
   }
 
   /*
    * Returns the session's watch, creating it if necessary. One watch per session is enough, because
    * the client keeps its watchers when it reconnects.
    */
-  private synchronized NamespaceWatch watchOf(ZookeeperSession session) {
-    return latest != null && latest.connection.session() == session
-        ? latest.watch
+  private synchronized NamespaceWatch watchFor(ZookeeperSession session) {
+    return latestCheck != null && latestCheck.connection.session() == session
+        ? latestCheck.watch
         : new NamespaceWatch(
-            session, namespacePath, loop, found -> note(session, new NamespaceWatched(found)));
+            session,
+            namespacePath,
+            loop,
+            found -> onSessionEvent(session, new NamespaceWatched(found)));
   }
 
   /*
    * Passes an event of the current session to the rules. Such events arrive in order with the
    * session's connections, and never result in an action.
    */
-  private synchronized void note(ZookeeperSession session, ServerAnswer event) {
-    if (latest != null && latest.connection.session() == session) {
-      advance(event);
+  private synchronized void onSessionEvent(ZookeeperSession session, ServerAnswer event) {
+    if (latestCheck != null && latestCheck.connection.session() == session) {
+      applyRules(event);
     }
   }
 
-  private synchronized List<Action> advance(ServerAnswer answer) {
+  private synchronized List<Action> applyRules(ServerAnswer answer) {
     EnsembleRules.Step step = EnsembleRules.next(state, answer);
     state = step.state();
     return step.actions();
@@ -153,16 +156,16 @@ final class EnsembleCheck {
       this.watch = watch;
     }
 
-    private boolean isOver() {
+    private boolean isObsolete() {
       synchronized (EnsembleCheck.this) {
-        return latest != this || state.phase() == Phase.ENDED || !connection.isAlive();
+        return latestCheck != this || state.phase() == Phase.ENDED || !connection.isAlive();
       }
     }
 
-    private void answered(ServerAnswer answer) {
+    private void onAnswer(ServerAnswer answer) {
       List<Action> actions;
       synchronized (EnsembleCheck.this) {
-        actions = isOver() ? List.of() : advance(answer);
+        actions = isObsolete() ? List.of() : applyRules(answer);
       }
       actions.forEach(this::perform);
     }
@@ -170,38 +173,40 @@ final class EnsembleCheck {
     private void perform(Action action) {
       ServerSurvey survey = connection.survey();
       switch (action) {
-        case ASK_SERVER -> ask(survey::roleOf);
-        case ASK_SERVER_LATER -> loop.schedule(lease, () -> ask(survey::roleOf));
-        case ASK_OTHERS -> ask(survey::lookForEnsemble);
-        case ASK_OTHERS_LATER -> loop.schedule(lease, () -> ask(survey::lookForEnsemble));
+        case ASK_SERVER -> queryRole(survey::roleOf);
+        case ASK_SERVER_LATER -> loop.schedule(lease, () -> queryRole(survey::roleOf));
+        case ASK_OTHERS -> queryRole(survey::lookForEnsemble);
+        case ASK_OTHERS_LATER -> loop.schedule(lease, () -> queryRole(survey::lookForEnsemble));
         case START_SURVEY_TIMER ->
-            loop.schedule(surveyTimeout, () -> answered(Missing.SURVEY_TIMED_OUT));
+            loop.schedule(surveyTimeout, () -> onAnswer(Missing.SURVEY_TIMED_OUT));
         case READ_NAMESPACE -> readNamespace();
         case INVALIDATE_VERSIONS -> versions.invalidate();
         case ACCEPT -> {
-          connection.use().run();
-          watch.read();
+          connection.onAccepted().run();
+          watch.readAndWatch();
         }
-        case REFUSE_STANDALONE -> connection.leave().accept(aboutServer(REFUSES_STANDALONE));
-        case REFUSE_OTHER_NAMESPACE -> connection.leave().accept(aboutServer(lacksNamespace()));
-        case WARN_STANDALONE -> warnOnce(aboutServer(USES_STANDALONE));
-        case WARN_UNKNOWN_ROLE -> warnOnce(aboutServer(UNKNOWN_ROLE));
+        case REFUSE_STANDALONE ->
+            connection.onRefused().accept(prefixWithServer(REFUSES_STANDALONE));
+        case REFUSE_OTHER_NAMESPACE ->
+            connection.onRefused().accept(prefixWithServer(missingNamespaceMessage()));
+        case WARN_STANDALONE -> warnOnce(prefixWithServer(USES_STANDALONE));
+        case WARN_UNKNOWN_ROLE -> warnOnce(prefixWithServer(UNKNOWN_ROLE));
       }
     }
 
-    private void ask(Function<InetSocketAddress, CompletableFuture<Role>> question) {
-      if (!isOver()) {
-        question.apply(connection.server()).thenAccept(role -> loop.execute(() -> answered(role)));
+    private void queryRole(Function<InetSocketAddress, CompletableFuture<Role>> query) {
+      if (!isObsolete()) {
+        query.apply(connection.server()).thenAccept(role -> loop.execute(() -> onAnswer(role)));
       }
     }
 
     private void readNamespace() {
-      if (!isOver()) {
+      if (!isObsolete()) {
         connection
             .session()
             .readStat(
                 namespacePath,
-                stat -> answered(new NamespaceRead(stat.map(Creation::new))),
+                stat -> onAnswer(new NamespaceRead(stat.map(Creation::new))),
                 this::readFailed);
       }
     }
@@ -209,20 +214,20 @@ final class EnsembleCheck {
     /* AUTHFAILED is ignored here, because ZookeeperConnection reports it and retries. */
     private void readFailed(Code code) {
       if (code == Code.NOAUTH) {
-        answered(Missing.NO_READ_PERMISSION);
+        onAnswer(Missing.NO_READ_PERMISSION);
       } else if (ZookeeperErrors.isTemporary(code)) {
         loop.schedule(NamespaceWatch.RETRY_DELAY, this::readNamespace);
       } else if (code != Code.AUTHFAILED) {
-        answered(Missing.DISCONNECTED);
-        connection.leave().accept(errors.explain("read", namespacePath, code));
+        onAnswer(Missing.DISCONNECTED);
+        connection.onRefused().accept(errors.explain("read", namespacePath, code));
       }
     }
 
-    private String aboutServer(String text) {
-      return ServerSurvey.name(connection.server()) + " " + text;
+    private String prefixWithServer(String text) {
+      return ServerSurvey.hostAndPort(connection.server()) + " " + text;
     }
 
-    private String lacksNamespace() {
+    private String missingNamespaceMessage() {
       return "does not have the znode "
           + namespacePath
           + " that this process has used. The ensemble has lost data or was replaced, the znode was"
@@ -231,7 +236,7 @@ final class EnsembleCheck {
     }
 
     private void warnOnce(String warning) {
-      if (warned.add(warning)) {
+      if (loggedWarnings.add(warning)) {
         LOG.log(Level.WARNING, warning);
       }
     }

@@ -10,15 +10,15 @@ import java.util.Optional;
  * @param phase the progress of the latest connection's check
  * @param role the role of that connection's server; empty until the server has been queried
  * @param namespace identifies the namespace's znode on the most recently used server
- * @param confirmed identifies the namespace's znode on the most recently used server that was known
- *     to be a member of an ensemble
+ * @param confirmedNamespace identifies the namespace's znode on the most recently used server that
+ *     was known to be a member of an ensemble
  */
 record EnsembleState(
     Phase phase,
     Optional<Role> role,
     History history,
     Optional<Creation> namespace,
-    Optional<Creation> confirmed) {
+    Optional<Creation> confirmedNamespace) {
 
   static final EnsembleState INITIAL =
       new EnsembleState(
@@ -62,19 +62,21 @@ record EnsembleState(
   }
 
   EnsembleState onNewConnection() {
-    return new EnsembleState(Phase.AWAITING_ROLE, Optional.empty(), history, namespace, confirmed);
+    return new EnsembleState(
+        Phase.AWAITING_ROLE, Optional.empty(), history, namespace, confirmedNamespace);
   }
 
   EnsembleState withPhase(Phase next) {
-    return new EnsembleState(next, role, history, namespace, confirmed).recordUse();
+    return new EnsembleState(next, role, history, namespace, confirmedNamespace).recordUse();
   }
 
   EnsembleState withRole(Role found) {
-    return new EnsembleState(phase, Optional.of(found), history, namespace, confirmed).recordUse();
+    return new EnsembleState(phase, Optional.of(found), history, namespace, confirmedNamespace)
+        .recordUse();
   }
 
   EnsembleState withNamespace(Optional<Creation> found) {
-    return new EnsembleState(phase, role, history, found, confirmed).recordUse();
+    return new EnsembleState(phase, role, history, found, confirmedNamespace).recordUse();
   }
 
   /*
@@ -85,8 +87,8 @@ record EnsembleState(
     if (phase != Phase.IN_USE) {
       return this;
     }
-    History used = history.afterUsing(role.orElse(Role.UNKNOWN));
+    History newHistory = history.afterUsing(role.orElse(Role.UNKNOWN));
     return new EnsembleState(
-        phase, role, used, namespace, hasRole(Role.MEMBER) ? namespace : confirmed);
+        phase, role, newHistory, namespace, hasRole(Role.MEMBER) ? namespace : confirmedNamespace);
   }
 }

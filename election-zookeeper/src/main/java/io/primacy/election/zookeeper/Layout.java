@@ -13,17 +13,17 @@ import java.util.HexFormat;
  */
 record Layout(String root, String namespace) {
 
-  String record(RecordKey key) {
+  String recordPath(RecordKey key) {
     // The path is interned to save memory, because several maps use it as a key.
-    return child(child(space(), key.kind()), key.name()).intern();
+    return child(child(namespacePath(), key.kind()), key.name()).intern();
   }
 
   /** Returns the path of the znode that contains all records of this namespace. */
-  String space() {
+  String namespacePath() {
     return child(root, namespace);
   }
 
-  static String mark(String record, long markId) {
+  static String markPath(String record, long markId) {
     return child(record, HexFormat.of().toHexDigits(markId));
   }
 
@@ -46,12 +46,12 @@ record Layout(String root, String namespace) {
     /** No mark has this id. A write that finds no mark creates one first. */
     private static final long NO_MARK = 0;
 
-    private static final byte[] START = "#id=".getBytes(StandardCharsets.US_ASCII);
-    private static final int DIGITS = 16;
-    private static final int LENGTH = START.length + DIGITS + 1;
+    private static final byte[] HEADER_PREFIX = "#id=".getBytes(StandardCharsets.US_ASCII);
+    private static final int ID_DIGITS = 16;
+    private static final int HEADER_LENGTH = HEADER_PREFIX.length + ID_DIGITS + 1;
 
     /** The maximum size of a record's znode, including the header line. */
-    static final int LARGEST = LENGTH + StoredRecord.MAX_BYTES;
+    static final int MAX_ZNODE_BYTES = HEADER_LENGTH + StoredRecord.MAX_BYTES;
 
     private final long markId;
     private final byte[] value;
@@ -71,8 +71,9 @@ record Layout(String root, String namespace) {
 
     byte[] encode() {
       String line = "#id=" + HexFormat.of().toHexDigits(markId) + "\n";
-      byte[] data = Arrays.copyOf(line.getBytes(StandardCharsets.US_ASCII), LENGTH + value.length);
-      System.arraycopy(value, 0, data, LENGTH, value.length);
+      byte[] data =
+          Arrays.copyOf(line.getBytes(StandardCharsets.US_ASCII), HEADER_LENGTH + value.length);
+      System.arraycopy(value, 0, data, HEADER_LENGTH, value.length);
       return data;
     }
 
@@ -80,7 +81,7 @@ record Layout(String root, String namespace) {
      * Returns a placeholder for a znode that is too large to read. The placeholder exceeds the
      * record size limit too, so whoever parses the record rejects it.
      */
-    static Content unread(int length) {
+    static Content oversizedPlaceholder(int length) {
       byte[] value = new byte[StoredRecord.MAX_BYTES + 1];
       Arrays.fill(value, (byte) '\n');
       byte[] text =
@@ -98,19 +99,19 @@ record Layout(String root, String namespace) {
      * it is: the reader of the record reports the problem, and a write can replace it.
      */
     static Content decode(byte[] data) {
-      if (data.length < LENGTH
-          || !Arrays.equals(data, 0, START.length, START, 0, START.length)
-          || data[LENGTH - 1] != '\n') {
+      if (data.length < HEADER_LENGTH
+          || !Arrays.equals(data, 0, HEADER_PREFIX.length, HEADER_PREFIX, 0, HEADER_PREFIX.length)
+          || data[HEADER_LENGTH - 1] != '\n') {
         return new Content(NO_MARK, data);
       }
-      for (int i = START.length; i < LENGTH - 1; i++) {
+      for (int i = HEADER_PREFIX.length; i < HEADER_LENGTH - 1; i++) {
         if ("0123456789abcdef".indexOf(data[i]) < 0) {
           return new Content(NO_MARK, data);
         }
       }
-      String digits = new String(data, START.length, DIGITS, StandardCharsets.US_ASCII);
+      String digits = new String(data, HEADER_PREFIX.length, ID_DIGITS, StandardCharsets.US_ASCII);
       long markId = HexFormat.fromHexDigitsToLong(digits);
-      return new Content(markId, Arrays.copyOfRange(data, LENGTH, data.length));
+      return new Content(markId, Arrays.copyOfRange(data, HEADER_LENGTH, data.length));
     }
   }
 }

@@ -6,5 +6,5 @@ import org.apache.zookeeper.Op;
 
 /** Sends several operations to ZooKeeper in one asynchronous {@code multi} request. */
 interface MultiSender {
-  void send(List<Op> operations, MultiCallback answered);
+  void send(List<Op> operations, MultiCallback callback);
 }

@@ -27,51 +27,51 @@ final class NameLookups {
 
   private static final Logger LOG = System.getLogger(NameLookups.class.getName());
 
-  private static final Duration SLOW = Duration.ofSeconds(1);
-  private static final Pattern ADDRESS = Pattern.compile("[\\d.]+|.*:.*");
+  private static final Duration SLOW_LOOKUP_THRESHOLD = Duration.ofSeconds(1);
+  private static final Pattern IP_LITERAL = Pattern.compile("[\\d.]+|.*:.*");
   private static final String ADVICE =
       " Check the name servers, or add the ZooKeeper servers to /etc/hosts.";
 
   private final SaslSetup sasl;
   private final boolean usesTls;
   private final EventLoop loop;
-  private final Consumer<String> problems;
+  private final Consumer<String> problemListener;
 
   /**
    * The results of reverse lookups, by IP address in the connect string. Each value carries the
    * host name that the server's certificate is checked against.
    */
-  private final Map<String, InetAddress> named = new ConcurrentHashMap<>();
+  private final Map<String, InetAddress> reverseLookupCache = new ConcurrentHashMap<>();
 
   private final Set<String> refreshing = ConcurrentHashMap.newKeySet();
 
-  NameLookups(ClientSetup setup, EventLoop loop, Consumer<String> problems) {
+  NameLookups(ClientSetup setup, EventLoop loop, Consumer<String> problemListener) {
     this.sasl = setup.sasl();
     this.usesTls = setup.config().getBoolean(ZKClientConfig.SECURE_CLIENT);
     this.loop = loop;
-    this.problems = problems;
+    this.problemListener = problemListener;
   }
 
   /**
-   * Starts the reverse lookups for TLS in the background, so that {@link #withName} need not wait
-   * for DNS when the client has to switch servers.
+   * Starts the reverse lookups for TLS in the background, so that {@link #withHostName} need not
+   * wait for DNS when the client has to switch servers.
    */
-  void prepare(List<InetSocketAddress> servers) {
+  void prefetchHostNames(List<InetSocketAddress> servers) {
     servers.stream()
         .map(InetSocketAddress::getHostString)
         .filter(this::needsNameForTls)
-        .forEach(this::refreshName);
+        .forEach(this::refreshNameInBackground);
   }
 
-  InetAddress[] addressesOf(String host) throws UnknownHostException {
-    if (ADDRESS.matcher(host).matches()) {
+  InetAddress[] resolve(String host) throws UnknownHostException {
+    if (IP_LITERAL.matcher(host).matches()) {
       return InetAddress.getAllByName(host);
     }
     Registration timer = reportIfSlow("the address of " + host);
     try {
       return InetAddress.getAllByName(host);
     } catch (UnknownHostException e) {
-      problems.accept(
+      problemListener.accept(
           "DNS has no address for "
               + host
               + ", which primacy.election.zookeeper.connect lists."
@@ -86,19 +86,19 @@ final class NameLookups {
    * Performs a reverse lookup of the server if a SASL login or TLS needs its host name. The
    * returned address caches that name.
    */
-  InetSocketAddress withName(InetSocketAddress server) {
+  InetSocketAddress withHostName(InetSocketAddress server) {
     InetAddress address = server.getAddress();
     boolean forLogin = sasl.needsCanonicalName();
     if (address == null || !(forLogin || needsNameForTls(server.getHostString()))) {
       return server;
     }
-    InetAddress known = named.get(address.getHostAddress());
-    if (known != null && !forLogin) {
-      refreshName(address.getHostAddress());
-      return new InetSocketAddress(known, server.getPort());
+    InetAddress cached = reverseLookupCache.get(address.getHostAddress());
+    if (cached != null && !forLogin) {
+      refreshNameInBackground(address.getHostAddress());
+      return new InetSocketAddress(cached, server.getPort());
     }
     Registration timer = reportIfSlow("the name of " + address.getHostAddress());
-    String name = forLogin ? address.getCanonicalHostName() : findName(address);
+    String name = forLogin ? address.getCanonicalHostName() : reverseLookup(address);
     timer.close();
     LOG.log(Level.DEBUG, "The name of {0} is {1}", address.getHostAddress(), name);
     return server;
@@ -111,28 +111,29 @@ final class NameLookups {
    * has suppressed it.
    */
   private boolean needsNameForTls(String host) {
-    return usesTls && ADDRESS.matcher(host).matches() && sasl.avoidsLookup();
+    return usesTls && IP_LITERAL.matcher(host).matches() && sasl.avoidsReverseLookup();
   }
 
   /*
    * Looks up and caches the host name of an address. A failed lookup returns the IP address as
    * text, which must not replace a name that was found earlier.
    */
-  private String findName(InetAddress address) {
+  private String reverseLookup(InetAddress address) {
     String name = address.getHostName();
     String literal = address.getHostAddress();
-    named.merge(literal, address, (before, now) -> name.equals(literal) ? before : now);
+    reverseLookupCache.merge(
+        literal, address, (previous, latest) -> name.equals(literal) ? previous : latest);
     return name;
   }
 
-  private void refreshName(String literal) {
+  private void refreshNameInBackground(String literal) {
     if (!refreshing.add(literal)) {
       return;
     }
     Runnable lookup =
         () -> {
           try {
-            findName(InetAddress.getByName(literal));
+            reverseLookup(InetAddress.getByName(literal));
           } catch (UnknownHostException e) {
             // No warning is needed, because connecting to this address fails too.
             LOG.log(Level.DEBUG, "Not an IP address: " + literal, e);
@@ -148,10 +149,10 @@ final class NameLookups {
   }
 
   /** Schedules the report of a slow lookup. The caller cancels it when the lookup returns. */
-  private Registration reportIfSlow(String what) {
+  private Registration reportIfSlow(String description) {
     String problem =
         "DNS takes more than %s s to find %s, which delays the connection to ZooKeeper."
-            .formatted(SLOW.toSeconds(), what);
-    return loop.schedule(SLOW, () -> problems.accept(problem + ADVICE));
+            .formatted(SLOW_LOOKUP_THRESHOLD.toSeconds(), description);
+    return loop.schedule(SLOW_LOOKUP_THRESHOLD, () -> problemListener.accept(problem + ADVICE));
   }
 }

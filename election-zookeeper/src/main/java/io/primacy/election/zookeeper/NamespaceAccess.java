@@ -57,9 +57,9 @@ final class NamespaceAccess {
   private final ZookeeperConnection connection;
   private final ZookeeperErrors errors;
   private final String root;
-  private final String space;
-  private final boolean restricts;
-  private final List<ACL> named;
+  private final String namespacePath;
+  private final boolean restrictsExisting;
+  private final List<ACL> configuredAcl;
   private final Settings settings;
   private final ClientCertificate certificate;
 
@@ -73,22 +73,22 @@ final class NamespaceAccess {
     this.connection = connection;
     this.errors = errors;
     this.root = layout.root();
-    this.space = layout.space();
-    this.restricts = ZookeeperSettings.restrictsExisting(context);
+    this.namespacePath = layout.namespacePath();
+    this.restrictsExisting = ZookeeperSettings.restrictsExisting(context);
     this.settings = context.settings();
-    this.named = ZookeeperSettings.named(context.settings());
+    this.configuredAcl = ZookeeperSettings.writersAndReadersAcl(context.settings());
   }
 
   /**
    * Restricts access if the settings require it. Completes the call with warnings.
    *
-   * @param ownSession the path of this node's session record
+   * @param localSessionPath the path of this node's session record
    */
-  void check(String ownSession, CompletableFuture<List<String>> call) {
+  void check(String localSessionPath, CompletableFuture<List<String>> call) {
     connection.whenConnected(
         call,
         session -> {
-          check(session.zooKeeper(), ownSession, call, false)
+          check(session.zooKeeper(), localSessionPath, call, false)
               .thenCompose(
                   findings ->
                       findings.isEmpty()
@@ -101,14 +101,14 @@ final class NamespaceAccess {
   private boolean complete(
       CompletableFuture<List<String>> call, List<String> findings, @Nullable Throwable failure) {
     List<String> warnings = new ArrayList<>();
-    Optional<String> expiry = certificate.warning();
+    Optional<String> expiry = certificate.expiryWarning();
     if (failure == null) {
       warnings.addAll(findings);
     } else {
       Throwable cause = failure.getCause() == null ? failure : failure.getCause();
       boolean refused =
-          cause instanceof KeeperException answer
-              && !ZookeeperErrors.isConnectionLoss(answer.code());
+          cause instanceof KeeperException response
+              && !ZookeeperErrors.isConnectionLoss(response.code());
       boolean tooManyZnodes = cause instanceof BackendException;
       // A failure normally fails the call, and the node retries the check. It becomes a warning if
       // there are too many znodes, or if a persistent refusal would hide that the certificate is
@@ -127,34 +127,40 @@ final class NamespaceAccess {
    * change, because other nodes create and change znodes meanwhile.
    */
   private CompletableFuture<List<String>> check(
-      ZooKeeper zooKeeper, String ownSession, CompletableFuture<?> call, boolean identityAdded) {
+      ZooKeeper zooKeeper,
+      String localSessionPath,
+      CompletableFuture<?> call,
+      boolean identityAdded) {
     if (call.isDone()) {
       return completedFuture(List.of());
     }
     List<ZnodeAcl> found = new ArrayList<>(); // Parents first.
-    return collect(zooKeeper, List.of(space), found)
+    return collect(zooKeeper, List.of(namespacePath), found)
         .thenCompose(
             collected -> {
-              Optional<ZnodeAcl> own =
-                  found.stream().filter(znode -> znode.path.equals(ownSession)).findFirst();
-              if (!restricts || own.isEmpty()) {
-                return completedFuture(findings(found, List.of()));
+              Optional<ZnodeAcl> localSession =
+                  found.stream().filter(znode -> znode.path.equals(localSessionPath)).findFirst();
+              if (!restrictsExisting || localSession.isEmpty()) {
+                return completedFuture(openZnodeWarnings(found, List.of()));
               }
-              if (own.get().isOpen() && !identityAdded) {
-                return setAcl(zooKeeper, own.get(), Arrays.asList(ANYONE, THIS_NODE))
-                    .thenCompose(added -> check(zooKeeper, ownSession, call, added));
+              if (localSession.get().isOpen() && !identityAdded) {
+                return setAcl(zooKeeper, localSession.get(), Arrays.asList(ANYONE, THIS_NODE))
+                    .thenCompose(added -> check(zooKeeper, localSessionPath, call, added));
               }
-              Set<Id> writers = own.get().writers();
-              List<String> excluded = excluded(found, Layout.parent(ownSession), writers);
-              List<ZnodeAcl> wrong =
+              Set<Id> writers = localSession.get().writers();
+              List<String> excluded =
+                  nodesLosingAccess(found, Layout.parent(localSessionPath), writers);
+              List<ZnodeAcl> toRestrict =
                   found.stream()
-                      .filter(znode -> !restricted(znode, writers).equals(znode.acl))
+                      .filter(znode -> !restrictedAcl(znode, writers).equals(znode.acl))
                       .toList();
               boolean open = found.stream().anyMatch(ZnodeAcl::isOpen);
-              return wrong.isEmpty() || (open && !excluded.isEmpty())
-                  ? completedFuture(findings(found, excluded))
-                  : forEach(wrong, znode -> setAcl(zooKeeper, znode, restricted(znode, writers)))
-                      .thenCompose(changed -> check(zooKeeper, ownSession, call, true));
+              return toRestrict.isEmpty() || (open && !excluded.isEmpty())
+                  ? completedFuture(openZnodeWarnings(found, excluded))
+                  : forEachInBatches(
+                          toRestrict,
+                          znode -> setAcl(zooKeeper, znode, restrictedAcl(znode, writers)))
+                      .thenCompose(changed -> check(zooKeeper, localSessionPath, call, true));
             });
   }
 
@@ -186,13 +192,14 @@ final class NamespaceAccess {
   /**
    * Returns the nodes that would lose access if only these writers and the configured ones had it.
    */
-  private List<String> excluded(List<ZnodeAcl> found, String sessions, Set<Id> writers) {
+  private List<String> nodesLosingAccess(
+      List<ZnodeAcl> found, String sessionsPath, Set<Id> writers) {
     Set<Id> kept = new HashSet<>(writers);
-    named.stream().filter(ZnodeAcl::letsChange).map(ACL::getId).forEach(kept::add);
+    configuredAcl.stream().filter(ZnodeAcl::allowsChanges).map(ACL::getId).forEach(kept::add);
     return found.stream()
-        .filter(znode -> Layout.parent(znode.path).equals(sessions))
+        .filter(znode -> Layout.parent(znode.path).equals(sessionsPath))
         .filter(znode -> Collections.disjoint(znode.writers(), kept))
-        .map(znode -> znode.path.substring(sessions.length() + 1))
+        .map(znode -> znode.path.substring(sessionsPath.length() + 1))
         .toList();
   }
 
@@ -200,17 +207,17 @@ final class NamespaceAccess {
    * Computes a znode's restricted ACL. Note that a client without the "admin" permission sees only
    * part of each digest.
    */
-  private List<ACL> restricted(ZnodeAcl znode, Set<Id> writers) {
+  private List<ACL> restrictedAcl(ZnodeAcl znode, Set<Id> writers) {
     List<ACL> restricted = new ArrayList<>(znode.acl);
-    boolean open = restricted.removeIf(ZnodeAcl::letsAnyoneChange);
+    boolean open = restricted.removeIf(ZnodeAcl::allowsChangesByAnyone);
     if (open && writers.stream().noneMatch(id -> restricted.contains(new ACL(Perms.ALL, id)))) {
       restricted.add(THIS_NODE);
     }
-    named.stream().filter(entry -> !restricted.contains(entry)).forEach(restricted::add);
+    configuredAcl.stream().filter(entry -> !restricted.contains(entry)).forEach(restricted::add);
     return restricted;
   }
 
-  private List<String> findings(List<ZnodeAcl> found, List<String> excluded) {
+  private List<String> openZnodeWarnings(List<ZnodeAcl> found, List<String> excluded) {
     String advice =
         excluded.isEmpty()
             ? "Set the same primacy.election.zookeeper.auth and primacy.election.zookeeper.acl = creator on all"
@@ -236,7 +243,7 @@ final class NamespaceAccess {
   private String manualFix() {
     return "an administrator must run 'addauth' with the credentials of the nodes in zkCli.sh, then"
         + " 'setAcl -R "
-        + space
+        + namespacePath
         + " auth::cdrwa'.";
   }
 
@@ -244,9 +251,9 @@ final class NamespaceAccess {
     if (!(cause instanceof KeeperException refused)) {
       return cause;
     }
-    String verb = restricts ? "restrict access to" : "read the ACL of";
+    String verb = restrictsExisting ? "restrict access to" : "read the ACL of";
     String message = errors.explain(verb, String.valueOf(refused.getPath()), refused.code());
-    boolean lacksAdmin = restricts && refused.code() == Code.NOAUTH;
+    boolean lacksAdmin = restrictsExisting && refused.code() == Code.NOAUTH;
     return new BackendException(
         message + (lacksAdmin ? " Otherwise, " + manualFix() : ""), refused);
   }
@@ -257,87 +264,90 @@ final class NamespaceAccess {
    */
   private CompletableFuture<Void> collect(
       ZooKeeper zooKeeper, List<String> paths, List<ZnodeAcl> found) {
-    List<String> below = new ArrayList<>();
-    return forEach(
+    List<String> childPaths = new ArrayList<>();
+    return forEachInBatches(
             paths,
             path ->
                 getAcl(zooKeeper, path)
                     .thenCompose(
                         znode -> {
                           znode.ifPresent(found::add);
-                          int children = znode.map(there -> there.stat.getNumChildren()).orElse(0);
-                          requireAtMostMax(found.size() + children);
+                          int children =
+                              znode.map(existing -> existing.stat.getNumChildren()).orElse(0);
+                          checkZnodeCount(found.size() + children);
                           return children == 0
                               ? completedFuture(List.<String>of())
                               : children(zooKeeper, path);
                         })
                     .thenAccept(
-                        names -> names.forEach(name -> below.add(Layout.child(path, name)))))
+                        names -> names.forEach(name -> childPaths.add(Layout.child(path, name)))))
         .thenCompose(
             collected ->
-                below.isEmpty() ? completedFuture(null) : collect(zooKeeper, below, found));
+                childPaths.isEmpty()
+                    ? completedFuture(null)
+                    : collect(zooKeeper, childPaths, found));
   }
 
-  private void requireAtMostMax(int znodes) {
+  private void checkZnodeCount(int znodes) {
     if (znodes > MAX_ZNODES) {
       throw new BackendException(
           "More than "
               + MAX_ZNODES
               + " znodes are below "
-              + space
+              + namespacePath
               + ", so their ACLs are not checked. To restrict access, "
               + manualFix());
     }
   }
 
   /** Sends a request for each item, at most {@link #MAX_IN_FLIGHT} at a time. */
-  private static <T> CompletableFuture<Void> forEach(
-      List<T> all, Function<T, CompletableFuture<?>> request) {
-    CompletableFuture<Void> answered = completedFuture(null);
-    for (int i = 0; i < all.size(); i += MAX_IN_FLIGHT) {
-      List<T> some = all.subList(i, Math.min(i + MAX_IN_FLIGHT, all.size()));
-      answered =
-          answered.thenCompose(
+  private static <T> CompletableFuture<Void> forEachInBatches(
+      List<T> items, Function<T, CompletableFuture<?>> request) {
+    CompletableFuture<Void> completion = completedFuture(null);
+    for (int i = 0; i < items.size(); i += MAX_IN_FLIGHT) {
+      List<T> batch = items.subList(i, Math.min(i + MAX_IN_FLIGHT, items.size()));
+      completion =
+          completion.thenCompose(
               before ->
                   CompletableFuture.allOf(
-                      some.stream().map(request).toArray(CompletableFuture<?>[]::new)));
+                      batch.stream().map(request).toArray(CompletableFuture<?>[]::new)));
     }
-    return answered;
+    return completion;
   }
 
   private static CompletableFuture<Optional<ZnodeAcl>> getAcl(ZooKeeper zooKeeper, String path) {
-    CompletableFuture<Optional<ZnodeAcl>> answer = new CompletableFuture<>();
+    CompletableFuture<Optional<ZnodeAcl>> response = new CompletableFuture<>();
     zooKeeper.getACL(
         path,
         null,
-        (rc, asked, context, acl, stat) ->
+        (rc, requestPath, context, acl, stat) ->
             complete(
-                answer, rc, path, Optional.of(new ZnodeAcl(path, acl, stat)), Optional.empty()),
+                response, rc, path, Optional.of(new ZnodeAcl(path, acl, stat)), Optional.empty()),
         null);
-    return answer;
+    return response;
   }
 
   private static CompletableFuture<List<String>> children(ZooKeeper zooKeeper, String path) {
-    CompletableFuture<List<String>> answer = new CompletableFuture<>();
+    CompletableFuture<List<String>> response = new CompletableFuture<>();
     zooKeeper.getChildren(
         path,
         false,
-        (int rc, String asked, Object context, List<String> names) ->
-            complete(answer, rc, path, names, List.of()),
+        (int rc, String requestPath, Object context, List<String> names) ->
+            complete(response, rc, path, names, List.of()),
         null);
-    return answer;
+    return response;
   }
 
   private static CompletableFuture<Boolean> setAcl(
       ZooKeeper zooKeeper, ZnodeAcl znode, List<ACL> acl) {
-    CompletableFuture<Boolean> answer = new CompletableFuture<>();
+    CompletableFuture<Boolean> response = new CompletableFuture<>();
     zooKeeper.setACL(
         znode.path,
         acl,
         znode.stat.getAversion(),
-        (rc, asked, context, stat) -> complete(answer, rc, znode.path, true, false),
+        (rc, requestPath, context, stat) -> complete(response, rc, znode.path, true, false),
         null);
-    return answer;
+    return response;
   }
 
   /**
@@ -345,14 +355,14 @@ final class NamespaceAccess {
    * has deleted the znode or changed its ACL meanwhile.
    */
   private static <T> void complete(
-      CompletableFuture<T> answer, int rc, String path, T result, T resultIfChanged) {
+      CompletableFuture<T> response, int rc, String path, T result, T resultIfChanged) {
     Code code = ZookeeperErrors.code(rc);
     if (code == Code.OK) {
-      answer.complete(result);
+      response.complete(result);
     } else if (code == Code.NONODE || code == Code.BADVERSION) {
-      answer.complete(resultIfChanged);
+      response.complete(resultIfChanged);
     } else {
-      answer.completeExceptionally(KeeperException.create(code, path));
+      response.completeExceptionally(KeeperException.create(code, path));
     }
   }
 
@@ -360,22 +370,22 @@ final class NamespaceAccess {
   private record ZnodeAcl(String path, List<ACL> acl, Stat stat) {
 
     boolean isOpen() {
-      return acl.stream().anyMatch(ZnodeAcl::letsAnyoneChange);
+      return acl.stream().anyMatch(ZnodeAcl::allowsChangesByAnyone);
     }
 
     /** Returns the identities that can change the znode, without world:anyone. */
     Set<Id> writers() {
       return acl.stream()
-          .filter(entry -> letsChange(entry) && !letsAnyoneChange(entry))
+          .filter(entry -> allowsChanges(entry) && !allowsChangesByAnyone(entry))
           .map(ACL::getId)
           .collect(Collectors.toSet());
     }
 
-    static boolean letsAnyoneChange(ACL entry) {
-      return letsChange(entry) && entry.getId().equals(Ids.ANYONE_ID_UNSAFE);
+    static boolean allowsChangesByAnyone(ACL entry) {
+      return allowsChanges(entry) && entry.getId().equals(Ids.ANYONE_ID_UNSAFE);
     }
 
-    static boolean letsChange(ACL entry) {
+    static boolean allowsChanges(ACL entry) {
       int change = Perms.WRITE | Perms.CREATE | Perms.DELETE | Perms.ADMIN;
       return (entry.getPerms() & change) != 0;
     }

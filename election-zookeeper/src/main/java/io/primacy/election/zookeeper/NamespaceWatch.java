@@ -35,20 +35,21 @@ final class NamespaceWatch implements Watcher {
     this.listener = listener;
   }
 
-  void read() {
-    session.watchStat(path, this, stat -> listener.accept(stat.map(Creation::new)), this::refused);
+  void readAndWatch() {
+    session.watchStat(
+        path, this, stat -> listener.accept(stat.map(Creation::new)), this::onReadFailed);
   }
 
   /*
    * A lost connection or a failed login needs no retry, because the next connection reads the znode
    * again.
    */
-  private void refused(Code code) {
+  private void onReadFailed(Code code) {
     if (code == Code.NOAUTH) {
       // The znode is reported as absent, because without a watch its deletion would go unnoticed.
       listener.accept(Optional.empty());
     } else if (ZookeeperErrors.isTemporary(code) && !ZookeeperErrors.isConnectionLoss(code)) {
-      loop.schedule(RETRY_DELAY, this::read);
+      loop.schedule(RETRY_DELAY, this::readAndWatch);
     }
   }
 
@@ -58,7 +59,7 @@ final class NamespaceWatch implements Watcher {
       listener.accept(Optional.empty());
     }
     if (event.getType() != EventType.None) {
-      read();
+      readAndWatch();
     }
   }
 }

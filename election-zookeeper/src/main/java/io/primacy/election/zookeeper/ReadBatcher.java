@@ -20,22 +20,22 @@ import org.jspecify.annotations.Nullable;
 final class ReadBatcher {
 
   /** With fewer outstanding reads than this, each is sent immediately as its own request. */
-  static final int MANY = 32;
+  static final int BATCHING_THRESHOLD = 32;
 
   /**
    * A request to read one znode.
    *
-   * @param answered receives the data or the error of this read
+   * @param onResult receives the data or the error of this read
    */
-  record Read(String path, Consumer<OpResult> answered) {}
+  record Read(String path, Consumer<OpResult> onResult) {}
 
   private final MultiSender sender;
   private final int maxBatchSize;
 
   // All guarded by this.
   private final List<Read> waiting = new ArrayList<>();
-  private int unanswered;
-  private boolean failed;
+  private int outstanding;
+  private boolean batchFailed;
 
   /**
    * @param maxBatchSize how many maximum-size records fit into one response
@@ -51,7 +51,10 @@ final class ReadBatcher {
   boolean offer(Read read) {
     List<Read> batch;
     synchronized (this) {
-      if (unanswered < MANY || failed || maxBatchSize < 2 || !ClientVersion.BATCHES_READS) {
+      if (outstanding < BATCHING_THRESHOLD
+          || batchFailed
+          || maxBatchSize < 2
+          || !ClientVersion.SUPPORTS_BATCHED_READS) {
         return false;
       }
       waiting.add(read);
@@ -62,24 +65,24 @@ final class ReadBatcher {
   }
 
   /** Counts a read that the caller sent separately. */
-  synchronized void sentAlone() {
-    unanswered++;
+  synchronized void onSingleReadSent() {
+    outstanding++;
   }
 
   /** Called when a read that was sent separately has finished. */
-  void endedAlone() {
-    ended(1);
+  void onSingleReadFinished() {
+    onReadsFinished(1);
   }
 
   synchronized boolean isBusy() {
-    return unanswered > 0;
+    return outstanding > 0;
   }
 
-  private void ended(int reads) {
+  private void onReadsFinished(int reads) {
     List<Read> batch;
     synchronized (this) {
-      unanswered -= reads;
-      batch = unanswered < MANY ? takeWaiting() : List.of();
+      outstanding -= reads;
+      batch = outstanding < BATCHING_THRESHOLD ? takeWaiting() : List.of();
     }
     send(batch);
   }
@@ -88,7 +91,7 @@ final class ReadBatcher {
   private List<Read> takeWaiting() {
     List<Read> taken = List.copyOf(waiting);
     waiting.clear();
-    unanswered += taken.size();
+    outstanding += taken.size();
     return taken;
   }
 
@@ -96,20 +99,20 @@ final class ReadBatcher {
     if (!batch.isEmpty()) {
       sender.send(
           batch.stream().map(read -> Op.getData(read.path)).toList(),
-          (rc, path, context, results) -> answered(batch, results));
+          (rc, path, context, results) -> onBatchResponse(batch, results));
     }
   }
 
-  private void answered(List<Read> batch, @Nullable List<OpResult> results) {
+  private void onBatchResponse(List<Read> batch, @Nullable List<OpResult> results) {
     synchronized (this) {
-      failed |= results == null;
+      batchFailed |= results == null;
     }
-    ended(batch.size());
+    onReadsFinished(batch.size());
     for (int i = 0; i < batch.size(); i++) {
       // Report any failure of the batch as a connection loss, which makes the reader retry.
       batch
           .get(i)
-          .answered
+          .onResult
           .accept(
               results == null
                   ? new OpResult.ErrorResult(Code.CONNECTIONLOSS.intValue())

@@ -14,12 +14,12 @@ import java.time.Duration;
 final class ReconnectBackoff {
 
   /** The first delay, which equals the fixed delay of ZooKeeper's client. */
-  private static final Duration FIRST_PAUSE = Duration.ofSeconds(1);
+  private static final Duration INITIAL_DELAY = Duration.ofSeconds(1);
 
   private final Duration lease;
-  private final ReconnectPause pause = new ReconnectPause(FIRST_PAUSE); // Guarded by this.
-  private int tried; // Since the last connection. Guarded by this.
-  private int refused; // Since the last delay or write. Guarded by this.
+  private final ReconnectPause pause = new ReconnectPause(INITIAL_DELAY); // Guarded by this.
+  private int serversTried; // Since the last connection. Guarded by this.
+  private int sessionsRefused; // Since the last delay or write. Guarded by this.
   private long leaseEnd; // When this node's lease ends at the latest. Guarded by this.
 
   /**
@@ -35,10 +35,11 @@ final class ReconnectBackoff {
    * Counts a connection attempt, and returns how long to wait before making it. The delay is zero
    * until every server has failed or been refused.
    */
-  synchronized Duration begin(int servers, long now) {
-    boolean allFailed = (tried > 0 && tried % servers == 0) || refused >= servers;
-    tried++;
-    refused = allFailed ? 0 : refused;
+  synchronized Duration beginAttempt(int serverCount, long now) {
+    boolean allFailed =
+        (serversTried > 0 && serversTried % serverCount == 0) || sessionsRefused >= serverCount;
+    serversTried++;
+    sessionsRefused = allFailed ? 0 : sessionsRefused;
     return allFailed ? pause.begin(now, leaseEnd - now > 0) : Duration.ZERO;
   }
 
@@ -46,26 +47,26 @@ final class ReconnectBackoff {
    * Records a successful attempt. The connected server counts as tried, so after a disconnection
    * only the other servers are tried without a delay.
    */
-  synchronized void connected() {
-    tried = 1;
+  synchronized void onConnected() {
+    serversTried = 1;
   }
 
   /**
    * Records that the ZooKeeper session has expired. An expiry shows that the servers are reachable,
    * so the new session needs no backoff.
    */
-  synchronized void expired() {
-    tried = 0;
+  synchronized void onSessionExpired() {
+    serversTried = 0;
   }
 
   /** Records that this node has abandoned a session, because its server is outside the ensemble. */
-  synchronized void refused() {
-    refused++;
+  synchronized void onServerRefused() {
+    sessionsRefused++;
   }
 
   /** Records a committed write, which may have renewed this node's lease. */
-  synchronized void committed(long now) {
-    refused = 0;
+  synchronized void onWriteCommitted(long now) {
+    sessionsRefused = 0;
     leaseEnd = now + lease.toNanos();
   }
 }

@@ -11,9 +11,9 @@ sealed interface ServerAnswer {
   /**
    * A server has accepted a connection. All later answers are about that server.
    *
-   * @param listsSeveral whether the connect string lists more than one server
+   * @param hasMultipleServers whether the connect string lists more than one server
    */
-  record Connected(boolean isNewSession, boolean listsSeveral) implements ServerAnswer {}
+  record Connected(boolean isNewSession, boolean hasMultipleServers) implements ServerAnswer {}
 
   /** How the server relates to the others in the connect string. */
   enum Role implements ServerAnswer {

@@ -23,10 +23,10 @@ final class ServerOrder {
 
   /** Returns the server for the first attempt of a session. */
   InetSocketAddress first(HostProvider servers) {
-    InetSocketAddress last = avoided;
-    if (last != null) {
+    InetSocketAddress toAvoid = avoided;
+    if (toAvoid != null) {
       avoided = null;
-      advanceTo(last, servers);
+      advanceTo(toAvoid, servers);
       return next(servers);
     }
     InetSocketAddress preferred = lastTried;

@@ -20,12 +20,12 @@ import org.apache.zookeeper.common.X509Exception;
  * Finds out whether a TLS problem is preventing connections. The ZooKeeper client only reports that
  * it is not connected, even if the cause is an expired certificate.
  *
- * @param onSlow receives a warning about a handshake that succeeds, but too late for the ZooKeeper
- *     client
+ * @param onSlowHandshake receives a warning about a handshake that succeeds, but too late for the
+ *     ZooKeeper client
  */
-record TlsProbe(ClientSetup setup, Consumer<String> onSlow) {
+record TlsProbe(ClientSetup setup, Consumer<String> onSlowHandshake) {
 
-  private static final Pattern REFUSED = Pattern.compile("Received fatal alert: (\\w+)");
+  private static final Pattern FATAL_ALERT = Pattern.compile("Received fatal alert: (\\w+)");
 
   /**
    * Connects once to each server.
@@ -39,7 +39,7 @@ record TlsProbe(ClientSetup setup, Consumer<String> onSlow) {
       for (InetSocketAddress server : setup.servers()) {
         Optional<String> problem = handshake(server, tls);
         if (problem.isPresent()) {
-          return problem.map(why -> ServerSurvey.name(server) + " " + why);
+          return problem.map(description -> ServerSurvey.hostAndPort(server) + " " + description);
         }
       }
       return Optional.empty();
@@ -49,63 +49,64 @@ record TlsProbe(ClientSetup setup, Consumer<String> onSlow) {
   }
 
   private Optional<String> handshake(InetSocketAddress server, SSLContextAndOptions tls) {
-    int millis = Math.toIntExact(Math.max(1, setup.context().callTimeout().toMillis()));
+    int timeoutMillis = Math.toIntExact(Math.max(1, setup.context().callTimeout().toMillis()));
     boolean connected = false;
     try (SSLSocket socket = tls.createSSLSocket()) {
-      socket.connect(new InetSocketAddress(server.getHostString(), server.getPort()), millis);
+      socket.connect(
+          new InetSocketAddress(server.getHostString(), server.getPort()), timeoutMillis);
       connected = true;
-      socket.setSoTimeout(millis);
+      socket.setSoTimeout(timeoutMillis);
       TimeSource time = setup.context().environment().time();
-      long begun = time.nanoTime();
+      long startNanos = time.nanoTime();
       socket.startHandshake();
-      reportIfSlow(server, Duration.ofNanos(time.nanoTime() - begun));
+      reportIfSlow(server, Duration.ofNanos(time.nanoTime() - startNanos));
       // With TLS 1.3, a server rejects a client certificate only after the handshake.
       socket.getInputStream().read();
       return Optional.empty();
     } catch (SSLException e) {
-      return Optional.of(reason(e));
+      return Optional.of(describeFailure(e));
     } catch (SocketTimeoutException e) {
       return Optional.empty(); // The server is waiting for a request, or is not responding.
     } catch (IOException e) {
       // If the server closes the connection immediately, its TLS alert can be lost.
       return connected
-          ? Optional.of("closes TLS connections. It may refuse the " + ownCertificate())
+          ? Optional.of("closes TLS connections. It may refuse the " + describeClientCertificate())
           : Optional.empty();
     }
   }
 
   private void reportIfSlow(InetSocketAddress server, Duration handshake) {
     // ZooKeeper's client gives each server an equal share of the session timeout to connect.
-    Duration attempt =
+    Duration connectTimeout =
         ZookeeperSettings.sessionTimeout(setup.context()).dividedBy(setup.servers().size());
-    if (handshake.compareTo(attempt) > 0) {
-      onSlow.accept(
+    if (handshake.compareTo(connectTimeout) > 0) {
+      onSlowHandshake.accept(
           ("A TLS handshake with %s takes more than the %s ms that ZooKeeper's client allows for"
                   + " connecting. Reduce the load on that server and on this machine, or raise"
                   + " primacy.election.zookeeper.session-timeout.")
-              .formatted(ServerSurvey.name(server), attempt.toMillis()));
+              .formatted(ServerSurvey.hostAndPort(server), connectTimeout.toMillis()));
     }
   }
 
-  private String reason(SSLException failure) {
+  private String describeFailure(SSLException failure) {
     Optional<String> expired = TlsFiles.expired(failure);
     if (expired.isPresent()) {
       return "cannot be used: "
           + expired.get()
           + ". Replace it there, or correct the clock of this machine";
     }
-    Matcher refused = REFUSED.matcher(String.valueOf(failure.getMessage()));
-    if (!refused.find()) {
+    Matcher alert = FATAL_ALERT.matcher(String.valueOf(failure.getMessage()));
+    if (!alert.find()) {
       return "cannot be used with TLS: " + failure.getMessage();
     }
-    return "refuses the " + ownCertificate() + " (" + refused.group(1) + ")";
+    return "refuses the " + describeClientCertificate() + " (" + alert.group(1) + ")";
   }
 
-  private String ownCertificate() {
+  private String describeClientCertificate() {
     return "certificate of this process, which must be valid and trusted there"
         + setup
             .certificate()
-            .warning()
+            .expiryWarning()
             .map(warning -> ". " + warning.replaceFirst("\\.$", ""))
             .orElse("");
   }

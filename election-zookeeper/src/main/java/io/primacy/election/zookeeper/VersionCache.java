@@ -28,17 +28,17 @@ final class VersionCache {
    * is answered. The znode may have grown, and an oversized response makes the client close the
    * connection, so an unanswered read is taken as a sign of that.
    */
-  Size beginToRead(String path) {
+  Size beginRead(String path) {
     synchronized (versions) {
-      CachedVersion seen = versions.get(path);
-      if (seen == null) {
+      CachedVersion entry = versions.get(path);
+      if (entry == null) {
         return Size.UNKNOWN;
       }
       versions.put(
           path,
           new CachedVersion(
-              seen.version(), seen.dataVersion(), seen.markId(), false, seen.trusted()));
-      return seen.readable() ? Size.FITS : Size.MAY_BE_TOO_LARGE;
+              entry.version(), entry.dataVersion(), entry.markId(), false, entry.trusted()));
+      return entry.readable() ? Size.FITS : Size.MAY_BE_TOO_LARGE;
     }
   }
 
@@ -50,10 +50,10 @@ final class VersionCache {
   }
 
   /** Returns the record's entry if it has exactly this version and has not been invalidated. */
-  Optional<CachedVersion> cached(String path, long version) {
+  Optional<CachedVersion> findTrusted(String path, long version) {
     synchronized (versions) {
       return Optional.ofNullable(versions.get(path))
-          .filter(seen -> seen.version() == version && seen.trusted());
+          .filter(entry -> entry.version() == version && entry.trusted());
     }
   }
 
@@ -65,9 +65,9 @@ final class VersionCache {
   void invalidate() {
     synchronized (versions) {
       versions.replaceAll(
-          (path, seen) ->
+          (path, entry) ->
               new CachedVersion(
-                  seen.version(), seen.dataVersion(), seen.markId(), seen.readable(), false));
+                  entry.version(), entry.dataVersion(), entry.markId(), entry.readable(), false));
     }
   }
 

@@ -30,10 +30,10 @@ final class WriteBatcher {
   /** Two transactions may overlap, so that a write need not wait for the previous round trip. */
   static final int MAX_IN_FLIGHT = 2;
 
-  static final int MAX_WRITES = 64;
+  static final int MAX_BATCH_WRITES = 64;
 
   /** The maximum size of a batch. A server refuses a packet of more than about a megabyte. */
-  static final int MAX_BYTES = 128 * 1024;
+  static final int MAX_BATCH_BYTES = 128 * 1024;
 
   /**
    * One write.
@@ -48,8 +48,8 @@ final class WriteBatcher {
       List<Op> operations,
       int bytes,
       WritePurpose purpose,
-      Consumer<List<OpResult>> then,
-      Consumer<Code> refused) {}
+      Consumer<List<OpResult>> onSuccess,
+      Consumer<Code> onFailure) {}
 
   private final MultiSender sender;
   private final ArrayDeque<Write> waiting = new ArrayDeque<>(); // Guarded by this.
@@ -92,9 +92,9 @@ final class WriteBatcher {
   private List<Write> takeWaiting() {
     List<Write> taken = new ArrayList<>();
     int bytes = 0;
-    while (!waiting.isEmpty() && taken.size() < MAX_WRITES) {
+    while (!waiting.isEmpty() && taken.size() < MAX_BATCH_WRITES) {
       Write next = waiting.peek();
-      if (!taken.isEmpty() && bytes + next.bytes > MAX_BYTES) {
+      if (!taken.isEmpty() && bytes + next.bytes > MAX_BATCH_BYTES) {
         break;
       }
       waiting.remove();
@@ -120,40 +120,40 @@ final class WriteBatcher {
     boolean sent = false;
     try {
       sender.send(
-          batch.stream().flatMap(one -> one.operations.stream()).toList(),
-          (rc, path, context, results) -> answered(batch, rc, Optional.ofNullable(results)));
+          batch.stream().flatMap(write -> write.operations.stream()).toList(),
+          (rc, path, context, results) -> onResponse(batch, rc, Optional.ofNullable(results)));
       sent = true;
     } finally {
       if (!sent) {
-        finished();
+        decrementInFlight();
       }
     }
   }
 
-  private synchronized void finished() {
+  private synchronized void decrementInFlight() {
     inFlight--;
   }
 
-  private void answered(List<Write> batch, int rc, Optional<List<OpResult>> results) {
-    finished(); // This comes first, so that an error below does not block later writes.
+  private void onResponse(List<Write> batch, int rc, Optional<List<OpResult>> results) {
+    decrementInFlight(); // This comes first, so that an error below does not block later writes.
     Code code = ZookeeperErrors.code(rc);
     // An error with results means that the server rejected the whole transaction, so each write can
     // safely be retried separately.
-    boolean split = code != Code.OK && results.isPresent() && batch.size() > 1;
-    if (split) {
+    boolean retrySeparately = code != Code.OK && results.isPresent() && batch.size() > 1;
+    if (retrySeparately) {
       batch.forEach(this::sendAlone);
     }
     sendNext();
-    if (split) {
+    if (retrySeparately) {
       return;
     }
     int from = 0;
-    for (Write one : batch) {
-      int to = from + one.operations.size();
+    for (Write write : batch) {
+      int to = from + write.operations.size();
       if (code == Code.OK) {
-        one.then.accept(results.orElseThrow().subList(from, to));
+        write.onSuccess.accept(results.orElseThrow().subList(from, to));
       } else {
-        one.refused.accept(code);
+        write.onFailure.accept(code);
       }
       from = to;
     }

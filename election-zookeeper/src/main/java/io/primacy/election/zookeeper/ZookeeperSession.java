@@ -41,13 +41,13 @@ import org.jspecify.annotations.Nullable;
 final class ZookeeperSession {
 
   /** An upper bound on a response's size, excluding the znode's data. */
-  static final int METADATA = 1024;
+  static final int MAX_METADATA_BYTES = 1024;
 
   private final ZooKeeper zooKeeper;
   private final String root;
   private final List<ACL> acl;
-  private final Consumer<Error> failed;
-  private final int largestAnswer;
+  private final Consumer<Error> errorHandler;
+  private final int maxResponseBytes;
   private final WriteBatcher writes;
   private final ReadBatcher reads;
   private final AtomicBoolean catchingUp = new AtomicBoolean();
@@ -57,37 +57,41 @@ final class ZookeeperSession {
   /**
    * Creates the session without sending anything.
    *
-   * @param failed receives errors, on ZooKeeper's event thread
+   * @param errorHandler receives errors, on ZooKeeper's event thread
    */
-  ZookeeperSession(ZooKeeper zooKeeper, String root, List<ACL> acl, Consumer<Error> failed) {
+  ZookeeperSession(ZooKeeper zooKeeper, String root, List<ACL> acl, Consumer<Error> errorHandler) {
     this.zooKeeper = zooKeeper;
     this.root = root;
     this.acl = acl;
-    this.failed = failed;
-    int usual = ZKClientConfig.CLIENT_MAX_PACKET_LENGTH_DEFAULT;
-    this.largestAnswer =
-        Math.min(usual, zooKeeper.getClientConfig().getInt(ZKConfig.JUTE_MAXBUFFER, usual));
-    this.writes = new WriteBatcher(this::transact);
+    this.errorHandler = errorHandler;
+    int defaultMaxBytes = ZKClientConfig.CLIENT_MAX_PACKET_LENGTH_DEFAULT;
+    this.maxResponseBytes =
+        Math.min(
+            defaultMaxBytes,
+            zooKeeper.getClientConfig().getInt(ZKConfig.JUTE_MAXBUFFER, defaultMaxBytes));
+    this.writes = new WriteBatcher(this::sendMulti);
     this.reads =
-        new ReadBatcher(this::transact, largestAnswer / (Layout.Content.LARGEST + METADATA));
+        new ReadBatcher(
+            this::sendMulti,
+            maxResponseBytes / (Layout.Content.MAX_ZNODE_BYTES + MAX_METADATA_BYTES));
   }
 
   /**
    * Returns the maximum response size. A larger response makes the client close the connection,
    * which fails all other calls too.
    */
-  int largestAnswer() {
-    return largestAnswer;
+  int maxResponseBytes() {
+    return maxResponseBytes;
   }
 
-  private void transact(List<Op> operations, MultiCallback answered) {
+  private void sendMulti(List<Op> operations, MultiCallback callback) {
     zooKeeper.multi(
         operations,
         (rc, path, context, results) -> {
           try {
-            answered.processResult(rc, path, context, results);
+            callback.processResult(rc, path, context, results);
           } catch (Error e) {
-            failed.accept(e);
+            errorHandler.accept(e);
             throw e;
           }
         },
@@ -104,57 +108,57 @@ final class ZookeeperSession {
   }
 
   /** Runs {@code onSuccess} once the server has applied all transactions that precede this call. */
-  void catchUp(Runnable then, Consumer<Code> refused) {
-    transact(
+  void catchUp(Runnable onSuccess, Consumer<Code> onFailure) {
+    sendMulti(
         List.of(Op.check(root, -1)),
         (rc, path, context, results) -> {
           Code code = ZookeeperErrors.code(rc);
           // A rejection by the ensemble is enough, because it is ordered like any transaction.
           if (ZookeeperErrors.isOrdered(code)) {
             caughtUp = true;
-            then.run();
+            onSuccess.run();
           } else {
-            refused.accept(code);
+            onFailure.accept(code);
           }
         });
   }
 
   /** Reads a znode's metadata, which includes the size of its data. */
-  void readStat(String path, Consumer<Optional<Stat>> then, Consumer<Code> refused) {
-    beginToCatchUp();
-    reads.sentAlone();
+  void readStat(String path, Consumer<Optional<Stat>> onSuccess, Consumer<Code> onFailure) {
+    catchUpIfNeeded();
+    reads.onSingleReadSent();
     zooKeeper.exists(
         path,
         false,
-        (int rc, String asked, Object context, Stat stat) -> {
+        (int rc, String requestPath, Object context, Stat stat) -> {
           try {
-            reads.endedAlone();
-            answerRead(
+            reads.onSingleReadFinished();
+            dispatchReadResult(
                 ZookeeperErrors.code(rc),
                 null,
                 stat,
-                znode -> then.accept(znode.map(Znode::stat)),
-                refused);
+                znode -> onSuccess.accept(znode.map(Znode::stat)),
+                onFailure);
           } catch (Error e) {
-            failed.accept(e);
+            errorHandler.accept(e);
             throw e;
           }
         },
         null);
   }
 
-  void read(String path, Consumer<Optional<Znode>> then, Consumer<Code> refused) {
-    beginToCatchUp();
-    reads.sentAlone();
+  void read(String path, Consumer<Optional<Znode>> onSuccess, Consumer<Code> onFailure) {
+    catchUpIfNeeded();
+    reads.onSingleReadSent();
     zooKeeper.getData(
         path,
         false,
-        (int rc, String asked, Object context, byte[] data, Stat stat) -> {
+        (int rc, String requestPath, Object context, byte[] data, Stat stat) -> {
           try {
-            reads.endedAlone();
-            answerRead(ZookeeperErrors.code(rc), data, stat, then, refused);
+            reads.onSingleReadFinished();
+            dispatchReadResult(ZookeeperErrors.code(rc), data, stat, onSuccess, onFailure);
           } catch (Error e) {
-            failed.accept(e);
+            errorHandler.accept(e);
             throw e;
           }
         },
@@ -162,41 +166,42 @@ final class ZookeeperSession {
   }
 
   /** Adds the read to a batch if many reads are outstanding. Returns false if it was not added. */
-  boolean readShared(String path, Consumer<Optional<Znode>> then, Consumer<Code> refused) {
-    beginToCatchUp();
+  boolean tryBatchedRead(
+      String path, Consumer<Optional<Znode>> onSuccess, Consumer<Code> onFailure) {
+    catchUpIfNeeded();
     return reads.offer(
         new ReadBatcher.Read(
             path,
             result -> {
               if (result instanceof OpResult.GetDataResult found) {
-                answerRead(Code.OK, found.getData(), found.getStat(), then, refused);
+                dispatchReadResult(Code.OK, found.getData(), found.getStat(), onSuccess, onFailure);
               } else {
                 Code code = ZookeeperErrors.code(((OpResult.ErrorResult) result).getErr());
-                answerRead(code, null, new Stat(), then, refused);
+                dispatchReadResult(code, null, new Stat(), onSuccess, onFailure);
               }
             }));
   }
 
-  private void beginToCatchUp() {
+  private void catchUpIfNeeded() {
     if (!caughtUp && catchingUp.compareAndSet(false, true)) {
       catchUp(() -> catchingUp.set(false), code -> catchingUp.set(false));
     }
   }
 
-  private void answerRead(
+  private void dispatchReadResult(
       Code code,
       byte @Nullable [] data,
       Stat stat,
-      Consumer<Optional<Znode>> then,
-      Consumer<Code> refused) {
+      Consumer<Optional<Znode>> onSuccess,
+      Consumer<Code> onFailure) {
     if (code == Code.OK && caughtUp) {
-      then.accept(Optional.of(new Znode(data == null ? new byte[0] : data, stat)));
+      onSuccess.accept(Optional.of(new Znode(data == null ? new byte[0] : data, stat)));
     } else if (code == Code.NONODE && caughtUp) {
-      then.accept(Optional.empty());
+      onSuccess.accept(Optional.empty());
     } else {
       // A result from before the catch-up may be stale. Reporting a connection loss makes the
       // caller retry.
-      refused.accept(code == Code.OK || code == Code.NONODE ? Code.CONNECTIONLOSS : code);
+      onFailure.accept(code == Code.OK || code == Code.NONODE ? Code.CONNECTIONLOSS : code);
     }
   }
 
@@ -204,82 +209,90 @@ final class ZookeeperSession {
     writes.add(write);
   }
 
-  Op creation(String path, byte[] data) {
+  Op createOp(String path, byte[] data) {
     return Op.create(path, data, acl, CreateMode.PERSISTENT);
   }
 
   /** Creates an empty znode. */
-  void create(String path, Runnable then, Consumer<Code> refused) {
+  void create(String path, Runnable onSuccess, Consumer<Code> onFailure) {
     zooKeeper.create(
         path,
         new byte[0],
         acl,
         CreateMode.PERSISTENT,
-        (rc, asked, context, made) -> answer(rc, then, refused),
+        (rc, requestPath, context, createdPath) -> dispatchResult(rc, onSuccess, onFailure),
         null);
   }
 
-  void delete(String path, Consumer<Code> refused) {
-    zooKeeper.delete(path, -1, (rc, asked, context) -> answer(rc, () -> {}, refused), null);
+  void delete(String path, Consumer<Code> onFailure) {
+    zooKeeper.delete(
+        path, -1, (rc, requestPath, context) -> dispatchResult(rc, () -> {}, onFailure), null);
   }
 
   /** Sets a persistent watch, which reports each change. */
-  void watch(String path, Watcher watcher, Runnable then, Consumer<Code> refused) {
+  void watch(String path, Watcher watcher, Runnable onSuccess, Consumer<Code> onFailure) {
     zooKeeper.addWatch(
         path,
         watcher,
         AddWatchMode.PERSISTENT,
-        (rc, asked, context) -> answer(rc, then, refused),
+        (rc, requestPath, context) -> dispatchResult(rc, onSuccess, onFailure),
         null);
   }
 
   /**
    * Sets a one-time watch, which reports only the next change.
    *
-   * @param then receives the version that the record had when the watch was set, or {@link
+   * @param onSuccess receives the version that the record had when the watch was set, or {@link
    *     Hint#UNKNOWN} without a record
    */
-  void watchOnce(String path, Watcher watcher, LongConsumer then, Consumer<Code> refused) {
+  void watchOnce(String path, Watcher watcher, LongConsumer onSuccess, Consumer<Code> onFailure) {
     watchStat(
-        path, watcher, stat -> then.accept(stat.map(Stat::getMzxid).orElse(Hint.UNKNOWN)), refused);
+        path,
+        watcher,
+        stat -> onSuccess.accept(stat.map(Stat::getMzxid).orElse(Hint.UNKNOWN)),
+        onFailure);
   }
 
   /**
    * Like {@link #watchOnce}, but passes on all metadata that the znode had when the watch was set.
    */
   void watchStat(
-      String path, Watcher watcher, Consumer<Optional<Stat>> then, Consumer<Code> refused) {
+      String path, Watcher watcher, Consumer<Optional<Stat>> onSuccess, Consumer<Code> onFailure) {
     zooKeeper.exists(
         path,
         watcher,
-        (int rc, String asked, Object context, Stat stat) -> {
+        (int rc, String requestPath, Object context, Stat stat) -> {
           if (ZookeeperErrors.code(rc) == Code.NONODE) {
-            answer(Code.OK.intValue(), () -> then.accept(Optional.empty()), refused);
+            dispatchResult(Code.OK.intValue(), () -> onSuccess.accept(Optional.empty()), onFailure);
           } else {
-            answer(rc, () -> then.accept(Optional.of(stat)), refused);
+            dispatchResult(rc, () -> onSuccess.accept(Optional.of(stat)), onFailure);
           }
         },
         null);
   }
 
   /** Removes the watch of a path. A session has at most one watch for each path. */
-  void unwatch(String path, Consumer<Code> refused) {
+  void unwatch(String path, Consumer<Code> onFailure) {
     // Remove all watches, because the server keeps its watch if the client removes just one
     // watcher.
     zooKeeper.removeAllWatches(
-        path, WatcherType.Any, true, (rc, asked, context) -> answer(rc, () -> {}, refused), null);
+        path,
+        WatcherType.Any,
+        true,
+        (rc, requestPath, context) -> dispatchResult(rc, () -> {}, onFailure),
+        null);
   }
 
-  private void answer(int rc, Runnable then, Consumer<Code> refused) {
+  private void dispatchResult(int rc, Runnable onSuccess, Consumer<Code> onFailure) {
     try {
       Code code = ZookeeperErrors.code(rc);
       if (code == Code.OK) {
-        then.run();
+        onSuccess.run();
       } else {
-        refused.accept(code);
+        onFailure.accept(code);
       }
     } catch (Error e) {
-      failed.accept(e);
+      errorHandler.accept(e);
       throw e;
     }
   }

@@ -19,12 +19,12 @@ final class ZookeeperThreads {
    * one keeps a session alive that cannot be closed.
    */
   static void requireTwoThreads() {
-    CountDownLatch tried = new CountDownLatch(1);
-    daemon("zookeeper-probe", () -> awaitQuietly(tried)).start();
+    CountDownLatch secondAttempted = new CountDownLatch(1);
+    daemon("zookeeper-probe", () -> awaitQuietly(secondAttempted)).start();
     try {
       daemon("zookeeper-probe", () -> {}).start();
     } finally {
-      tried.countDown();
+      secondAttempted.countDown();
     }
   }
 

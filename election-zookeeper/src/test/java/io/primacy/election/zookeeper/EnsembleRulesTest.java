@@ -255,7 +255,7 @@ final class EnsembleRulesTest {
         require(connected.isNewSession() || accepts, "an existing session does not wait");
         require(
             !(connected.isNewSession() && accepts)
-                || (!connected.listsSeveral() && ownZnode.isEmpty()),
+                || (!connected.hasMultipleServers() && ownZnode.isEmpty()),
             "a new session waits if there is anything to check");
       } else if (answer instanceof NamespaceRead read) {
         require(

@@ -29,7 +29,7 @@ final class ManyWatchesTest {
   void watchMany() throws Exception {
     zooKeeper = new ScriptedZookeeper();
     session = new ZookeeperSession(zooKeeper, "/primacy", Ids.OPEN_ACL_UNSAFE, error -> {});
-    watches.connected(session);
+    watches.onConnected(session);
     for (int i = 0; i < 32; i++) {
       watch("/" + i);
       zooKeeper.answer("addWatch /" + i, Code.OK);
@@ -74,8 +74,8 @@ final class ManyWatchesTest {
   void itDoesNotWaitIfTheRecordExists() {
     watch("/old");
 
-    watches.exists("/old");
-    watches.exists("/old");
+    watches.onRecordFound("/old");
+    watches.onRecordFound("/old");
 
     zooKeeper.answer("addWatch /old", Code.OK);
     time.advance(Duration.ofSeconds(2));

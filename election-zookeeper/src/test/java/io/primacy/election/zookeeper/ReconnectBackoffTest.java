@@ -32,8 +32,8 @@ final class ReconnectBackoffTest {
   @Test
   void aNodeWhoseLeaseMayBeValidWaitsNoLongerThanZookeepersClient() {
     pauseMillis(1);
-    backoff.committed(now);
-    backoff.connected();
+    backoff.onWriteCommitted(now);
+    backoff.onConnected();
     while (now < LEASE.toNanos() - 1) {
       assertEquals(1_000, pauseMillis(1));
     }
@@ -45,7 +45,7 @@ final class ReconnectBackoffTest {
     for (int i = 0; i < 20; i++) {
       pauseMillis(3);
     }
-    backoff.connected();
+    backoff.onConnected();
     assertEquals(0, pauseMillis(3));
     assertEquals(0, pauseMillis(3));
     assertThat(pauseMillis(3)).isGreaterThan(0);
@@ -56,7 +56,7 @@ final class ReconnectBackoffTest {
     for (int i = 0; i < 20; i++) {
       pauseMillis(1);
     }
-    backoff.expired();
+    backoff.onSessionExpired();
     assertEquals(0, pauseMillis(1));
   }
 
@@ -64,15 +64,15 @@ final class ReconnectBackoffTest {
   void aNodeThatRefusesEveryServerPausesAfterEachRound() {
     for (int session = 0; session < 10; session++) {
       assertEquals(session > 0 && session % 3 == 0, pauseMillis(3) > 0);
-      backoff.connected();
-      backoff.refused();
-      backoff.expired();
+      backoff.onConnected();
+      backoff.onServerRefused();
+      backoff.onSessionExpired();
     }
   }
 
   /* Lets the pause pass. */
   private long pauseMillis(int servers) {
-    Duration pause = backoff.begin(servers, now);
+    Duration pause = backoff.beginAttempt(servers, now);
     now += pause.toNanos();
     return pause.toMillis();
   }

@@ -31,7 +31,7 @@ final class RefusedWatchesTest {
   void connect() throws Exception {
     zooKeeper = new ScriptedZookeeper();
     session = new ZookeeperSession(zooKeeper, "/primacy", Ids.OPEN_ACL_UNSAFE, error -> {});
-    watches.connected(session);
+    watches.onConnected(session);
   }
 
   @AfterEach
@@ -95,7 +95,7 @@ final class RefusedWatchesTest {
     zooKeeper.answer("addWatch /a", Code.OK);
     zooKeeper.answer("addWatch /b", Code.OK);
 
-    watches.connected(session);
+    watches.onConnected(session);
 
     String first = zooKeeper.next().orElseThrow();
     String other = first.equals("addWatch /a") ? "exists /b" : "exists /a";

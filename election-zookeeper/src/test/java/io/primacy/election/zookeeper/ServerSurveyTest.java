@@ -31,7 +31,7 @@ final class ServerSurveyTest {
     List<Answer> answers =
         Stream.of(modes.split(" ")).map(mode -> new Answer("zk", true, "Mode: " + mode)).toList();
 
-    assertThat(ServerSurvey.judge(answers))
+    assertThat(ServerSurvey.toVoterStatus(answers))
         .map(voter -> voter.state().name())
         .containsExactly(expected.split(" "));
   }
@@ -59,7 +59,7 @@ final class ServerSurveyTest {
     Answer refusal =
         new Answer("zk", true, "srvr is not executed because it is not in the whitelist.");
 
-    assertThat(ServerSurvey.judge(List.of(refusal)))
+    assertThat(ServerSurvey.toVoterStatus(List.of(refusal)))
         .map(VoterStatus::state)
         .containsExactly(State.UNKNOWN);
   }

@@ -166,9 +166,9 @@ final class WriteBatcherTest {
   @Test
   void aTransactionHasAtMostMaxWrites() {
     add("a", "b");
-    IntStream.range(0, WriteBatcher.MAX_WRITES + 1).forEach(i -> add("x" + i));
+    IntStream.range(0, WriteBatcher.MAX_BATCH_WRITES + 1).forEach(i -> add("x" + i));
     done();
-    assertEquals(WriteBatcher.MAX_WRITES, sent.peekLast().names.size());
+    assertEquals(WriteBatcher.MAX_BATCH_WRITES, sent.peekLast().names.size());
     done();
     assertEquals(1, sent.peekLast().names.size());
   }
@@ -176,8 +176,8 @@ final class WriteBatcherTest {
   @Test
   void aTransactionHasAtMostMaxBytes() {
     add("a", "b");
-    add("big", WriteBatcher.MAX_BYTES + 1);
-    add("c", WriteBatcher.MAX_BYTES);
+    add("big", WriteBatcher.MAX_BATCH_BYTES + 1);
+    add("c", WriteBatcher.MAX_BATCH_BYTES);
     add("d", 1);
     done();
     assertEquals(List.of("big"), sent.peekLast().names);

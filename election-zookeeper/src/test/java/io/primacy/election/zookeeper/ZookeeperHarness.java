@@ -95,7 +95,7 @@ final class ZookeeperHarness extends ServersHarness {
   @Override
   public void deleteRecord(String namespace, RecordKey key) throws Exception {
     try (Operator operator = new Operator(connect())) {
-      operator.deleteAll(new Layout(ROOT, namespace).record(key));
+      operator.deleteAll(new Layout(ROOT, namespace).recordPath(key));
     }
   }
 
@@ -109,7 +109,7 @@ final class ZookeeperHarness extends ServersHarness {
 
   @Override
   public Outage refuseWrites(String namespace) throws Exception {
-    String path = new Layout(ROOT, namespace).space();
+    String path = new Layout(ROOT, namespace).namespacePath();
     allow(path, List.of(new ACL(Perms.READ | Perms.ADMIN, Ids.ANYONE_ID_UNSAFE)));
     return () -> allow(path, Ids.OPEN_ACL_UNSAFE);
   }
