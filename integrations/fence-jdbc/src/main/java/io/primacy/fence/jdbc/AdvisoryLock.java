@@ -16,7 +16,7 @@ package io.primacy.fence.jdbc;
 final class AdvisoryLock {
 
   private static final String KEY = "(f.tableoid::int4, f.lock_id)";
-  private static final String SHARED = "pg_advisory_xact_lock_shared" + KEY;
+  private static final String WAIT_FOR_SHARED = "pg_advisory_xact_lock_shared" + KEY;
 
   /**
    * Takes the lock in shared mode until the transaction ends, unless someone holds or has requested
@@ -35,12 +35,12 @@ final class AdvisoryLock {
           + " and l.pid <> pg_backend_pid()";
 
   /* Whether 'l.pid' is a participant. A session that only reads the table is a stranger. */
-  private static final String TAKES_PART =
+  private static final String IS_PARTICIPANT =
       "exists (select from pg_locks t where t.pid = l.pid and t.locktype = 'relation'"
           + " and t.relation = f.tableoid and t.granted and t.mode <> 'AccessShareLock'))";
 
-  private static final String LEADER_ENTERS =
-      "exists " + PROCESSES + " and l.mode = 'ExclusiveLock' and " + TAKES_PART;
+  private static final String LEADER_IS_ENTERING =
+      "exists " + PROCESSES + " and l.mode = 'ExclusiveLock' and " + IS_PARTICIPANT;
 
   /**
    * Takes the lock in shared mode until the transaction ends, waiting for a new leader that is
@@ -51,30 +51,30 @@ final class AdvisoryLock {
       "case when "
           + TRY_SHARE
           + " then true when not "
-          + LEADER_ENTERS
+          + LEADER_IS_ENTERING
           + " then "
           + TRY_SHARE
           + " when current_setting('lock_timeout') <> '0' then "
-          + SHARED
+          + WAIT_FOR_SHARED
           + " is not null when set_config('lock_timeout', '10s', true) is null or "
-          + SHARED
+          + WAIT_FOR_SHARED
           + " is null then false else set_config('lock_timeout', '0', true) is not null end";
 
   /**
    * Tries to take the lock exclusively. False means that only participants hold it, so waiting is
    * worthwhile.
    */
-  static final String TRY =
+  static final String TRY_EXCLUSIVE =
       "case when pg_try_advisory_xact_lock"
           + KEY
           + " then true else exists "
           + PROCESSES
           + " and l.granted and not "
-          + TAKES_PART
+          + IS_PARTICIPANT
           + " end";
 
   /** Takes the lock exclusively. */
-  static final String TAKE = "pg_advisory_xact_lock" + KEY;
+  static final String TAKE_EXCLUSIVE = "pg_advisory_xact_lock" + KEY;
 
   /* A second lock, which a new leader holds from terminating connections until it has entered. */
   private static final String FORCE_KEY = "(f.tableoid::int4, -f.lock_id)";
@@ -88,7 +88,7 @@ final class AdvisoryLock {
   static final String AWAIT_FORCE = "pg_advisory_xact_lock_shared" + FORCE_KEY;
 
   /** Selects the participants that hold the lock. */
-  static final String HOLDERS = PROCESSES + " and l.granted and " + TAKES_PART;
+  static final String HOLDERS = PROCESSES + " and l.granted and " + IS_PARTICIPANT;
 
   private AdvisoryLock() {}
 }

@@ -27,19 +27,19 @@ final class CommitTracker {
     FENCE
   }
 
-  private final AtomicReference<Known> known = new AtomicReference<>(Known.NOTHING);
+  private final AtomicReference<Known> committer = new AtomicReference<>(Known.NOTHING);
 
   /**
    * Records a commit through the fence. The verdict is permanent: if an application commits both
    * ways, a needless disconnect is better than a late write.
    */
   void sawCommit() {
-    known.set(Known.FENCE);
+    committer.set(Known.FENCE);
   }
 
   /** Records that a connection was guarded again without a {@code commit} in between. */
   void sawSecondGuard(String election) {
-    if (known.compareAndSet(Known.NOTHING, Known.APPLICATION)) {
+    if (committer.compareAndSet(Known.NOTHING, Known.APPLICATION)) {
       LOG.log(
           Level.WARNING,
           "A connection was guarded twice without FenceEntry.commit or release in between. Until"
@@ -50,6 +50,6 @@ final class CommitTracker {
   }
 
   boolean applicationCommits() {
-    return known.get() == Known.APPLICATION;
+    return committer.get() == Known.APPLICATION;
   }
 }

@@ -35,15 +35,15 @@ final class ConnectionGuard {
     boolean hasChangedRows(List<StatementKind> kinds, @Nullable Object result);
   }
 
-  private static final String IN_AUTOCOMMIT =
+  private static final String AUTOCOMMIT_WARNING =
       "changed rows outside a transaction. Such statements are not fenced: the lease is checked"
           + " before each, but a former leader can still commit one. Run them in a transaction.";
 
-  private static final String IN_SCRIPT =
+  private static final String SCRIPT_WARNING =
       "sent a whole transaction in one call, so the fence could not guard it, and a former leader"
           + " can still commit it. Send BEGIN, SET TRANSACTION and COMMIT separately.";
 
-  private static final String IN_READ_ONLY =
+  private static final String READ_ONLY_WARNING =
       "changed rows in a read-only transaction that the fence cannot guard. A former leader can"
           + " still commit it. Write only to the database of the fence.";
 
@@ -86,30 +86,32 @@ final class ConnectionGuard {
   }
 
   /** Runs a JDBC call that executes this SQL, after guarding the transaction if necessary. */
-  @Nullable Object execute(List<String> texts, Call call, Outcome outcome) throws Throwable {
+  @Nullable Object execute(List<String> sqlTexts, Call call, Outcome outcome) throws Throwable {
     Caller caller = caller();
     if (caller == null) {
       noteUnfencedWork();
       return call.run();
     }
     List<StatementKind> kinds = new ArrayList<>(1);
-    for (String sql : texts) {
+    for (String sql : sqlTexts) {
       kinds.addAll(StatementKind.allIn(sql, table() instanceof MysqlTable));
     }
-    boolean isOpen = isInTransaction();
-    if (isOpen && isOptionalRead(caller, kinds)) {
-      return observe(call, false);
+    boolean inTransaction = isInTransaction();
+    if (inTransaction && isOptionalRead(caller, kinds)) {
+      return runReportingFailure(call, false);
     }
-    prepare(caller, kinds, isOpen);
-    String gap = gap(kinds, isOpen);
+    beforeExecution(caller, kinds, inTransaction);
+    String warning = unfencedWarning(kinds, inTransaction);
     try {
-      Object result = observe(call, !isOpen || kinds.contains(COMMIT) || canCommitInside(kinds));
-      if (gap != null && outcome.hasChangedRows(kinds, result)) {
-        caller.unfenced(gap);
+      Object result =
+          runReportingFailure(
+              call, !inTransaction || kinds.contains(COMMIT) || canCommitInside(kinds));
+      if (warning != null && outcome.hasChangedRows(kinds, result)) {
+        caller.unfenced(warning);
       }
       return result;
     } finally {
-      follow(caller, kinds, isOpen);
+      afterExecution(caller, kinds, inTransaction);
     }
   }
 
@@ -129,26 +131,26 @@ final class ConnectionGuard {
         && table instanceof MysqlTable
         && kinds.equals(List.of(QUERY))
         && !caller.requiresGuard()
-        && !transaction.isRequired();
+        && !transaction.isGuardRequired();
   }
 
   private boolean canCommitInside(List<StatementKind> kinds) throws SQLException {
     return canLoseGuard() && kinds.contains(OTHER);
   }
 
-  private void prepare(Caller caller, List<StatementKind> kinds, boolean isOpen)
+  private void beforeExecution(Caller caller, List<StatementKind> kinds, boolean inTransaction)
       throws SQLException {
     boolean hasWork = kinds.stream().anyMatch(StatementKind::isWork);
-    if (isOpen) {
+    if (inTransaction) {
       transaction.join(caller);
     }
-    if (!isOpen || (!transaction.isRefused() && mustNotPrecede(kinds))) {
+    if (!inTransaction || (!transaction.isRefused() && mustRunBeforeGuard(kinds))) {
       if (hasWork) {
-        requireLeading(caller, !isOpen && !kinds.equals(List.of(QUERY)));
+        requireLeading(caller, !inTransaction && !kinds.equals(List.of(QUERY)));
       }
     } else if (kinds.contains(COMMIT) && (hasWork || transaction.hasWork())) {
       beforeCommit();
-    } else if (hasWork || (transaction.isRequired() && kinds.contains(PREPARATION))) {
+    } else if (hasWork || (transaction.isGuardRequired() && kinds.contains(PREPARATION))) {
       guard();
     }
   }
@@ -156,7 +158,7 @@ final class ConnectionGuard {
   /*
    * Returns whether a guard would make these statements fail, or would itself fail before they ran.
    */
-  private static boolean mustNotPrecede(List<StatementKind> kinds) {
+  private static boolean mustRunBeforeGuard(List<StatementKind> kinds) {
     for (StatementKind kind : kinds) {
       if (kind.isWork() || kind == COMMIT) {
         return false;
@@ -169,20 +171,20 @@ final class ConnectionGuard {
   }
 
   /** Returns the warning to report if these statements change rows, or null if there is none. */
-  private @Nullable String gap(List<StatementKind> kinds, boolean isOpen) {
-    if (!isOpen && !kinds.contains(BEGIN)) {
-      return IN_AUTOCOMMIT;
+  private @Nullable String unfencedWarning(List<StatementKind> kinds, boolean inTransaction) {
+    if (!inTransaction && !kinds.contains(BEGIN)) {
+      return AUTOCOMMIT_WARNING;
     }
     boolean isCovered = transaction.isChecked();
     boolean hasUnguardedWork = false;
     for (StatementKind kind : kinds) {
       if (hasUnguardedWork && (kind == COMMIT || kind == BEGIN)) {
-        return IN_SCRIPT;
+        return SCRIPT_WARNING;
       }
       hasUnguardedWork |= kind.isWork() && !isCovered;
       isCovered &= !kind.endsTransaction();
     }
-    return isReadOnly && !transaction.isGuarded() ? IN_READ_ONLY : null;
+    return isReadOnly && !transaction.isGuarded() ? READ_ONLY_WARNING : null;
   }
 
   /*
@@ -190,8 +192,8 @@ final class ConnectionGuard {
    * the guards. Such a statement in the middle of the SQL may belong to the body of a routine, or
    * may not have been reached.
    */
-  private void follow(Caller caller, List<StatementKind> kinds, boolean wasOpen) {
-    boolean isAutoCommit = !wasOpen || isBegunInSql;
+  private void afterExecution(Caller caller, List<StatementKind> kinds, boolean wasInTransaction) {
+    boolean isAutoCommit = !wasInTransaction || isBegunInSql;
     for (StatementKind kind : kinds) {
       if (kind == BEGIN) {
         isBegunInSql = isAutoCommit;
@@ -199,7 +201,7 @@ final class ConnectionGuard {
         transaction.sawMode();
       } else if (kind.endsTransaction()) {
         isBegunInSql = false;
-        transaction.mayHaveLostGuard();
+        transaction.requireRecheck();
       } else if (kind == MODE) {
         transaction.sawMode();
       } else if (kind == StatementKind.ROLLBACK_TO_SAVEPOINT) {
@@ -210,7 +212,7 @@ final class ConnectionGuard {
     }
     boolean hasEnded = !kinds.isEmpty() && kinds.get(kinds.size() - 1).endsTransaction();
     if (hasEnded || (isAutoCommit && !isBegunInSql)) {
-      end();
+      endTransaction();
     }
   }
 
@@ -219,7 +221,7 @@ final class ConnectionGuard {
       try {
         entry.requireLease();
         if (mayReadFence && !entry.hasLease()) {
-          entry.requireLast(connection);
+          entry.requireLatestEntry(connection);
         }
       } catch (NotLeadingException | StaleTokenException e) {
         throw caller.refusal(entry, e);
@@ -243,13 +245,13 @@ final class ConnectionGuard {
       return call.run();
     }
     Caller caller = caller();
-    boolean isOpen = isInTransaction();
-    if (isOpen && transaction.isEnlisted()) {
+    boolean inTransaction = isInTransaction();
+    if (inTransaction && transaction.isEnlisted()) {
       guard();
     } else if (caller != null && !transaction.isChecked()) {
       requireLeading(caller, false);
     }
-    if (isOpen) {
+    if (inTransaction) {
       transaction.join(caller);
       transaction.sawWork();
     }
@@ -290,12 +292,12 @@ final class ConnectionGuard {
     }
     Object result;
     try {
-      result = observe(commit, hasWork);
+      result = runReportingFailure(commit, hasWork);
     } catch (SQLException e) {
-      transaction.mayHaveLostGuard(); // The server may or may not have ended the transaction.
+      transaction.requireRecheck(); // The server may or may not have ended the transaction.
       throw e;
     }
-    end();
+    endTransaction();
     return result;
   }
 
@@ -321,12 +323,12 @@ final class ConnectionGuard {
     } catch (SQLException e) {
       Jdbc.discard(connection);
     }
-    end();
+    endTransaction();
   }
 
   @Nullable Object rollback(Call call) throws Throwable {
-    Object result = observe(call, false);
-    end();
+    Object result = runReportingFailure(call, false);
+    endTransaction();
     return result;
   }
 
@@ -358,7 +360,7 @@ final class ConnectionGuard {
     return call.run();
   }
 
-  void end() {
+  void endTransaction() {
     if (table != null) {
       transaction.release(table);
     }
@@ -368,7 +370,7 @@ final class ConnectionGuard {
 
   private void guardAgain() throws SQLException {
     if (canLoseGuard()) {
-      transaction.mayHaveLostGuard();
+      transaction.requireRecheck();
     }
     guard();
   }
@@ -382,19 +384,19 @@ final class ConnectionGuard {
       // where it costs a query and a read-only transaction can be guarded anyway.
       transaction.guard(table(), isReadOnly || (!canLoseGuard() && connection.isReadOnly()));
     } catch (SQLException e) {
-      throw reported(e, false);
+      throw reportFailure(e, false);
     }
   }
 
-  private @Nullable Object observe(Call call, boolean mayCommit) throws Throwable {
+  private @Nullable Object runReportingFailure(Call call, boolean mayCommit) throws Throwable {
     try {
       return call.run();
     } catch (SQLException e) {
-      throw reported(e, mayCommit);
+      throw reportFailure(e, mayCommit);
     }
   }
 
-  private SQLException reported(SQLException e, boolean mayHaveCommitted) {
+  private SQLException reportFailure(SQLException e, boolean mayHaveCommitted) {
     Caller caller = caller();
     hasFailed |= caller != null;
     if (caller != null && Jdbc.isLost(connection, e)) {

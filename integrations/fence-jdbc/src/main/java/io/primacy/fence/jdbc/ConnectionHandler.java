@@ -28,7 +28,7 @@ final class ConnectionHandler implements InvocationHandler {
   private final Supplier<@Nullable Caller> callers;
   private final boolean isShared;
   private ConnectionGuard guard;
-  private boolean isConnected;
+  private boolean hasSearchedForInner;
   private boolean isOuter;
 
   private ConnectionHandler(
@@ -51,30 +51,30 @@ final class ConnectionHandler implements InvocationHandler {
   @Override
   public @Nullable Object invoke(Object proxy, Method method, Object[] arguments) throws Throwable {
     if (method.getDeclaringClass() == FencedConnection.class) {
-      return control(method.getName(), arguments);
+      return invokeFencedMethod(method.getName(), arguments);
     }
     Call call = () -> Forwarding.call(target, method, arguments);
     return switch (method.getName()) {
       case "createStatement", "prepareStatement", "prepareCall" -> {
-        Statement statement = (Statement) Forwarding.get(target, method, arguments);
-        connect();
+        Statement statement = (Statement) Forwarding.callNonNull(target, method, arguments);
+        linkToInnerWrapper();
         yield StatementHandler.wrap(
             statement,
             arguments,
-            (type, getter) -> owner(proxy, type, getter),
+            (type, getter) -> owningConnection(proxy, type, getter),
             isOuter ? null : guard);
       }
-      case "getMetaData" -> metaData(Forwarding.get(target, method, arguments), proxy);
-      case "isWrapperFor" -> own(proxy, arguments[0]) != null ? true : call.run();
+      case "getMetaData" -> metaData(Forwarding.callNonNull(target, method, arguments), proxy);
+      case "isWrapperFor" -> unwrapLocally(proxy, arguments[0]) != null ? true : call.run();
       case "unwrap" -> {
-        Object own = own(proxy, arguments[0]);
-        yield own != null ? own : expose(call);
+        Object unwrapped = unwrapLocally(proxy, arguments[0]);
+        yield unwrapped != null ? unwrapped : expose(call);
       }
       // The last two are how Tomcat's pool and c3p0 offer the driver's connection.
       case "getCopyAPI", "getLargeObjectAPI", "getConnection", "rawConnectionOperation" ->
           expose(call);
       case "setSavepoint" -> {
-        connect();
+        linkToInnerWrapper();
         yield isOuter ? call.run() : guard.savepoint(call);
       }
       default -> isOuter ? call.run() : transactionControl(method.getName(), arguments, call);
@@ -87,7 +87,7 @@ final class ConnectionHandler implements InvocationHandler {
         (proxy, method, arguments) -> {
           Call call = () -> Forwarding.call(real, method, arguments);
           return method.getName().equals("getConnection")
-              ? owner(connection, method.getReturnType(), call)
+              ? owningConnection(connection, method.getReturnType(), call)
               : call.run();
         });
   }
@@ -97,7 +97,8 @@ final class ConnectionHandler implements InvocationHandler {
    * connection there, and code that was written for such a pool casts it, so that connection is
    * passed through.
    */
-  private @Nullable Object owner(Object proxy, Class<?> type, Call getter) throws Throwable {
+  private @Nullable Object owningConnection(Object proxy, Class<?> type, Call getter)
+      throws Throwable {
     return type.isInstance(proxy) && (!isShared || getter.run() == target) ? proxy : expose(getter);
   }
 
@@ -105,7 +106,7 @@ final class ConnectionHandler implements InvocationHandler {
    * Returns what this wrapper itself unwraps to, or null. Connection.class is left to the target,
    * because callers cast that result to their driver's class.
    */
-  private @Nullable Object own(Object proxy, Object type) {
+  private @Nullable Object unwrapLocally(Object proxy, Object type) {
     if (Inner.class.equals(type)) {
       return (Inner) () -> this;
     }
@@ -113,7 +114,7 @@ final class ConnectionHandler implements InvocationHandler {
   }
 
   private @Nullable Object expose(Call call) throws Throwable {
-    connect();
+    linkToInnerWrapper();
     return isOuter ? call.run() : guard.expose(call);
   }
 
@@ -129,16 +130,16 @@ final class ConnectionHandler implements InvocationHandler {
     };
   }
 
-  private @Nullable Object control(String name, Object[] arguments) throws SQLException {
+  private @Nullable Object invokeFencedMethod(String name, Object[] arguments) throws SQLException {
     switch (name) {
       case "enlist" -> guard.enlist((Caller) arguments[0], (boolean) arguments[1]);
       case "guard" -> {
-        connect();
+        linkToInnerWrapper();
         guard.guardNow();
       }
       case "release" -> {
         if (!isOuter) {
-          guard.end();
+          guard.endTransaction();
         }
       }
       default -> {
@@ -152,14 +153,14 @@ final class ConnectionHandler implements InvocationHandler {
    * Finds an inner wrapper, if any, and hands the guarding over to it. This is deferred until the
    * connection is used, because unwrapping makes a lazy connection choose its database.
    */
-  private void connect() {
-    if (isConnected) {
+  private void linkToInnerWrapper() {
+    if (hasSearchedForInner) {
       return;
     }
-    isConnected = true;
+    hasSearchedForInner = true;
     ConnectionHandler inner = inner();
     if (inner != null && inner.callers.equals(callers)) {
-      inner.connect();
+      inner.linkToInnerWrapper();
       guard.handOverTo(inner.guard);
       guard = inner.guard;
       isOuter = true;

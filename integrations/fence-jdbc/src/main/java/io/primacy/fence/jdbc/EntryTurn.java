@@ -16,28 +16,28 @@ import java.util.concurrent.locks.ReentrantLock;
  */
 final class EntryTurn {
 
-  private final Duration limit;
+  private final Duration timeout;
   private final ReentrantLock lock = new ReentrantLock();
-  private final Condition ended = lock.newCondition();
+  private final Condition released = lock.newCondition();
   private boolean isTaken; // Guarded by the lock, as is takenAt.
   private long takenAt;
 
-  EntryTurn(Duration limit) {
-    this.limit = limit;
+  EntryTurn(Duration timeout) {
+    this.timeout = timeout;
   }
 
-  void take() throws SQLException {
+  void acquire() throws SQLException {
     lock.lock();
     try {
       while (isTaken) {
-        long remaining = limit.toNanos() - (System.nanoTime() - takenAt);
+        long remaining = timeout.toNanos() - (System.nanoTime() - takenAt);
         if (remaining <= 0) {
           throw new SQLTransientException(
               ("Another thread has been entering the fence for more than %d ms, perhaps because the"
                       + " pool has no free connection. Roll back and try again.")
-                  .formatted(limit.toMillis()));
+                  .formatted(timeout.toMillis()));
         }
-        ended.awaitNanos(remaining);
+        released.awaitNanos(remaining);
       }
       isTaken = true;
       takenAt = System.nanoTime();
@@ -49,11 +49,11 @@ final class EntryTurn {
     }
   }
 
-  void end() {
+  void release() {
     lock.lock();
     try {
       isTaken = false;
-      ended.signalAll();
+      released.signalAll();
     } finally {
       lock.unlock();
     }

@@ -21,7 +21,7 @@ final class FenceLocation {
   private final String catalog;
   private final String schema;
   private final String user;
-  private final Map<String, String> qualified = new ConcurrentHashMap<>();
+  private final Map<String, String> qualifiedQueries = new ConcurrentHashMap<>();
 
   private FenceLocation(String url, String catalog, String schema, String user) {
     this.url = url;
@@ -62,7 +62,7 @@ final class FenceLocation {
   String qualify(String query) {
     return schema.isEmpty()
         ? query
-        : qualified.computeIfAbsent(
+        : qualifiedQueries.computeIfAbsent(
             query, sql -> sql.replace("from primacy_fence", "from " + schema + ".primacy_fence"));
   }
 

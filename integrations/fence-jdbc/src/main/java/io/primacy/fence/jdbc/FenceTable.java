@@ -30,7 +30,7 @@ interface FenceTable {
       this(token, node, process, false, FenceLocation.DEFAULT);
     }
 
-    Row at(FenceLocation found) {
+    Row withLocation(FenceLocation found) {
       return new Row(token, node, process, hasSlots, found);
     }
 
@@ -40,19 +40,19 @@ interface FenceTable {
 
     void requireSame(String election, Row last) throws StaleTokenException {
       if (!last.isSameEntry(this)) {
-        throw stale(election, last);
+        throw staleTokenException(election, last);
       }
     }
 
-    StaleTokenException stale(String election, Row last) {
-      FencingToken own = new FencingToken(token);
+    StaleTokenException staleTokenException(String election, Row last) {
+      FencingToken ownToken = new FencingToken(token);
       FencingToken found = new FencingToken(last.token);
       return last.token < token
-          ? StaleTokenException.ofLoss(election, own, found)
-          : new StaleTokenException(election, own, found, last.node);
+          ? StaleTokenException.ofLoss(election, ownToken, found)
+          : new StaleTokenException(election, ownToken, found, last.node);
     }
 
-    SQLException missing(String election) {
+    SQLException missingRowException(String election) {
       return new MissingRowException(
           ("The row of election %s is missing in primacy_fence, although token %d has entered. End this"
                   + " leadership, and find out why the row was deleted.")
@@ -90,8 +90,8 @@ interface FenceTable {
     NONE;
 
     /** Returns {@code NONE} if the table has never seen this entry, as in another database. */
-    static Access given(Optional<Row> last, Row mine) {
-      return last.isPresent() && last.get().token() >= mine.token() ? FULL : NONE;
+    static Access fromLastEntry(Optional<Row> last, Row ownRow) {
+      return last.isPresent() && last.get().token() >= ownRow.token() ? FULL : NONE;
     }
   }
 
@@ -107,9 +107,9 @@ interface FenceTable {
       throws SQLException;
 
   /** Like {@link #row}, but inside a guarded transaction, whose snapshot it must not affect. */
-  default Optional<Row> rowDuringWork(Connection connection, String election, Row mine)
+  default Optional<Row> rowDuringWork(Connection connection, String election, Row ownRow)
       throws SQLException {
-    return row(connection, election, mine.location());
+    return row(connection, election, ownRow.location());
   }
 
   /** Returns the server's current {@link Transaction#run}. */
@@ -136,7 +136,7 @@ interface FenceTable {
    * whose transactions survive an error, this or the guard may instead fail as {@linkplain
    * #isOutOfReach out of reach}.
    */
-  Access access(Connection connection, String election, Row mine) throws SQLException;
+  Access access(Connection connection, String election, Row ownRow) throws SQLException;
 
   /** Returns whether a statement has failed because its connection cannot find or use the table. */
   boolean isOutOfReach(SQLException e);
@@ -154,30 +154,30 @@ interface FenceTable {
    * Prevents other leaders from entering until the transaction ends, if this entry is the last one.
    * The caller must {@link #release} the connection afterwards.
    */
-  Transaction guard(Connection connection, String election, Row mine)
+  Transaction guard(Connection connection, String election, Row ownRow)
       throws SQLException, StaleTokenException;
 
   /** Like {@link #guard}, for a caller that will not ask for the transaction's outcome. */
-  default void guardUntilReleased(Connection connection, String election, Row mine)
+  default void guardUntilReleased(Connection connection, String election, Row ownRow)
       throws SQLException, StaleTokenException {
-    guard(connection, election, mine);
+    guard(connection, election, ownRow);
   }
 
   /** Like {@link #release}, for a transaction that may still be open. */
-  default void abandon(Connection connection, Row mine) {}
+  default void abandon(Connection connection, Row ownRow) {}
 
   /** Removes the {@link MysqlMark}s from a connection whose transaction has ended. */
-  default void release(Connection connection, Row mine) {}
+  default void release(Connection connection, Row ownRow) {}
 
   /** Like {@link #guard}, for a transaction whose end the fence may never see. */
   default void guardUntilCommit(
-      Connection connection, String election, Row mine, CommitTracker tracker)
+      Connection connection, String election, Row ownRow, CommitTracker tracker)
       throws SQLException, StaleTokenException {
-    guardUntilReleased(connection, election, mine);
+    guardUntilReleased(connection, election, ownRow);
   }
 
   /** Like {@link #release}, but only for {@link #guardUntilCommit}. */
-  default void afterCommit(Connection connection, Row mine) {}
+  default void afterCommit(Connection connection, Row ownRow) {}
 
   /**
    * Returns whether a guarded transaction can end unnoticed, so that the next statement begins
@@ -201,7 +201,7 @@ interface FenceTable {
    * @return whether no new leader was waiting, so that the next commit need not queue
    * @throws IllegalStateException if the transaction had to be guarded at its beginning
    */
-  boolean commit(Connection connection, String election, Row mine, boolean inOrder)
+  boolean commit(Connection connection, String election, Row ownRow, boolean inOrder)
       throws SQLException, StaleTokenException;
 
   /** Commits a guarded transaction, and fails unless the server has plainly confirmed that. */
@@ -214,16 +214,16 @@ interface FenceTable {
    *
    * @return the entry as the table has stored it
    */
-  Row enter(Connection connection, String election, Row mine, Duration wait)
+  Row enter(Connection connection, String election, Row ownRow, Duration wait)
       throws SQLException, StaleTokenException;
 
   /**
    * Terminates the connections whose transactions prevent this leader from entering, then enters
    * like {@link #enter}, with a short wait.
    *
-   * @param ended receives the ids that the server gives to these connections
+   * @param terminatedIds receives the ids that the server gives to these connections
    */
-  Row enterByForce(Connection connection, String election, Row mine, Set<Long> ended)
+  Row enterByForce(Connection connection, String election, Row ownRow, Set<Long> terminatedIds)
       throws SQLException, StaleTokenException;
 
   /**
@@ -231,23 +231,23 @@ interface FenceTable {
    * connections before it changes the row, so until it ends, the row does not show why they are
    * gone.
    */
-  void awaitForcedEntry(Connection connection, String election, Row mine, Duration wait)
+  void awaitForcedEntry(Connection connection, String election, Row ownRow, Duration wait)
       throws SQLException;
 
   /**
    * After the row is written, waits for the work of former leaders that has {@linkplain
    * #canLoseGuard lost its guard}, and then terminates its connections.
    *
-   * @param patientUntil when to stop waiting and terminate the connections, as {@link
+   * @param graceDeadline when to stop waiting and terminate the connections, as {@link
    *     System#nanoTime}
-   * @param latest when to fail if they are still open
+   * @param deadline when to fail if they are still open
    */
   default void endFormerWork(
-      Connection connection, String election, Row entered, long patientUntil, long latest)
+      Connection connection, String election, Row entered, long graceDeadline, long deadline)
       throws SQLException, StaleTokenException {}
 
   /** Returns how long {@link #enterByForce} can take, including getting a connection. */
-  Duration longestForce();
+  Duration maxForcedEntryTime();
 
   /** Returns whether a leader could not enter because another transaction holds a lock. */
   boolean isBlocked(SQLException e);
@@ -256,7 +256,7 @@ interface FenceTable {
    * Returns advice for an error message: what else can hold the lock after {@link #enterByForce},
    * and how to find it.
    */
-  String otherHolders();
+  String blockedEntryAdvice();
 
   /**
    * Returns whether the outcome of a commit is unknown after this exception. If not, the
@@ -267,13 +267,13 @@ interface FenceTable {
   /**
    * Returns whether a transaction has certainly ended, given that this connection has rolled back.
    */
-  boolean isOver(Connection connection, Transaction transaction, Row mine) throws SQLException;
+  boolean isOver(Connection connection, Transaction transaction, Row ownRow) throws SQLException;
 
   /** Returns the outcome of a transaction whose commit failed, asking the database if possible. */
   Outcome outcomeOf(
       Connection connection,
       String election,
-      Row mine,
+      Row ownRow,
       Transaction transaction,
       SQLException failure)
       throws SQLException;

@@ -20,14 +20,14 @@ final class FenceTables {
    * durability.
    */
   static FenceTable of(Connection connection, MysqlDurability durability) throws SQLException {
-    String found = connection.getMetaData().getDatabaseProductName();
-    return switch (String.valueOf(found)) {
+    String productName = connection.getMetaData().getDatabaseProductName();
+    return switch (String.valueOf(productName)) {
       case "PostgreSQL" -> PostgresTable.INSTANCE;
       case "MySQL", "MariaDB" -> new MysqlTable(durability);
       default ->
           throw new SQLFeatureNotSupportedException(
               "JdbcFence requires PostgreSQL, MySQL or MariaDB, but its DataSource connects to "
-                  + found
+                  + productName
                   + ".");
     };
   }

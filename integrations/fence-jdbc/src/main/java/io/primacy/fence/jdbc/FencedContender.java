@@ -74,7 +74,7 @@ public final class FencedContender implements Contender {
     RejectionReporter reporter = new RejectionReporter(leadership, () -> election);
     FenceEntry entry;
     try {
-      entry = reporter.entered(fence.enter(leadership.token(), node.get()));
+      entry = reporter.attachTo(fence.enter(leadership.token(), node.get()));
     } catch (StaleTokenException stale) {
       reporter.raiseToken(stale);
       return;

@@ -66,8 +66,8 @@ final class Forwarding {
       found.add(type);
       return;
     }
-    for (Class<?> each : type.getInterfaces()) {
-      addInterfaces(each, found);
+    for (Class<?> parent : type.getInterfaces()) {
+      addInterfaces(parent, found);
     }
     if (type.getSuperclass() != null) {
       addInterfaces(type.getSuperclass(), found);
@@ -94,7 +94,7 @@ final class Forwarding {
   }
 
   /** Like {@link #call}, for a method that always has a result. */
-  static Object get(Object target, Method method, Object[] arguments) throws Throwable {
+  static Object callNonNull(Object target, Method method, Object[] arguments) throws Throwable {
     return requireNonNull(call(target, method, arguments));
   }
 }

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class GuardedTransaction {
 
-  private static final String OUT_OF_REACH =
+  private static final String OUT_OF_REACH_WARNING =
       "ran a transaction that is not fenced, so a former leader can still commit it. Its connection"
           + " uses another database, a role without the fence's permissions, a login that the next"
           + " leader may not disconnect, or LOCK TABLES. Write with the database and login of the"
@@ -33,9 +33,9 @@ final class GuardedTransaction {
   private final Set<FenceEntry> guarded = new HashSet<>();
 
   private boolean isEnlisted;
-  private boolean isRequired;
+  private boolean isGuardRequired;
   private boolean isDeclaredReadOnly;
-  private boolean hasMode;
+  private boolean isModeSetInSql;
   private boolean hasWork;
   private boolean hasWorkBeforeGuard;
   private boolean isRefused;
@@ -47,14 +47,14 @@ final class GuardedTransaction {
   void join(@Nullable Caller caller) {
     if (caller != null) {
       caller.entries().forEach(entry -> callers.put(entry, caller));
-      isRequired |= caller.requiresGuard();
+      isGuardRequired |= caller.requiresGuard();
     }
   }
 
   void enlist(Caller caller, boolean readOnly) {
     if (!isEnlisted) {
       isEnlisted = true;
-      isRequired = true;
+      isGuardRequired = true;
       isDeclaredReadOnly = readOnly;
       checked.retainAll(guarded);
     }
@@ -74,8 +74,8 @@ final class GuardedTransaction {
     return isEnlisted;
   }
 
-  boolean isRequired() {
-    return isRequired;
+  boolean isGuardRequired() {
+    return isGuardRequired;
   }
 
   boolean isRefused() {
@@ -100,16 +100,16 @@ final class GuardedTransaction {
 
   /** Notes that SQL set the transaction's mode, so only the server knows if it is read-only. */
   void sawMode() {
-    hasMode = true;
+    isModeSetInSql = true;
   }
 
   void sawRollbackToSavepoint() {
     if (hasWorkBeforeGuard) {
-      mayHaveLostGuard();
+      requireRecheck();
     }
   }
 
-  void mayHaveLostGuard() {
+  void requireRecheck() {
     checked.removeAll(guarded);
   }
 
@@ -123,7 +123,7 @@ final class GuardedTransaction {
       boolean readOnly = isReadOnly || isDeclaredReadOnly;
       try {
         if (guard(entry, table, readOnly) == Access.NONE && !readOnly) {
-          each.getValue().unfenced(OUT_OF_REACH);
+          each.getValue().unfenced(OUT_OF_REACH_WARNING);
         }
       } catch (StaleTokenException | NotLeadingException e) {
         isRefused = true;
@@ -142,15 +142,15 @@ final class GuardedTransaction {
     if (isDeclaredReadOnly && table != null && table.forbidWrites(connection)) {
       return Access.READ_ONLY;
     }
-    boolean mustReachFence = isRefused || (isRequired && !readOnly);
+    boolean mustReachFence = isRefused || (isGuardRequired && !readOnly);
     SQLException cause = null;
     if (table != null) {
       try {
         // Checking access costs a round trip, but avoids a failed guard, which can abort the
         // transaction.
         boolean isRecheck = table.canLoseGuard() && guarded.contains(entry);
-        boolean mustAsk = !isRecheck && (hasMode || !mustReachFence);
-        Access access = mustAsk ? entry.access(table, connection) : Access.FULL;
+        boolean mustCheckAccess = !isRecheck && (isModeSetInSql || !mustReachFence);
+        Access access = mustCheckAccess ? entry.access(table, connection) : Access.FULL;
         if (access == Access.FULL) {
           // Add the entry first, because even a guard that fails must be released.
           guarded.add(entry);

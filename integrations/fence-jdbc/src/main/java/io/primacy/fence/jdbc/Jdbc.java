@@ -8,7 +8,7 @@ import java.sql.SQLException;
 /** Helpers for the application's connections, which may be broken or pooled. */
 final class Jdbc {
 
-  private static final int ANSWER_SECONDS = 5;
+  private static final int VALIDATION_TIMEOUT_SECONDS = 5;
 
   private Jdbc() {}
 
@@ -27,7 +27,7 @@ final class Jdbc {
   }
 
   /** Runs a query for one value. */
-  static String text(Connection connection, String query) throws SQLException {
+  static String queryString(Connection connection, String query) throws SQLException {
     try (PreparedStatement statement = connection.prepareStatement(query);
         ResultSet rows = statement.executeQuery()) {
       rows.next();
@@ -47,7 +47,7 @@ final class Jdbc {
   /** Rolls back after a failure. Closes the connection if it does not work any more. */
   static void rollback(Connection connection) {
     try {
-      if (connection.isValid(ANSWER_SECONDS)) {
+      if (connection.isValid(VALIDATION_TIMEOUT_SECONDS)) {
         connection.rollback();
         return;
       }
@@ -58,10 +58,11 @@ final class Jdbc {
   }
 
   /** Rolls back, and returns whether the server has confirmed that. */
-  static boolean hasRolledBack(Connection connection) {
+  static boolean tryRollback(Connection connection) {
     try {
       if (connection.getAutoCommit()) {
-        return connection.isValid(ANSWER_SECONDS); // Hibernate has ended the transaction already.
+        return connection.isValid(
+            VALIDATION_TIMEOUT_SECONDS); // Hibernate has ended the transaction already.
       }
       rollback(connection);
       return !connection.isClosed();

@@ -55,7 +55,7 @@ public final class LockEntry {
             () -> abandonInDoubt(pin));
       } catch (StaleTokenException e) {
         // The exception can also come from another fence that the work uses; pass that on.
-        throw e.election().equals(rowOf(lock)) ? abandon(pin, e) : e;
+        throw e.election().equals(rowNameOf(lock)) ? abandon(pin, e) : e;
       } catch (FenceTable.MissingRowException e) {
         abandonIfEntryIsLost(pin);
         throw e;
@@ -123,13 +123,13 @@ public final class LockEntry {
      */
     public void check() throws SQLException, StaleTokenException {
       try {
-        lastChecked = entry.guarded(FenceTables.of(connection), connection);
+        lastChecked = entry.guardAndIdentify(FenceTables.of(connection), connection);
         requireShutOuts(connection, lastChecked);
       } catch (StaleTokenException e) {
         throw abandon(pin, e);
       } catch (FenceTable.MissingRowException e) {
         abandonIfEntryIsLost(pin);
-        throw lastChecked == null && readsFromSnapshot() ? olderSnapshot() : e;
+        throw lastChecked == null && readsFromSnapshot() ? staleSnapshotException() : e;
       }
     }
 
@@ -139,12 +139,12 @@ public final class LockEntry {
           && connection.getTransactionIsolation() >= Connection.TRANSACTION_REPEATABLE_READ;
     }
 
-    private SQLException olderSnapshot() {
+    private SQLException staleSnapshotException() {
       return new SQLTransactionRollbackException(
           ("The row %s of primacy_fence is newer than this transaction's snapshot, or was deleted."
                   + " Roll back and try again. At REPEATABLE READ and above, guard a transaction before"
                   + " its first statement.")
-              .formatted(rowOf(lock)),
+              .formatted(rowNameOf(lock)),
           "40001");
     }
 
@@ -168,7 +168,7 @@ public final class LockEntry {
      */
     @Override
     public void close() {
-      if (!isCommitted && !(Jdbc.hasRolledBack(connection) && (!isInDoubt || isOver()))) {
+      if (!isCommitted && !(Jdbc.tryRollback(connection) && (!isInDoubt || isOver()))) {
         abandonInDoubt(pin);
       }
       entry.release(connection, isCommitted);
@@ -190,24 +190,24 @@ public final class LockEntry {
   }
 
   private HeldLock.Pin pin() throws StaleTokenException {
-    return lock.pin().orElseThrow(() -> ended(lock));
+    return lock.pin().orElseThrow(() -> lockEndedException(lock));
   }
 
   private void requireShutOuts(Connection connection, FenceTable.Transaction guarded)
       throws SQLException, StaleTokenException {
     if (!shutOuts.areInForceOn(connection, guarded.run(), entry.row(), lock.holder())) {
-      throw loss();
+      throw lostWritesException();
     }
   }
 
   private void abandonIfEntryIsLost(HeldLock.Pin pin) throws StaleTokenException {
     if (entry.isLost()) {
-      throw abandon(pin, loss());
+      throw abandon(pin, lostWritesException());
     }
   }
 
-  private StaleTokenException loss() {
-    return StaleTokenException.ofLoss(rowOf(lock), entry.token(), entry.token());
+  private StaleTokenException lostWritesException() {
+    return StaleTokenException.ofLoss(rowNameOf(lock), entry.token(), entry.token());
   }
 
   private void abandonInDoubt(HeldLock.Pin pin) {
@@ -223,23 +223,23 @@ public final class LockEntry {
   /** Gives up the lock, which makes the node start a new generation, and returns the exception. */
   private StaleTokenException abandon(HeldLock.Pin pin, StaleTokenException cause) {
     pin.abandon();
-    return refused(lock, cause);
+    return refusalException(lock, cause);
   }
 
-  private static String rowOf(HeldLock lock) {
-    return LockRows.of(lock.holder().namespace(), lock.holder().node());
+  private static String rowNameOf(HeldLock lock) {
+    return LockRows.nodeRowName(lock.holder().namespace(), lock.holder().node());
   }
 
-  static StaleTokenException ended(HeldLock lock) {
+  static StaleTokenException lockEndedException(HeldLock lock) {
     FencingToken token = LockRows.tokenOf(lock.holder().generation());
     return new StaleTokenException(
         "The " + lock + " was released or lost. Lock its keys again before you write.",
-        rowOf(lock),
+        rowNameOf(lock),
         token,
         token);
   }
 
-  static StaleTokenException refused(HeldLock lock, StaleTokenException cause) {
+  static StaleTokenException refusalException(HeldLock lock, StaleTokenException cause) {
     if (cause.isOfLoss()) {
       return new StaleTokenException(
           "The database has lost commits, so it no longer protects the "
@@ -259,7 +259,7 @@ public final class LockEntry {
                     lock,
                     holder.generation(),
                     holder.node(),
-                    LockRows.ofAllNodes(holder.namespace())),
+                    LockRows.namespaceRowName(holder.namespace())),
             cause.election(),
             cause.token(),
             cause.highest());

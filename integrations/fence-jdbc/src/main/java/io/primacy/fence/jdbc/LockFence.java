@@ -28,7 +28,7 @@ import javax.sql.DataSource;
 public final class LockFence {
 
   /** How long entering may exceed the grace period before other threads stop waiting. */
-  private static final Duration SLOW_ENTRY = Duration.ofSeconds(2);
+  private static final Duration SLOW_ENTRY_MARGIN = Duration.ofSeconds(2);
 
   /** This node's entry in the fence, and the generation of locks that it is valid for. */
   private record Own(long generation, FenceEntry entry) {}
@@ -43,7 +43,7 @@ public final class LockFence {
   private LockFence(LockRows rows) {
     this.rows = rows;
     this.shutOuts = new ShutOuts(rows);
-    this.turn = new EntryTurn(rows.patience().plus(SLOW_ENTRY));
+    this.turn = new EntryTurn(rows.gracePeriod().plus(SLOW_ENTRY_MARGIN));
   }
 
   /**
@@ -65,7 +65,7 @@ public final class LockFence {
   /** See {@link JdbcFence#withDurability}. */
   public LockFence withDurability(MysqlDurability chosen) {
     return new LockFence(
-        new LockRows(rows.source(), rows.patience(), requireNonNull(chosen, "chosen")));
+        new LockRows(rows.source(), rows.gracePeriod(), requireNonNull(chosen, "chosen")));
   }
 
   /**
@@ -83,38 +83,38 @@ public final class LockFence {
   public LockEntry enter(HeldLock lock) throws SQLException, StaleTokenException {
     LockHolder holder = lock.holder();
     if (!lock.isHeld()) {
-      throw LockEntry.ended(lock);
+      throw LockEntry.lockEndedException(lock);
     }
-    Own own = entries.get(LockRows.of(holder.namespace(), holder.node()));
-    if (own != null
-        && own.generation() == holder.generation()
-        && !own.entry().isLost()
+    Own cached = entries.get(LockRows.nodeRowName(holder.namespace(), holder.node()));
+    if (cached != null
+        && cached.generation() == holder.generation()
+        && !cached.entry().isLost()
         && shutOuts.areDoneFor(holder)) {
-      return new LockEntry(lock, own.entry(), shutOuts);
+      return new LockEntry(lock, cached.entry(), shutOuts);
     }
-    turn.take();
+    turn.acquire();
     try {
       if (entries.values().removeIf(each -> each.entry().isLost())) {
-        shutOuts.forget();
+        shutOuts.clearCache();
       }
-      shutOuts.complete(holder);
+      shutOuts.shutOutFormerHolders(holder);
       return new LockEntry(lock, ownEntry(holder), shutOuts);
     } catch (StaleTokenException e) {
       // Abandoning a pin makes the node continue with a new generation.
       lock.pin().ifPresent(HeldLock.Pin::abandon);
-      throw LockEntry.refused(lock, e);
+      throw LockEntry.refusalException(lock, e);
     } finally {
-      turn.end();
+      turn.release();
     }
   }
 
   private FenceEntry ownEntry(LockHolder holder) throws SQLException, StaleTokenException {
-    String row = LockRows.of(holder.namespace(), holder.node());
-    Own own = entries.get(row);
-    if (own == null || own.generation() != holder.generation()) {
-      own = new Own(holder.generation(), rows.enter(holder));
-      entries.put(row, own);
+    String row = LockRows.nodeRowName(holder.namespace(), holder.node());
+    Own cached = entries.get(row);
+    if (cached == null || cached.generation() != holder.generation()) {
+      cached = new Own(holder.generation(), rows.enter(holder));
+      entries.put(row, cached);
     }
-    return own.entry();
+    return cached.entry();
   }
 }

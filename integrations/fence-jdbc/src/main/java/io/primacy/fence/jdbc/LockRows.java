@@ -33,22 +33,22 @@ import javax.sql.DataSource;
  * <p>The row of a namespace holds the {@linkplain LockHolder#floor floor} of the last recovery in
  * the same way. It stops the nodes that had no row when the other nodes were shut out.
  */
-record LockRows(DataSource source, Duration patience, MysqlDurability durability) {
+record LockRows(DataSource source, Duration gracePeriod, MysqlDurability durability) {
 
   /* With the prefix and the slash, the two names fill the 120 characters of the column. */
   private static final int NAMESPACE_LENGTH = 43;
   private static final int NODE_LENGTH = 70;
   private static final int HASH_BYTES = 10;
 
-  private static final String NAMES =
+  private static final String SELECT_NAMES =
       "select election from primacy_fence where left(election, ?) = ? and election <> ?";
 
-  static String ofAllNodes(String namespace) {
+  static String namespaceRowName(String namespace) {
     return "locks:" + shortened(namespace, NAMESPACE_LENGTH) + "/";
   }
 
-  static String of(String namespace, String node) {
-    return ofAllNodes(namespace) + shortened(node, NODE_LENGTH);
+  static String nodeRowName(String namespace, String node) {
+    return namespaceRowName(namespace) + shortened(node, NODE_LENGTH);
   }
 
   private static String shortened(String name, int length) {
@@ -68,17 +68,17 @@ record LockRows(DataSource source, Duration patience, MysqlDurability durability
     return new FencingToken(Math.multiplyExact(2, generation));
   }
 
-  static FencingToken tokenAgainst(long generation) {
+  static FencingToken shutOutToken(long generation) {
     return new FencingToken(Math.multiplyExact(2, generation) + 1);
   }
 
-  private static boolean provesEnd(Row row, long generation) {
-    return row.token() % 2 == 0 && row.token() > tokenAgainst(generation).value();
+  private static boolean provesWorkEnded(Row row, long generation) {
+    return row.token() % 2 == 0 && row.token() > shutOutToken(generation).value();
   }
 
   /** Enters the row of a holder's node with its generation. */
   FenceEntry enter(LockHolder holder) throws SQLException, StaleTokenException {
-    String name = of(holder.namespace(), holder.node());
+    String name = nodeRowName(holder.namespace(), holder.node());
     FencingToken token = tokenOf(holder.generation());
     shutOut(name, holder.generation() - 1, holder.node());
     FenceEntry entry;
@@ -91,29 +91,30 @@ record LockRows(DataSource source, Duration patience, MysqlDurability durability
           new FenceEntry(
               source,
               name,
-              same.at(query(connection -> FenceTables.of(connection).locate(connection))),
+              same.withLocation(query(connection -> FenceTables.of(connection).locate(connection))),
               Optional.empty());
     }
     // Read the floor only after writing this node's row. A node that raises the floor concurrently
     // then either finds that row, or its floor is seen here.
-    String all = ofAllNodes(holder.namespace());
-    Optional<Row> floor = read(all).filter(row -> (row.token() - 1) / 2 >= holder.generation());
+    String namespaceRow = namespaceRowName(holder.namespace());
+    Optional<Row> floor =
+        read(namespaceRow).filter(row -> (row.token() - 1) / 2 >= holder.generation());
     if (floor.isPresent()) {
       throw new StaleTokenException(
-          all, token, new FencingToken(floor.get().token()), floor.get().node());
+          namespaceRow, token, new FencingToken(floor.get().token()), floor.get().node());
     }
     return entry;
   }
 
   /** Ensures that no transaction of a node can commit under this generation or an earlier one. */
-  void shutOut(String name, long generation, String by) throws SQLException {
-    FencingToken token = tokenAgainst(generation);
+  void shutOut(String name, long generation, String actingNode) throws SQLException {
+    FencingToken token = shutOutToken(generation);
     while (true) {
       Optional<Row> last = read(name).filter(row -> row.token() >= token.value());
       try {
         if (last.isEmpty()) {
-          fence(name).enter(token, by);
-        } else if (!provesEnd(last.get(), generation)) {
+          fence(name).enter(token, actingNode);
+        } else if (!provesWorkEnded(last.get(), generation)) {
           endFormerWork(name, last.get());
         }
         return;
@@ -125,33 +126,34 @@ record LockRows(DataSource source, Duration patience, MysqlDurability durability
 
   private void endFormerWork(String name, Row found) throws SQLException, StaleTokenException {
     long now = System.nanoTime();
-    long latest = now + fence(name).longestEnter().toNanos();
+    long deadline = now + fence(name).longestEnter().toNanos();
     try (Connection connection = MysqlDemotion.borrow(source)) {
       FenceTables.of(connection, durability)
-          .endFormerWork(connection, name, found, now + patience.toNanos(), latest);
+          .endFormerWork(connection, name, found, now + gracePeriod.toNanos(), deadline);
     }
   }
 
   /** Shuts out all nodes of a holder's namespace up to a generation, even those without a row. */
-  void shutOutAllNodes(LockHolder by, long floor) throws SQLException {
-    String all = ofAllNodes(by.namespace());
-    if (read(all).filter(row -> provesEnd(row, floor)).isPresent()) {
+  void shutOutAllNodes(LockHolder holder, long floor) throws SQLException {
+    String namespaceRow = namespaceRowName(holder.namespace());
+    if (read(namespaceRow).filter(row -> provesWorkEnded(row, floor)).isPresent()) {
       return;
     }
-    shutOut(all, floor, by.node());
-    for (String name : query(connection -> namesAfter(connection, all))) {
-      shutOut(name, floor, by.node());
+    shutOut(namespaceRow, floor, holder.node());
+    for (String name : query(connection -> namesWithPrefix(connection, namespaceRow))) {
+      shutOut(name, floor, holder.node());
     }
     try {
-      fence(all).enter(tokenOf(floor + 1), by.node());
+      fence(namespaceRow).enter(tokenOf(floor + 1), holder.node());
     } catch (StaleTokenException overtaken) {
       // Another node has finished first. This token only saves later nodes the work.
     }
   }
 
-  private static List<String> namesAfter(Connection connection, String prefix) throws SQLException {
+  private static List<String> namesWithPrefix(Connection connection, String prefix)
+      throws SQLException {
     List<String> names = new ArrayList<>();
-    try (PreparedStatement statement = connection.prepareStatement(NAMES)) {
+    try (PreparedStatement statement = connection.prepareStatement(SELECT_NAMES)) {
       statement.setInt(1, prefix.length());
       statement.setString(2, prefix);
       statement.setString(3, prefix);
@@ -169,7 +171,7 @@ record LockRows(DataSource source, Duration patience, MysqlDurability durability
   }
 
   private JdbcFence fence(String name) {
-    return JdbcFence.of(source, name).withPatience(patience).withDurability(durability);
+    return JdbcFence.of(source, name).withPatience(gracePeriod).withDurability(durability);
   }
 
   private Optional<Row> read(String name) throws SQLException {

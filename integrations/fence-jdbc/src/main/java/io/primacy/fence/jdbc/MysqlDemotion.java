@@ -33,7 +33,7 @@ final class MysqlDemotion {
     for (int discarded = 0; discarded < MAX_DISCARDED; discarded++) {
       try {
         if (!isDemoted(connection)
-            || Long.parseLong(Jdbc.text(connection, "select connection_id()")) > lastOldId) {
+            || Long.parseLong(Jdbc.queryString(connection, "select connection_id()")) > lastOldId) {
           return connection;
         }
         lastOldId = Math.min(lastOldId, lastConnectionId(connection));
@@ -89,7 +89,7 @@ final class MysqlDemotion {
   private static void evict(Connection connection) {
     try (connection) {
       connection.abort(Runnable::run);
-      Jdbc.text(connection, "select 1");
+      Jdbc.queryString(connection, "select 1");
     } catch (SQLException expected) {
       // The query is meant to fail: HikariCP reuses an aborted connection until it sees an error.
     }

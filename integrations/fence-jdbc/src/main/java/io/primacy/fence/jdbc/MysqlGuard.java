@@ -24,7 +24,7 @@ import java.util.UUID;
  */
 final class MysqlGuard {
 
-  private static final int CHANGED_SINCE_SNAPSHOT = 1020;
+  private static final int ERROR_CHANGED_SINCE_SNAPSHOT = 1020;
 
   // Results of the SQL from MysqlMark.takeSql.
   private static final int NOT_TAKEN = 0;
@@ -33,25 +33,25 @@ final class MysqlGuard {
   /* After waiting for a named lock, a new leader holds it briefly, so a guard may have to wait. */
   private static final int WAIT_SECONDS = 1;
 
-  private static final String GUARD_UNTIL_RELEASE = guard(UNTIL_RELEASE.take(WAIT_SECONDS));
-  private static final String GUARD_UNTIL_COMMIT = guard(UNTIL_COMMIT.take(WAIT_SECONDS));
-  private static final String GUARD_WITHOUT_MARK = guard(UNTIL_COMMIT.drop());
-  private static final String CHECK = query("null", EVER_GUARDED.isHeld());
+  private static final String GUARD_UNTIL_RELEASE = guardSql(UNTIL_RELEASE.takeSql(WAIT_SECONDS));
+  private static final String GUARD_UNTIL_COMMIT = guardSql(UNTIL_COMMIT.takeSql(WAIT_SECONDS));
+  private static final String GUARD_WITHOUT_MARK = guardSql(UNTIL_COMMIT.releaseSql());
+  private static final String CHECK = lockingQuerySql("null", EVER_GUARDED.isHeldSql());
 
-  private static final String NAME = "concat(?, connection_id())";
-  private static final String RELEASE = "release_lock(" + NAME + ")";
+  private static final String LOCK_NAME = "concat(?, connection_id())";
+  private static final String RELEASE = "release_lock(" + LOCK_NAME + ")";
 
   /*
    * Keeps the row mark while the connection is still guarded, because the work in transact can call
    * commit and continue.
    */
   private static final String AFTER_COMMIT =
-      "do %1$s, if(is_used_lock(%2$s) <=> connection_id(), 0, %1$s)".formatted(RELEASE, NAME);
+      "do %1$s, if(is_used_lock(%2$s) <=> connection_id(), 0, %1$s)".formatted(RELEASE, LOCK_NAME);
 
   /**
    * The result of a guard query.
    *
-   * @param work the result of {@link MysqlMark#take} for the mark that shows work in progress
+   * @param work the result of {@link MysqlMark#takeSql} for the mark that shows work in progress
    */
   private record Marks(int work, boolean everGuarded, Transaction transaction) {}
 
@@ -61,19 +61,19 @@ final class MysqlGuard {
     return new Row(rows.getLong(1), rows.getString(2), UUID.fromString(rows.getString(3)));
   }
 
-  private static String guard(String ifAccepted) {
-    return query(ifAccepted, EVER_GUARDED.take(0));
+  private static String guardSql(String ifAccepted) {
+    return lockingQuerySql(ifAccepted, EVER_GUARDED.takeSql(0));
   }
 
-  private static String query(String ifAccepted, String everGuarded) {
+  private static String lockingQuerySql(String ifAccepted, String everGuarded) {
     return ("select token, node, process, %s, if(token = ? and process = ?, %s, null), %s, connection_id(),"
             + " @@server_id from primacy_fence where election = ? lock in share mode")
-        .formatted(ROW.take(0), ifAccepted, everGuarded);
+        .formatted(ROW.takeSql(0), ifAccepted, everGuarded);
   }
 
-  static Transaction untilRelease(Connection connection, String election, Row mine)
+  static Transaction guardUntilRelease(Connection connection, String election, Row ownRow)
       throws SQLException, StaleTokenException {
-    Marks marks = lock(connection, GUARD_UNTIL_RELEASE, election, mine);
+    Marks marks = lock(connection, GUARD_UNTIL_RELEASE, election, ownRow);
     requireMarked(marks, election);
     return marks.transaction;
   }
@@ -82,8 +82,8 @@ final class MysqlGuard {
    * Returns whether the connection is still the guarded session. Checks the mark, because after a
    * reconnect another server can assign the same connection id.
    */
-  static boolean isSession(Connection connection, long id, Row mine) throws SQLException {
-    String mark = EVER_GUARDED.prefix(mine.process()) + id;
+  static boolean isSameSession(Connection connection, long id, Row ownRow) throws SQLException {
+    String mark = EVER_GUARDED.prefix(ownRow.process()) + id;
     try (PreparedStatement statement =
             MysqlSession.prepared(connection, "select is_used_lock(?) <=> connection_id()", mark);
         ResultSet rows = statement.executeQuery()) {
@@ -91,18 +91,19 @@ final class MysqlGuard {
     }
   }
 
-  static void untilCommit(Connection connection, String election, Row mine, CommitTracker tracker)
+  static void guardUntilCommit(
+      Connection connection, String election, Row ownRow, CommitTracker tracker)
       throws SQLException, StaleTokenException {
     if (tracker.applicationCommits()) {
-      lock(connection, GUARD_WITHOUT_MARK, election, mine);
+      lock(connection, GUARD_WITHOUT_MARK, election, ownRow);
       return;
     }
-    Marks marks = lock(connection, GUARD_UNTIL_COMMIT, election, mine);
+    Marks marks = lock(connection, GUARD_UNTIL_COMMIT, election, ownRow);
     requireMarked(marks, election);
     if (marks.work == HELD_ALREADY) {
       tracker.sawSecondGuard(election);
       if (tracker.applicationCommits()) {
-        lock(connection, GUARD_WITHOUT_MARK, election, mine);
+        lock(connection, GUARD_WITHOUT_MARK, election, ownRow);
       }
     }
   }
@@ -111,26 +112,27 @@ final class MysqlGuard {
    * Checks a transaction directly before its commit, and returns whether its connection was
    * guarded.
    */
-  static boolean check(Connection connection, String election, Row mine)
+  static boolean check(Connection connection, String election, Row ownRow)
       throws SQLException, StaleTokenException {
-    return lock(connection, CHECK, election, mine).everGuarded;
+    return lock(connection, CHECK, election, ownRow).everGuarded;
   }
 
   /** Reads the row with a lock, because a plain read would fix the transaction's snapshot. */
-  static Optional<Row> peek(Connection connection, String election, Row mine) throws SQLException {
-    try (PreparedStatement statement = prepared(connection, CHECK, election, mine);
+  static Optional<Row> peek(Connection connection, String election, Row ownRow)
+      throws SQLException {
+    try (PreparedStatement statement = prepared(connection, CHECK, election, ownRow);
         ResultSet rows = statement.executeQuery()) {
       return rows.next() ? Optional.of(read(rows)) : Optional.empty();
     }
   }
 
   private static PreparedStatement prepared(
-      Connection connection, String sql, String election, Row mine) throws SQLException {
+      Connection connection, String sql, String election, Row ownRow) throws SQLException {
     return MysqlSession.prepared(
         connection,
-        mine.location().qualify(sql),
-        mine.token(),
-        mine.process().toString(),
+        ownRow.location().qualify(sql),
+        ownRow.token(),
+        ownRow.process().toString(),
         election);
   }
 
@@ -145,14 +147,14 @@ final class MysqlGuard {
   }
 
   /** Locks the row until the transaction ends. */
-  private static Marks lock(Connection connection, String sql, String election, Row mine)
+  private static Marks lock(Connection connection, String sql, String election, Row ownRow)
       throws SQLException, StaleTokenException {
     Row last;
     Marks marks;
-    try (PreparedStatement statement = prepared(connection, sql, election, mine);
+    try (PreparedStatement statement = prepared(connection, sql, election, ownRow);
         ResultSet rows = statement.executeQuery()) {
       if (!rows.next()) {
-        throw mine.missing(election);
+        throw ownRow.missingRowException(election);
       }
       last = read(rows);
       marks =
@@ -161,13 +163,13 @@ final class MysqlGuard {
               rows.getBoolean(6),
               new Transaction(rows.getLong(7), rows.getString(8)));
     } catch (SQLException e) {
-      throw e.getErrorCode() == CHANGED_SINCE_SNAPSHOT
+      throw e.getErrorCode() == ERROR_CHANGED_SINCE_SNAPSHOT
           ? new SQLTransactionRollbackException(
               "A leader has entered since this transaction began: " + e.getMessage(), "40001", e)
           : e;
     }
-    if (!last.isSameEntry(mine)) {
-      throw refuse(connection, election, mine, last);
+    if (!last.isSameEntry(ownRow)) {
+      throw refuse(connection, election, ownRow, last);
     }
     return marks;
   }
@@ -177,8 +179,8 @@ final class MysqlGuard {
    * leader.
    */
   private static StaleTokenException refuse(
-      Connection connection, String election, Row mine, Row last) {
-    StaleTokenException stale = mine.stale(election, last);
+      Connection connection, String election, Row ownRow, Row last) {
+    StaleTokenException stale = ownRow.staleTokenException(election, last);
     try {
       connection.rollback();
     } catch (SQLException e) {
@@ -186,36 +188,36 @@ final class MysqlGuard {
       return stale;
     }
     unmark(connection, "do " + RELEASE, ROW.prefix(last.process()));
-    afterCommit(connection, mine);
+    afterCommit(connection, ownRow);
     return stale;
   }
 
-  /** Removes the marks of {@link #untilCommit}, after the transaction has ended. */
-  static void afterCommit(Connection connection, Row mine) {
+  /** Removes the marks of {@link #guardUntilCommit}, after the transaction has ended. */
+  static void afterCommit(Connection connection, Row ownRow) {
     unmark(
         connection,
         AFTER_COMMIT,
-        UNTIL_COMMIT.prefix(mine.process()),
-        UNTIL_RELEASE.prefix(mine.process()),
-        ROW.prefix(mine.process()));
+        UNTIL_COMMIT.prefix(ownRow.process()),
+        UNTIL_RELEASE.prefix(ownRow.process()),
+        ROW.prefix(ownRow.process()));
   }
 
   /** Removes all marks, after the transaction has ended. */
-  static void release(Connection connection, Row mine) {
+  static void release(Connection connection, Row ownRow) {
     unmark(
         connection,
         "do " + String.join(", ", RELEASE, RELEASE, RELEASE),
-        UNTIL_COMMIT.prefix(mine.process()),
-        UNTIL_RELEASE.prefix(mine.process()),
-        ROW.prefix(mine.process()));
+        UNTIL_COMMIT.prefix(ownRow.process()),
+        UNTIL_RELEASE.prefix(ownRow.process()),
+        ROW.prefix(ownRow.process()));
   }
 
   /**
    * Removes the work mark but keeps the row mark, by which a new leader finds the connection if it
    * still blocks the row.
    */
-  static void abandon(Connection connection, Row mine) {
-    unmark(connection, "do " + RELEASE, UNTIL_RELEASE.prefix(mine.process()));
+  static void abandon(Connection connection, Row ownRow) {
+    unmark(connection, "do " + RELEASE, UNTIL_RELEASE.prefix(ownRow.process()));
   }
 
   /* Never throws, because the transaction's outcome is already known. */

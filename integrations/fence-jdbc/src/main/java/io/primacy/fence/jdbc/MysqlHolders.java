@@ -35,9 +35,9 @@ final class MysqlHolders {
   }
 
   /** Returns the connections with guarded work, whether or not they still lock the row. */
-  List<Holder> working() throws SQLException {
-    List<Holder> found = with(MysqlMark.UNTIL_RELEASE);
-    found.addAll(with(MysqlMark.UNTIL_COMMIT));
+  List<Holder> findWorking() throws SQLException {
+    List<Holder> found = findMarked(MysqlMark.UNTIL_RELEASE);
+    found.addAll(findMarked(MysqlMark.UNTIL_COMMIT));
     return found;
   }
 
@@ -45,14 +45,14 @@ final class MysqlHolders {
    * Returns the connections that may hold the row lock. Some may be back in their pool, doing other
    * work.
    */
-  List<Holder> suspected() throws SQLException {
-    return with(MysqlMark.ROW);
+  List<Holder> findSuspected() throws SQLException {
+    return findMarked(MysqlMark.ROW);
   }
 
-  private List<Holder> with(MysqlMark mark) throws SQLException {
+  private List<Holder> findMarked(MysqlMark mark) throws SQLException {
     String prefix = mark.prefix(process);
     List<Holder> found = new ArrayList<>();
-    for (long id : session.numbers(HOLDERS, prefix)) {
+    for (long id : session.queryLongs(HOLDERS, prefix)) {
       found.add(new Holder(id, prefix + id));
     }
     return found;
@@ -66,9 +66,9 @@ final class MysqlHolders {
   /**
    * Tells the server to kill connections, which takes effect a moment later.
    *
-   * @param ended receives their ids
+   * @param killedIds receives their ids
    */
-  void end(List<Holder> holders, Set<Long> ended) throws SQLException {
+  void kill(List<Holder> holders, Set<Long> killedIds) throws SQLException {
     if (!holders.isEmpty() && MysqlProxy.renumbersConnections(session)) {
       throw new SQLTimeoutException(
           ("Cannot kill the connections of a former leader: this node reaches the database"
@@ -85,7 +85,7 @@ final class MysqlHolders {
           throw e;
         } // Otherwise, the connection has already closed.
       }
-      ended.add(id);
+      killedIds.add(id);
     }
   }
 

@@ -28,23 +28,23 @@ enum MysqlMark {
   EVER_GUARDED(36, "g."),
 
   /** The connection is between {@code guard} and {@code commit}. */
-  UNTIL_COMMIT(MysqlMark.INHERITED, "c."),
+  UNTIL_COMMIT(MysqlMark.INHERITED_LENGTH, "c."),
 
   /** The connection is between {@code guardUntilReleased} and {@code release}. */
-  UNTIL_RELEASE(MysqlMark.INHERITED, "r.");
+  UNTIL_RELEASE(MysqlMark.INHERITED_LENGTH, "r.");
 
   /**
    * How many characters of the {@code process} column each leader inherits from its predecessor.
    * The shared prefix lets a leader find the work of all earlier leaders, even if one of them died
    * while entering.
    */
-  static final int INHERITED = 19;
+  static final int INHERITED_LENGTH = 19;
 
-  private final int length;
+  private final int prefixLength;
   private final String separator;
 
-  MysqlMark(int length, String separator) {
-    this.length = length;
+  MysqlMark(int prefixLength, String separator) {
+    this.prefixLength = prefixLength;
     this.separator = separator;
   }
 
@@ -52,13 +52,13 @@ enum MysqlMark {
    * Returns the name of another lock, which a new leader holds from killing connections until it
    * has written the row. It is the same for all leaders of an election.
    */
-  static String ofForcedEntry(UUID process) {
-    return process.toString().substring(0, INHERITED) + "f";
+  static String forcedEntryLockName(UUID process) {
+    return process.toString().substring(0, INHERITED_LENGTH) + "f";
   }
 
   /** Returns the name of the lock without the id of the connection. */
   String prefix(UUID process) {
-    return process.toString().substring(0, length) + separator;
+    return process.toString().substring(0, prefixLength) + separator;
   }
 
   /**
@@ -66,21 +66,21 @@ enum MysqlMark {
    * connection holds the lock already, 1 if it has taken it, and 0 if it could not. Named locks are
    * reentrant, so this avoids taking one twice.
    */
-  String take(int seconds) {
-    return "if(%s, 2, get_lock(%s, %s))".formatted(isHeld(), nameInRow(), seconds);
+  String takeSql(int seconds) {
+    return "if(%s, 2, get_lock(%s, %s))".formatted(isHeldSql(), nameInRow(), seconds);
   }
 
   /** Returns an SQL expression that is 1 if the connection holds the lock, and otherwise 0. */
-  String isHeld() {
+  String isHeldSql() {
     return "is_used_lock(" + nameInRow() + ") <=> connection_id()";
   }
 
   /** Returns an SQL expression that releases the lock if it is held. */
-  String drop() {
+  String releaseSql() {
     return "release_lock(" + nameInRow() + ")";
   }
 
   private String nameInRow() {
-    return "concat(left(process, %s), '%s', connection_id())".formatted(length, separator);
+    return "concat(left(process, %s), '%s', connection_id())".formatted(prefixLength, separator);
   }
 }

@@ -28,8 +28,8 @@ final class MysqlProxy {
     OptionalLong clientId = handshakeId(session.connection());
     // Use an expression, so that a proxy does not answer by itself. The id in the handshake has
     // only 32 bits.
-    long onServer = session.numbers("select 0 + connection_id()").get(0);
-    return clientId.isPresent() && (int) clientId.getAsLong() != (int) onServer;
+    long serverSideId = session.queryLongs("select 0 + connection_id()").get(0);
+    return clientId.isPresent() && (int) clientId.getAsLong() != (int) serverSideId;
   }
 
   /*

@@ -21,30 +21,31 @@ import java.util.stream.Collectors;
 final class MysqlSession implements AutoCloseable {
 
   /** The server measures waits in seconds. */
-  static final Duration SHORTEST_WAIT = Duration.ofSeconds(1);
+  static final Duration MIN_WAIT = Duration.ofSeconds(1);
 
-  private static final String WAIT = "wait_timeout";
+  private static final String WAIT_TIMEOUT_SUFFIX = "wait_timeout";
   private static final String AUTOCOMMIT = "autocommit";
 
   /*
    * The settings that a session changes. The statement timeout is max_statement_time in MariaDB and
    * max_execution_time in MySQL.
    */
-  private static final Set<String> CHANGED =
+  private static final Set<String> OVERRIDDEN_SETTINGS =
       Set.of(
-          "innodb_lock_" + WAIT,
-          "lock_" + WAIT,
+          "innodb_lock_" + WAIT_TIMEOUT_SUFFIX,
+          "lock_" + WAIT_TIMEOUT_SUFFIX,
           "max_statement_time",
           "max_execution_time",
           AUTOCOMMIT);
 
   private final Connection connection;
-  private final Map<String, String> settings;
+  private final Map<String, String> originalSettings;
   private final boolean autoCommit;
 
-  private MysqlSession(Connection connection, Map<String, String> settings, boolean autoCommit) {
+  private MysqlSession(
+      Connection connection, Map<String, String> originalSettings, boolean autoCommit) {
     this.connection = connection;
-    this.settings = settings;
+    this.originalSettings = originalSettings;
     this.autoCommit = autoCommit;
   }
 
@@ -55,9 +56,10 @@ final class MysqlSession implements AutoCloseable {
     Map<String, String> settings = MysqlSettings.of(connection);
     MysqlSettings.requireSafe(settings, durability);
     MysqlSettings.requireNoReplay(connection);
-    settings.keySet().retainAll(CHANGED);
+    settings.keySet().retainAll(OVERRIDDEN_SETTINGS);
     Map<String, String> changed = new HashMap<>(settings);
-    changed.replaceAll((name, value) -> name.endsWith(WAIT) ? Long.toString(seconds(wait)) : "0");
+    changed.replaceAll(
+        (name, value) -> name.endsWith(WAIT_TIMEOUT_SUFFIX) ? Long.toString(seconds(wait)) : "0");
     changed.put(AUTOCOMMIT, "1");
     MysqlSession session = new MysqlSession(connection, settings, autoCommit);
     /*
@@ -77,7 +79,7 @@ final class MysqlSession implements AutoCloseable {
 
   /** Converts a wait to the server's format: whole seconds, rounded up, and never 0. */
   static long seconds(Duration wait) {
-    return Math.max(SHORTEST_WAIT.toSeconds(), wait.plusMillis(999).toSeconds());
+    return Math.max(MIN_WAIT.toSeconds(), wait.plusMillis(999).toSeconds());
   }
 
   Connection connection() {
@@ -114,7 +116,7 @@ final class MysqlSession implements AutoCloseable {
   }
 
   /** Returns the first column of all rows of a query. */
-  List<Long> numbers(String sql, Object... arguments) throws SQLException {
+  List<Long> queryLongs(String sql, Object... arguments) throws SQLException {
     List<Long> numbers = new ArrayList<>();
     try (PreparedStatement statement = prepared(connection, sql, arguments)) {
       statement.setQueryTimeout(0);
@@ -147,7 +149,7 @@ final class MysqlSession implements AutoCloseable {
   public void close() {
     try {
       connection.setAutoCommit(autoCommit);
-      set(settings);
+      set(originalSettings);
     } catch (SQLException e) {
       Jdbc.discard(connection);
     }

@@ -32,7 +32,7 @@ final class MysqlSettings {
    * Matches a URL with which MariaDB Connector/J replays transactions. The driver reports all its
    * options in the URL. It reconnects only if the URL has a high-availability mode.
    */
-  private static final Pattern REPLAYS =
+  private static final Pattern REPLAYING_URL =
       Pattern.compile("(?is)jdbc:mariadb:[a-z_-]+://.*[?&]transactionReplay(=true)?(&.*)?");
 
   private MysqlSettings() {}
@@ -52,7 +52,7 @@ final class MysqlSettings {
   /** Refuses a server on which a former leader could commit after another one has entered. */
   static void requireSafe(Map<String, String> settings, MysqlDurability durability)
       throws SQLException {
-    String reason = danger(settings, durability);
+    String reason = unsafeReason(settings, durability);
     if (!reason.isEmpty()) {
       throw new SQLFeatureNotSupportedException(
           "The fence cannot protect this database: " + reason);
@@ -61,7 +61,7 @@ final class MysqlSettings {
 
   /** Rejects a driver that would replay the transaction of a killed connection. */
   static void requireNoReplay(Connection connection) throws SQLException {
-    if (REPLAYS.matcher(String.valueOf(connection.getMetaData().getURL())).matches()) {
+    if (REPLAYING_URL.matcher(String.valueOf(connection.getMetaData().getURL())).matches()) {
       throw new SQLFeatureNotSupportedException(
           "The fence cannot protect this data source: after a new leader has ended a connection,"
               + " MariaDB Connector/J would repeat the transaction of the former one, and ignore the"
@@ -71,7 +71,7 @@ final class MysqlSettings {
   }
 
   /** Returns why the fence is unsafe on a server, or an empty string if it is safe. */
-  static String danger(Map<String, String> settings, MysqlDurability durability) {
+  static String unsafeReason(Map<String, String> settings, MysqlDurability durability) {
     String version = settings.getOrDefault("version", "");
     if (version.contains("TiDB") || version.contains("Vitess")) {
       return version + " is neither MySQL nor MariaDB, and locks rows in another way.";

@@ -1,6 +1,6 @@
 package io.primacy.fence.jdbc;
 
-import static io.primacy.fence.jdbc.MysqlSession.SHORTEST_WAIT;
+import static io.primacy.fence.jdbc.MysqlSession.MIN_WAIT;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.primacy.election.spi.jdbc.MysqlDurability;
@@ -49,7 +49,7 @@ final class MysqlTable implements FenceTable {
 
   private static final Duration MIGRATION_WAIT = Duration.ofSeconds(5);
 
-  private static final String ROW =
+  private static final String SELECT_ROW =
       "select token, node, process from primacy_fence where election = ?";
 
   /*
@@ -65,7 +65,7 @@ final class MysqlTable implements FenceTable {
       ("update primacy_fence set token = ?, node = coalesce(?, %1$s),"
               + " process = concat(left(process, %2$s), ?), since = current_timestamp(6) where"
               + " election = ? and (token < ? or token = ? and substring(process, %2$s + 1) = ?)")
-          .formatted(EMPTY, MysqlMark.INHERITED);
+          .formatted(EMPTY, MysqlMark.INHERITED_LENGTH);
 
   private final MysqlDurability durability;
 
@@ -76,7 +76,7 @@ final class MysqlTable implements FenceTable {
   @Override
   public int migrate(Connection connection) throws SQLException {
     try (MysqlSession session = MysqlSession.open(connection, durability, MIGRATION_WAIT)) {
-      if (!isPresent(session)) {
+      if (!tableExists(session)) {
         session.run(script());
       }
       return 1;
@@ -96,13 +96,13 @@ final class MysqlTable implements FenceTable {
         e);
   }
 
-  private static boolean isPresent(MysqlSession session) throws SQLException {
+  private static boolean tableExists(MysqlSession session) throws SQLException {
     // Check the catalog first to avoid a failing query, because MariaDB Connector/J logs each error
     // as a warning.
     String listed =
         "select 1 from information_schema.tables"
             + " where table_schema = database() and table_name = 'primacy_fence'";
-    if (session.numbers(listed).isEmpty()) {
+    if (session.queryLongs(listed).isEmpty()) {
       return false;
     }
     try {
@@ -129,7 +129,7 @@ final class MysqlTable implements FenceTable {
   public Optional<Row> row(Connection connection, String election, FenceLocation location)
       throws SQLException {
     try (PreparedStatement statement =
-            MysqlSession.prepared(connection, location.qualify(ROW), election);
+            MysqlSession.prepared(connection, location.qualify(SELECT_ROW), election);
         ResultSet rows = statement.executeQuery()) {
       return rows.next() ? Optional.of(MysqlGuard.read(rows)) : Optional.empty();
     } catch (SQLException e) {
@@ -146,15 +146,15 @@ final class MysqlTable implements FenceTable {
 
   /* This locks the row, so it also sets the mark by which the row's owner can end the transaction. */
   @Override
-  public Optional<Row> rowDuringWork(Connection connection, String election, Row mine)
+  public Optional<Row> rowDuringWork(Connection connection, String election, Row ownRow)
       throws SQLException {
-    return MysqlGuard.peek(connection, election, mine);
+    return MysqlGuard.peek(connection, election, ownRow);
   }
 
   /* This id survives a restart or a restore in place, so only another server begins a new run. */
   @Override
   public String serverRun(Connection connection) throws SQLException {
-    return Jdbc.text(connection, "select @@server_id");
+    return Jdbc.queryString(connection, "select @@server_id");
   }
 
   /*
@@ -162,7 +162,7 @@ final class MysqlTable implements FenceTable {
    */
   @Override
   public boolean isReadOnly(Connection connection) throws SQLException {
-    return !Jdbc.text(connection, "select concat(@@read_only, @@innodb_read_only)")
+    return !Jdbc.queryString(connection, "select concat(@@read_only, @@innodb_read_only)")
         .matches("(0|OFF)+");
   }
 
@@ -178,19 +178,19 @@ final class MysqlTable implements FenceTable {
   }
 
   @Override
-  public Access access(Connection connection, String election, Row mine) throws SQLException {
-    if (!mine.location().schema().startsWith("`")) {
+  public Access access(Connection connection, String election, Row ownRow) throws SQLException {
+    if (!ownRow.location().schema().startsWith("`")) {
       return Access.NONE; // The fence is in PostgreSQL.
     }
     try (PreparedStatement statement = connection.prepareStatement("select " + USER);
         ResultSet rows = statement.executeQuery()) {
-      if (!rows.next() || !mine.location().user().equals(rows.getString(1))) {
+      if (!rows.next() || !ownRow.location().user().equals(rows.getString(1))) {
         return Access.NONE; // The next leader could not end this session, and so could not enter.
       }
     }
-    return mine.location().hasUrlOf(connection)
+    return ownRow.location().hasUrlOf(connection)
         ? Access.FULL
-        : Access.given(MysqlGuard.peek(connection, election, mine), mine);
+        : Access.fromLastEntry(MysqlGuard.peek(connection, election, ownRow), ownRow);
   }
 
   @Override
@@ -199,38 +199,38 @@ final class MysqlTable implements FenceTable {
   }
 
   @Override
-  public void abandon(Connection connection, Row mine) {
-    MysqlGuard.abandon(connection, mine);
+  public void abandon(Connection connection, Row ownRow) {
+    MysqlGuard.abandon(connection, ownRow);
   }
 
   /* MySQL has no transaction ids that can be looked up afterwards. */
   @Override
-  public Transaction guard(Connection connection, String election, Row mine)
+  public Transaction guard(Connection connection, String election, Row ownRow)
       throws SQLException, StaleTokenException {
-    return MysqlGuard.untilRelease(connection, election, mine);
+    return MysqlGuard.guardUntilRelease(connection, election, ownRow);
   }
 
   @Override
-  public boolean isOver(Connection connection, Transaction transaction, Row mine)
+  public boolean isOver(Connection connection, Transaction transaction, Row ownRow)
       throws SQLException {
-    return MysqlGuard.isSession(connection, transaction.id(), mine);
+    return MysqlGuard.isSameSession(connection, transaction.id(), ownRow);
   }
 
   @Override
-  public void release(Connection connection, Row mine) {
-    MysqlGuard.release(connection, mine);
+  public void release(Connection connection, Row ownRow) {
+    MysqlGuard.release(connection, ownRow);
   }
 
   @Override
   public void guardUntilCommit(
-      Connection connection, String election, Row mine, CommitTracker tracker)
+      Connection connection, String election, Row ownRow, CommitTracker tracker)
       throws SQLException, StaleTokenException {
-    MysqlGuard.untilCommit(connection, election, mine, tracker);
+    MysqlGuard.guardUntilCommit(connection, election, ownRow, tracker);
   }
 
   @Override
-  public void afterCommit(Connection connection, Row mine) {
-    MysqlGuard.afterCommit(connection, mine);
+  public void afterCommit(Connection connection, Row ownRow) {
+    MysqlGuard.afterCommit(connection, ownRow);
   }
 
   /* After a deadlock, the server has rolled back the transaction, and after DDL, it has committed
@@ -245,9 +245,9 @@ final class MysqlTable implements FenceTable {
   public void requireIdleTimeout(Connection connection) {}
 
   @Override
-  public boolean commit(Connection connection, String election, Row mine, boolean inOrder)
+  public boolean commit(Connection connection, String election, Row ownRow, boolean inOrder)
       throws SQLException, StaleTokenException {
-    if (!MysqlGuard.check(connection, election, mine)) {
+    if (!MysqlGuard.check(connection, election, ownRow)) {
       throw new IllegalStateException(
           "This transaction was not guarded at its beginning. MySQL and MariaDB would keep its rows"
               + " locked if its leader were suspended: call guard first.");
@@ -257,27 +257,28 @@ final class MysqlTable implements FenceTable {
   }
 
   @Override
-  public Row enter(Connection connection, String election, Row mine, Duration wait)
+  public Row enter(Connection connection, String election, Row ownRow, Duration wait)
       throws SQLException, StaleTokenException {
     try (MysqlSession session = MysqlSession.open(connection, durability, wait)) {
-      requireNotStale(connection, election, mine);
-      return write(session, election, mine);
+      requireNotStale(connection, election, ownRow);
+      return write(session, election, ownRow);
     }
   }
 
   @Override
-  public Row enterByForce(Connection connection, String election, Row mine, Set<Long> ended)
+  public Row enterByForce(
+      Connection connection, String election, Row ownRow, Set<Long> terminatedIds)
       throws SQLException, StaleTokenException {
-    try (MysqlSession session = MysqlSession.open(connection, durability, SHORTEST_WAIT)) {
+    try (MysqlSession session = MysqlSession.open(connection, durability, MIN_WAIT)) {
       Optional<Row> last = row(connection, election);
-      if (last.isEmpty() || last.get().token() >= mine.token()) {
-        requireNotStale(connection, election, mine);
-        return write(session, election, mine);
+      if (last.isEmpty() || last.get().token() >= ownRow.token()) {
+        requireNotStale(connection, election, ownRow);
+        return write(session, election, ownRow);
       }
-      String announcement = MysqlMark.ofForcedEntry(last.get().process());
+      String announcement = MysqlMark.forcedEntryLockName(last.get().process());
       session.run("do get_lock(?, 0)", announcement);
       try {
-        return endHoldersAndWrite(session, election, mine, last.get(), ended);
+        return endHoldersAndWrite(session, election, ownRow, last.get(), terminatedIds);
       } finally {
         session.releaseLock(announcement);
       }
@@ -285,58 +286,58 @@ final class MysqlTable implements FenceTable {
   }
 
   private Row endHoldersAndWrite(
-      MysqlSession session, String election, Row mine, Row last, Set<Long> ended)
+      MysqlSession session, String election, Row ownRow, Row last, Set<Long> terminatedIds)
       throws SQLException, StaleTokenException {
     Connection connection = session.connection();
     MysqlHolders holders = new MysqlHolders(session, last.process());
-    List<Holder> working = holders.working();
+    List<Holder> working = holders.findWorking();
     // The suspected connections may be doing unrelated work, so first try without killing them.
-    if (ended.isEmpty() && !working.isEmpty()) {
-      requireNotStale(connection, election, mine);
-      holders.end(working, ended);
+    if (terminatedIds.isEmpty() && !working.isEmpty()) {
+      requireNotStale(connection, election, ownRow);
+      holders.kill(working, terminatedIds);
       try {
-        return write(session, election, mine);
+        return write(session, election, ownRow);
       } catch (SQLException e) {
         if (!isBlocked(e)) {
           throw e;
         }
       }
     }
-    List<Holder> suspected = holders.suspected();
-    requireNotStale(connection, election, mine);
-    holders.end(suspected, ended);
-    return write(session, election, mine);
+    List<Holder> suspected = holders.findSuspected();
+    requireNotStale(connection, election, ownRow);
+    holders.kill(suspected, terminatedIds);
+    return write(session, election, ownRow);
   }
 
   @Override
-  public void awaitForcedEntry(Connection connection, String election, Row mine, Duration wait)
+  public void awaitForcedEntry(Connection connection, String election, Row ownRow, Duration wait)
       throws SQLException {
-    MysqlSession.awaitLock(connection, MysqlMark.ofForcedEntry(mine.process()), wait);
+    MysqlSession.awaitLock(connection, MysqlMark.forcedEntryLockName(ownRow.process()), wait);
   }
 
   @Override
   public void endFormerWork(
-      Connection connection, String election, Row entered, long patientUntil, long latest)
+      Connection connection, String election, Row entered, long graceDeadline, long deadline)
       throws SQLException, StaleTokenException {
-    try (MysqlSession session = MysqlSession.open(connection, durability, SHORTEST_WAIT)) {
+    try (MysqlSession session = MysqlSession.open(connection, durability, MIN_WAIT)) {
       MysqlHolders holders = new MysqlHolders(session, entered.process());
-      Set<Long> ended = new TreeSet<>();
+      Set<Long> terminatedIds = new TreeSet<>();
       while (true) {
-        List<Holder> working = holders.working();
+        List<Holder> working = holders.findWorking();
         // Check this after the search: if a later leader has entered, the work found may be that
         // leader's.
-        entered.requireSame(election, present(connection, election, entered));
+        entered.requireSame(election, requireRow(connection, election, entered));
         if (working.isEmpty()) {
           return;
         }
         long now = System.nanoTime();
-        if (!ended.isEmpty() && now + SHORTEST_WAIT.toNanos() - latest > 0) {
+        if (!terminatedIds.isEmpty() && now + MIN_WAIT.toNanos() - deadline > 0) {
           throw notEnded(election, entered, working);
         }
-        if (now - patientUntil >= 0) {
-          holders.end(working, ended);
+        if (now - graceDeadline >= 0) {
+          holders.kill(working, terminatedIds);
         }
-        holders.await(working.get(0), Duration.ofNanos(patientUntil - now));
+        holders.await(working.get(0), Duration.ofNanos(graceDeadline - now));
       }
     }
   }
@@ -352,50 +353,58 @@ final class MysqlTable implements FenceTable {
   /*
    * Checked before each step, so that a stale leader neither delays nor kills other transactions.
    */
-  private void requireNotStale(Connection connection, String election, Row mine)
+  private void requireNotStale(Connection connection, String election, Row ownRow)
       throws SQLException, StaleTokenException {
     Optional<Row> last = row(connection, election);
-    if (last.isPresent() && last.get().token() >= mine.token()) {
-      requireOwn(election, mine, last.get());
+    if (last.isPresent() && last.get().token() >= ownRow.token()) {
+      requireOwn(election, ownRow, last.get());
     }
   }
 
-  private static void requireOwn(String election, Row mine, Row last) throws StaleTokenException {
-    if (last.token() != mine.token() || !ownPart(last).equals(ownPart(mine))) {
-      throw mine.stale(election, last);
+  private static void requireOwn(String election, Row ownRow, Row last) throws StaleTokenException {
+    if (last.token() != ownRow.token() || !processSuffix(last).equals(processSuffix(ownRow))) {
+      throw ownRow.staleTokenException(election, last);
     }
   }
 
   /* Returns the part of the process id that is not inherited: 62 random bits per process. */
-  private static String ownPart(Row row) {
-    return row.process().toString().substring(MysqlMark.INHERITED);
+  private static String processSuffix(Row row) {
+    return row.process().toString().substring(MysqlMark.INHERITED_LENGTH);
   }
 
-  private Row write(MysqlSession session, String election, Row mine)
+  private Row write(MysqlSession session, String election, Row ownRow)
       throws SQLException, StaleTokenException {
     if (row(session.connection(), election).isEmpty()) {
       try {
-        session.run(CREATE_ROW, election, mine.process().toString());
+        session.run(CREATE_ROW, election, ownRow.process().toString());
       } catch (SQLException e) {
         if (e.getErrorCode() != DUPLICATE) {
           throw e;
         } // A duplicate means that another node has created the row.
       }
     }
-    String own = ownPart(mine);
-    session.run(ENTER, mine.token(), mine.node(), own, election, mine.token(), mine.token(), own);
-    Row written = present(session.connection(), election, mine);
-    requireOwn(election, mine, written);
-    return written.at(locate(session.connection()));
+    String suffix = processSuffix(ownRow);
+    session.run(
+        ENTER,
+        ownRow.token(),
+        ownRow.node(),
+        suffix,
+        election,
+        ownRow.token(),
+        ownRow.token(),
+        suffix);
+    Row written = requireRow(session.connection(), election, ownRow);
+    requireOwn(election, ownRow, written);
+    return written.withLocation(locate(session.connection()));
   }
 
-  private Row present(Connection connection, String election, Row mine) throws SQLException {
-    return row(connection, election).orElseThrow(() -> mine.missing(election));
+  private Row requireRow(Connection connection, String election, Row ownRow) throws SQLException {
+    return row(connection, election).orElseThrow(() -> ownRow.missingRowException(election));
   }
 
   @Override
-  public Duration longestForce() {
-    return SHORTEST_WAIT.multipliedBy(2);
+  public Duration maxForcedEntryTime() {
+    return MIN_WAIT.multipliedBy(2);
   }
 
   @Override
@@ -404,7 +413,7 @@ final class MysqlTable implements FenceTable {
   }
 
   @Override
-  public String otherHolders() {
+  public String blockedEntryAdvice() {
     return "an XA transaction, another user or a lock on the table primacy_fence blocks it: find it"
         + " in information_schema.innodb_trx or with SHOW PROCESSLIST, and end it.";
   }
@@ -419,7 +428,7 @@ final class MysqlTable implements FenceTable {
   public Outcome outcomeOf(
       Connection connection,
       String election,
-      Row mine,
+      Row ownRow,
       Transaction transaction,
       SQLException failure) {
     return isOutcomeUnknown(failure) ? Outcome.UNKNOWN : Outcome.ABORTED;

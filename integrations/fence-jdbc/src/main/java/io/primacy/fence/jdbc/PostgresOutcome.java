@@ -21,7 +21,7 @@ final class PostgresOutcome {
    * Identifies a server run, and changes with each recovery. When a single backend crashes, the
    * server restarts the others and keeps its start time, but resets its statistics.
    */
-  static final String RUN =
+  static final String SERVER_RUN =
       "extract(epoch from pg_postmaster_start_time()) || ' '"
           + " || extract(epoch from pg_stat_get_bgwriter_stat_reset_time())";
 
@@ -36,11 +36,11 @@ final class PostgresOutcome {
    */
   private static final String STATUS =
       "select txid_status(?), coalesce("
-          + RUN
+          + SERVER_RUN
           + " = ?, false), current_setting('synchronous_standby_names') <> ''";
 
   private static final String IS_OVER =
-      "select txid_status(?) <> 'in progress' and " + RUN + " = ?";
+      "select txid_status(?) <> 'in progress' and " + SERVER_RUN + " = ?";
 
   /*
    * Only a transaction that has written to the WAL waits for the standby. This row lock writes to
@@ -48,7 +48,7 @@ final class PostgresOutcome {
    * leader that enters.
    */
   private static final String WRITE_TO_WAL =
-      "select " + RUN + " = ? from primacy_fence where election = ? for key share";
+      "select " + SERVER_RUN + " = ? from primacy_fence where election = ? for key share";
 
   private PostgresOutcome() {}
 
@@ -59,13 +59,15 @@ final class PostgresOutcome {
   static void commit(Connection connection) throws SQLException {
     connection.clearWarnings();
     connection.commit();
-    for (SQLWarning each = connection.getWarnings(); each != null; each = each.getNextWarning()) {
-      if (WARNING.equals(each.getSQLState())) {
+    for (SQLWarning warning = connection.getWarnings();
+        warning != null;
+        warning = warning.getNextWarning()) {
+      if (WARNING.equals(warning.getSQLState())) {
         throw new SQLException(
             "The outcome of the commit is unknown, because no standby has confirmed it. Check your data before you retry. The server said: "
-                + each.getMessage(),
+                + warning.getMessage(),
             RESOLUTION_UNKNOWN,
-            each);
+            warning);
       }
     }
   }

@@ -33,12 +33,13 @@ final class PostgresSchema {
    * continues without it. If another node then changes the schema at the same time, one of the two
    * fails.
    */
-  private static final String LOCK = "select pg_advisory_xact_lock(8102094117470888448)";
+  private static final String TAKE_MIGRATION_LOCK =
+      "select pg_advisory_xact_lock(8102094117470888448)";
 
-  private static final Duration WAIT = Duration.ofSeconds(5);
+  private static final Duration LOCK_TIMEOUT = Duration.ofSeconds(5);
 
   /* This script is not in SCRIPTS, because every schema version works with and without slots. */
-  private static final String SLOTS = "primacy_fence_slots.sql";
+  private static final String SLOTS_SCRIPT = "primacy_fence_slots.sql";
 
   /*
    * Skips published tables, because a new table in a publication would stop every subscriber that
@@ -56,8 +57,9 @@ final class PostgresSchema {
 
   /* No leader can enter while the script waits for its lock or holds it, even if this process is
   suspended. Together, these limits are shorter than the time that a leader has to enter. */
-  private static final Duration SLOTS_WAIT = Duration.ofSeconds(1);
-  private static final String SLOTS_IDLE = "set local idle_in_transaction_session_timeout = '2s'";
+  private static final Duration SLOTS_LOCK_TIMEOUT = Duration.ofSeconds(1);
+  private static final String SET_IDLE_TIMEOUT =
+      "set local idle_in_transaction_session_timeout = '2s'";
 
   private PostgresSchema() {}
 
@@ -66,13 +68,13 @@ final class PostgresSchema {
    */
   static int migrate(Connection connection) throws SQLException {
     try {
-      if (!isPresent(connection)) {
-        updateInOrder(connection);
+      if (!isUpToDate(connection)) {
+        updateUnderLockIfPossible(connection);
       }
       addSlots(connection);
       return SCRIPTS.size();
     } catch (SQLException e) {
-      throw explained(e);
+      throw withAdvice(e);
     }
   }
 
@@ -81,12 +83,12 @@ final class PostgresSchema {
     try {
       Postgres.inTransaction(
           connection,
-          SLOTS_WAIT,
+          SLOTS_LOCK_TIMEOUT,
           () -> {
             if (Postgres.isTrue(connection, SHOULD_ADD_SLOTS)) {
               try (Statement statement = connection.createStatement()) {
                 statement.setQueryTimeout(0);
-                statement.execute(SLOTS_IDLE + "; " + script(SLOTS));
+                statement.execute(SET_IDLE_TIMEOUT + "; " + script(SLOTS_SCRIPT));
               }
             }
           });
@@ -97,12 +99,12 @@ final class PostgresSchema {
       LOG.log(
           Level.WARNING,
           "Cannot apply {0}; the next call of JdbcFence.migrate tries again: {1}",
-          SLOTS,
+          SLOTS_SCRIPT,
           firstLine(e));
     }
   }
 
-  private static SQLException explained(SQLException e) {
+  private static SQLException withAdvice(SQLException e) {
     return INSUFFICIENT_PRIVILEGE.equals(e.getSQLState())
         ? new SQLException(
             "The database role cannot create or read the tables of the fence: "
@@ -119,35 +121,35 @@ final class PostgresSchema {
     return String.valueOf(e.getMessage()).lines().findFirst().orElse("");
   }
 
-  private static void updateInOrder(Connection connection) throws SQLException {
+  private static void updateUnderLockIfPossible(Connection connection) throws SQLException {
     try {
-      update(connection, LOCK);
+      update(connection, TAKE_MIGRATION_LOCK);
     } catch (SQLException e) {
-      if (!isPresent(connection)) {
+      if (!isUpToDate(connection)) {
         updateWithoutLock(connection, e);
       }
     }
   }
 
-  private static void updateWithoutLock(Connection connection, SQLException first)
+  private static void updateWithoutLock(Connection connection, SQLException firstFailure)
       throws SQLException {
-    if (!Postgres.LOCK_NOT_AVAILABLE.equals(first.getSQLState())) {
-      throw first;
+    if (!Postgres.LOCK_NOT_AVAILABLE.equals(firstFailure.getSQLState())) {
+      throw firstFailure;
     }
     try {
       update(connection, "");
     } catch (SQLException e) {
-      if (!isPresent(connection)) {
-        e.addSuppressed(first);
+      if (!isUpToDate(connection)) {
+        e.addSuppressed(firstFailure);
         throw e;
       }
     }
   }
 
-  private static boolean isPresent(Connection connection) throws SQLException {
+  private static boolean isUpToDate(Connection connection) throws SQLException {
     return Postgres.queryInTransaction(
         connection,
-        WAIT,
+        LOCK_TIMEOUT,
         () -> {
           try (Statement statement = connection.createStatement()) {
             return version(statement) >= SCRIPTS.size();
@@ -155,14 +157,14 @@ final class PostgresSchema {
         });
   }
 
-  private static void update(Connection connection, String lock) throws SQLException {
+  private static void update(Connection connection, String lockSql) throws SQLException {
     Postgres.inTransaction(
         connection,
-        WAIT,
+        LOCK_TIMEOUT,
         () -> {
           try (Statement statement = connection.createStatement()) {
             statement.setQueryTimeout(0);
-            statement.execute(lock);
+            statement.execute(lockSql);
             for (int next = version(statement); next < SCRIPTS.size(); next++) {
               statement.execute(script(SCRIPTS.get(next)));
             }

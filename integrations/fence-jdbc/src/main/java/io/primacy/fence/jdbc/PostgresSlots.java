@@ -24,7 +24,7 @@ final class PostgresSlots {
   private static final Logger LOG = System.getLogger(PostgresSlots.class.getName());
 
   /* Connections begin their search at different slots, so that they rarely meet a locked one. */
-  private static final int STARTS = 32;
+  private static final int START_POSITIONS = 32;
 
   /* Caps the number of slots, because each change of leader rewrites all slots of its election. */
   private static final int MAX_TRANSACTIONS = 512;
@@ -41,7 +41,7 @@ final class PostgresSlots {
           + AdvisoryLock.TRY_SHARE
           + " then (select 1 from primacy_fence_slot s where s.election = f.election"
           + " and s.slot >= mod(pg_backend_pid(), "
-          + STARTS
+          + START_POSITIONS
           + ") order by s.slot limit 1 for update skip locked) end";
 
   /** An SQL condition: the table and its trigger exist, and the trigger fires in each session. */
@@ -58,7 +58,7 @@ final class PostgresSlots {
 
   private static final String CREATE =
       "insert into primacy_fence_slot (election, slot) select ?, generate_series(0, %s + least(%s,"
-              .formatted(STARTS - 1, MAX_TRANSACTIONS)
+              .formatted(START_POSITIONS - 1, MAX_TRANSACTIONS)
           + " current_setting('max_connections')::int))";
 
   private PostgresSlots() {}

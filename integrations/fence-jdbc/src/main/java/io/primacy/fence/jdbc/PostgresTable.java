@@ -2,7 +2,7 @@ package io.primacy.fence.jdbc;
 
 import static io.primacy.fence.jdbc.Postgres.prepared;
 import static io.primacy.fence.jdbc.Postgres.run;
-import static io.primacy.fence.jdbc.PostgresOutcome.RUN;
+import static io.primacy.fence.jdbc.PostgresOutcome.SERVER_RUN;
 import static io.primacy.fence.jdbc.PostgresRestore.AND_LOADED;
 
 import java.sql.Connection;
@@ -31,14 +31,14 @@ final class PostgresTable implements FenceTable {
    * The lock timeout of a forced entry. An attempt can take four times as long, because it can wait
    * for three locks and must get a connection.
    */
-  private static final Duration ROUND = Duration.ofMillis(250);
+  private static final Duration FORCED_LOCK_WAIT = Duration.ofMillis(250);
 
   private static final String UNDEFINED_TABLE = "42P01";
   // 3F000: no such schema. 42501: insufficient privilege.
   private static final Set<String> OUT_OF_REACH = Set.of(UNDEFINED_TABLE, "3F000", "42501");
   private static final String CANCELLED = "57014";
 
-  private static final String ROW =
+  private static final String SELECT_ROW =
       "select token, node, process from primacy_fence where election = ?" + AND_LOADED;
 
   private static final String SCHEMA =
@@ -49,7 +49,7 @@ final class PostgresTable implements FenceTable {
    * True if the leader's role may terminate this session. Otherwise, a guard in this session could
    * keep the next leader out.
    */
-  private static final String CAN_BE_ENDED =
+  private static final String CAN_BE_TERMINATED =
       "exists (select from pg_roles leader, pg_roles own where leader.rolname = ?::name"
           + " and own.rolname = session_user and (leader.rolsuper or not own.rolsuper"
           + " and (pg_has_role(leader.oid, own.oid, 'usage')"
@@ -61,7 +61,7 @@ final class PostgresTable implements FenceTable {
    */
   private static final String ACCESS =
       "select current_setting('transaction_read_only') = 'on', "
-          + CAN_BE_ENDED
+          + CAN_BE_TERMINATED
           + " and count(*) = ? from pg_class c,"
           + " pg_namespace n where n.oid = relnamespace and quote_ident(nspname) = ?"
           + " and relname in ('primacy_fence', ?::name) and has_schema_privilege(n.oid, 'usage')"
@@ -79,7 +79,7 @@ final class PostgresTable implements FenceTable {
 
   private static final String GUARD =
       "select token, node, process, txid_current(), "
-          + RUN
+          + SERVER_RUN
           + "%s from primacy_fence f where election = ?"
           + AND_LOADED;
 
@@ -91,7 +91,7 @@ final class PostgresTable implements FenceTable {
   filter, and so from taking locks, for the rows of other elections. */
   private static final String TRY_GUARD_WITH_SLOT =
       "select token, node, process, txid_current(), "
-          + RUN
+          + SERVER_RUN
           + " from (select tableoid, * from primacy_fence where election = ?"
           + AND_LOADED
           + " offset 0) f"
@@ -137,10 +137,10 @@ final class PostgresTable implements FenceTable {
           + " values (?, 0, '', ?, now()) on conflict do nothing";
 
   private static final String TRY_LOCK =
-      "select " + AdvisoryLock.TRY + " from primacy_fence f where election = ?";
+      "select " + AdvisoryLock.TRY_EXCLUSIVE + " from primacy_fence f where election = ?";
 
   private static final String LOCK =
-      "select " + AdvisoryLock.TAKE + " from primacy_fence f where election = ?";
+      "select " + AdvisoryLock.TAKE_EXCLUSIVE + " from primacy_fence f where election = ?";
 
   private static final String ANNOUNCE_FORCE =
       "select " + AdvisoryLock.ANNOUNCE_FORCE + " from primacy_fence f where election = ?";
@@ -169,7 +169,7 @@ final class PostgresTable implements FenceTable {
    * into a savepoint, which has an id of its own. pg_locks shows that id only until the savepoint
    * is released, so both statements are one request.
    */
-  private static final String END_HOLDERS =
+  private static final String TERMINATE_HOLDERS =
       JOIN_HOLDERS
           + "; select pid, pg_terminate_backend(pid) from (select l.pid from primacy_fence f,"
           + " pg_get_multixact_members(case when not exists (select from pg_locks own"
@@ -194,19 +194,19 @@ final class PostgresTable implements FenceTable {
   @Override
   public Optional<Row> row(Connection connection, String election, FenceLocation location)
       throws SQLException {
-    try (PreparedStatement statement = connection.prepareStatement(location.qualify(ROW))) {
+    try (PreparedStatement statement = connection.prepareStatement(location.qualify(SELECT_ROW))) {
       statement.setString(1, election);
       try (ResultSet rows = statement.executeQuery()) {
         return rows.next() ? Optional.of(read(rows)) : Optional.empty();
       }
     } catch (SQLException e) {
-      throw explained(e);
+      throw withAdvice(e);
     }
   }
 
   @Override
   public String serverRun(Connection connection) throws SQLException {
-    return Jdbc.text(connection, "select " + RUN);
+    return Jdbc.queryString(connection, "select " + SERVER_RUN);
   }
 
   @Override
@@ -235,13 +235,13 @@ final class PostgresTable implements FenceTable {
   }
 
   @Override
-  public Access access(Connection connection, String election, Row mine) throws SQLException {
-    FenceLocation location = mine.location();
+  public Access access(Connection connection, String election, Row ownRow) throws SQLException {
+    FenceLocation location = ownRow.location();
     if (!location.hasCatalogOf(connection)) {
       return Access.NONE;
     }
-    int tables = mine.hasSlots() ? 2 : 1;
-    String slots = mine.hasSlots() ? "primacy_fence_slot" : "";
+    int tables = ownRow.hasSlots() ? 2 : 1;
+    String slots = ownRow.hasSlots() ? "primacy_fence_slot" : "";
     try (PreparedStatement statement =
             prepared(connection, ACCESS, location.user(), tables, location.schema(), slots);
         ResultSet rows = statement.executeQuery()) {
@@ -255,7 +255,7 @@ final class PostgresTable implements FenceTable {
     }
     return location.hasUrlOf(connection)
         ? Access.FULL
-        : Access.given(row(connection, election, location), mine);
+        : Access.fromLastEntry(row(connection, election, location), ownRow);
   }
 
   @Override
@@ -270,40 +270,40 @@ final class PostgresTable implements FenceTable {
   }
 
   @Override
-  public void guardUntilReleased(Connection connection, String election, Row mine)
+  public void guardUntilReleased(Connection connection, String election, Row ownRow)
       throws SQLException, StaleTokenException {
-    String trySlot = mine.location().qualify(TRY_SLOT);
-    if (!mine.hasSlots()) {
-      guard(connection, election, mine);
-    } else if (!Postgres.isTrue(connection, trySlot, election, mine.token(), mine.process())) {
-      guardInOrder(connection, election, mine);
+    String trySlot = ownRow.location().qualify(TRY_SLOT);
+    if (!ownRow.hasSlots()) {
+      guard(connection, election, ownRow);
+    } else if (!Postgres.isTrue(connection, trySlot, election, ownRow.token(), ownRow.process())) {
+      guardInOrder(connection, election, ownRow);
     }
   }
 
-  private static Transaction guardInOrder(Connection connection, String election, Row mine)
+  private static Transaction guardInOrder(Connection connection, String election, Row ownRow)
       throws SQLException, StaleTokenException {
-    return guard(connection, GUARD_IN_ORDER, election, mine)
-        .orElseThrow(() -> mine.missing(election));
+    return guard(connection, GUARD_IN_ORDER, election, ownRow)
+        .orElseThrow(() -> ownRow.missingRowException(election));
   }
 
   @Override
-  public Transaction guard(Connection connection, String election, Row mine)
+  public Transaction guard(Connection connection, String election, Row ownRow)
       throws SQLException, StaleTokenException {
-    String withoutWaiting = mine.hasSlots() ? TRY_GUARD_WITH_SLOT : TRY_GUARD;
-    Optional<Transaction> free = guard(connection, withoutWaiting, election, mine);
-    return free.isPresent() ? free.get() : guardInOrder(connection, election, mine);
+    String withoutWaiting = ownRow.hasSlots() ? TRY_GUARD_WITH_SLOT : TRY_GUARD;
+    Optional<Transaction> uncontended = guard(connection, withoutWaiting, election, ownRow);
+    return uncontended.isPresent() ? uncontended.get() : guardInOrder(connection, election, ownRow);
   }
 
   private static Optional<Transaction> guard(
-      Connection connection, String sql, String election, Row mine)
+      Connection connection, String sql, String election, Row ownRow)
       throws SQLException, StaleTokenException {
     try (PreparedStatement statement =
-            prepared(connection, mine.location().qualify(sql), election);
+            prepared(connection, ownRow.location().qualify(sql), election);
         ResultSet rows = statement.executeQuery()) {
       if (!rows.next()) {
         return Optional.empty();
       }
-      mine.requireSame(election, read(rows));
+      ownRow.requireSame(election, read(rows));
       return Optional.of(new Transaction(rows.getLong(4), String.valueOf(rows.getString(5))));
     }
   }
@@ -316,9 +316,9 @@ final class PostgresTable implements FenceTable {
 
   /* Checks and commits in one round trip. */
   @Override
-  public boolean commit(Connection connection, String election, Row mine, boolean inOrder)
+  public boolean commit(Connection connection, String election, Row ownRow, boolean inOrder)
       throws SQLException {
-    try (PreparedStatement statement = commitStatement(connection, election, mine, inOrder)) {
+    try (PreparedStatement statement = commitStatement(connection, election, ownRow, inOrder)) {
       statement.execute();
       try (ResultSet rows = statement.getResultSet()) {
         return rows.next() && rows.getInt(1) == 1;
@@ -327,19 +327,19 @@ final class PostgresTable implements FenceTable {
   }
 
   private static PreparedStatement commitStatement(
-      Connection connection, String election, Row mine, boolean inOrder) throws SQLException {
-    long token = mine.token();
-    UUID process = mine.process();
-    if (!mine.hasSlots()) {
+      Connection connection, String election, Row ownRow, boolean inOrder) throws SQLException {
+    long token = ownRow.token();
+    UUID process = ownRow.process();
+    if (!ownRow.hasSlots()) {
       return prepared(
           connection,
-          mine.location().qualify(inOrder ? COMMIT_IN_ORDER : TRY_COMMIT),
+          ownRow.location().qualify(inOrder ? COMMIT_IN_ORDER : TRY_COMMIT),
           election,
           token,
           process);
     }
     String sql =
-        mine.location().qualify(inOrder ? COMMIT_IN_ORDER_WITH_SLOT : TRY_COMMIT_WITH_SLOT);
+        ownRow.location().qualify(inOrder ? COMMIT_IN_ORDER_WITH_SLOT : TRY_COMMIT_WITH_SLOT);
     return prepared(connection, sql, election, token, process, election, token, process);
   }
 
@@ -355,9 +355,9 @@ final class PostgresTable implements FenceTable {
   }
 
   @Override
-  public Row enter(Connection connection, String election, Row mine, Duration wait)
+  public Row enter(Connection connection, String election, Row ownRow, Duration wait)
       throws SQLException, StaleTokenException {
-    return enter(connection, election, mine, wait, () -> {});
+    return enter(connection, election, ownRow, wait, () -> {});
   }
 
   /*
@@ -365,31 +365,32 @@ final class PostgresTable implements FenceTable {
    * place.
    */
   @Override
-  public Row enterByForce(Connection connection, String election, Row mine, Set<Long> ended)
+  public Row enterByForce(
+      Connection connection, String election, Row ownRow, Set<Long> terminatedIds)
       throws SQLException, StaleTokenException {
     return enter(
         connection,
         election,
-        mine,
-        ROUND,
+        ownRow,
+        FORCED_LOCK_WAIT,
         () -> {
           run(connection, ANNOUNCE_FORCE, election);
-          ended.addAll(endHolders(connection, election, mine.token()));
+          terminatedIds.addAll(terminateHolders(connection, election, ownRow.token()));
         });
   }
 
   @Override
-  public void awaitForcedEntry(Connection connection, String election, Row mine, Duration wait)
+  public void awaitForcedEntry(Connection connection, String election, Row ownRow, Duration wait)
       throws SQLException {
     boolean autoCommit = connection.getAutoCommit();
     connection.setAutoCommit(false);
     try {
       run(connection, LOCK_TIMEOUT, Long.toString(wait.toMillis()));
       run(connection, STATEMENT_TIMEOUT, "0");
-      run(connection, mine.location().qualify(AWAIT_FORCE), election);
+      run(connection, ownRow.location().qualify(AWAIT_FORCE), election);
     } catch (SQLException e) {
       if (!isBlocked(e)) {
-        throw explained(e);
+        throw withAdvice(e);
       }
     } finally {
       Jdbc.restore(connection, autoCommit); // The next query needs a new snapshot.
@@ -399,7 +400,7 @@ final class PostgresTable implements FenceTable {
   private Row enter(
       Connection connection,
       String election,
-      Row mine,
+      Row ownRow,
       Duration wait,
       Postgres.Task<StaleTokenException> beforeWriting)
       throws SQLException, StaleTokenException {
@@ -410,12 +411,12 @@ final class PostgresTable implements FenceTable {
             () -> {
               Optional<Row> last = row(connection, election);
               PostgresRestore.requireFinished(connection);
-              requireNotStale(election, mine, last);
+              requireNotStale(election, ownRow, last);
               beforeWriting.run();
-              write(connection, election, mine, wait);
+              write(connection, election, ownRow, wait);
               boolean hasSlots = PostgresSlots.create(connection, election);
               return new Row(
-                  mine.token(), mine.node(), mine.process(), hasSlots, locate(connection));
+                  ownRow.token(), ownRow.node(), ownRow.process(), hasSlots, locate(connection));
             });
     if (!entered.hasSlots()) {
       PostgresSlots.warnOfAbsence(election);
@@ -424,8 +425,8 @@ final class PostgresTable implements FenceTable {
   }
 
   @Override
-  public Duration longestForce() {
-    return ROUND.multipliedBy(4);
+  public Duration maxForcedEntryTime() {
+    return FORCED_LOCK_WAIT.multipliedBy(4);
   }
 
   @Override
@@ -434,7 +435,7 @@ final class PostgresTable implements FenceTable {
   }
 
   @Override
-  public String otherHolders() {
+  public String blockedEntryAdvice() {
     return "a prepared transaction or a lock on the table primacy_fence blocks it: find it in"
         + " pg_locks or pg_prepared_xacts, and end it.";
   }
@@ -445,49 +446,51 @@ final class PostgresTable implements FenceTable {
   }
 
   /* Checked first, so that a stale leader neither delays nor terminates other transactions. */
-  private static void requireNotStale(String election, Row mine, Optional<Row> last)
+  private static void requireNotStale(String election, Row ownRow, Optional<Row> last)
       throws StaleTokenException {
-    if (last.isPresent() && last.get().token() >= mine.token()) {
-      mine.requireSame(election, last.get());
+    if (last.isPresent() && last.get().token() >= ownRow.token()) {
+      ownRow.requireSame(election, last.get());
     }
   }
 
-  private void write(Connection connection, String election, Row mine, Duration wait)
+  private void write(Connection connection, String election, Row ownRow, Duration wait)
       throws SQLException, StaleTokenException {
-    long latest = System.nanoTime() + wait.toNanos();
-    run(connection, CREATE_ROW, election, mine.process());
+    long deadline = System.nanoTime() + wait.toNanos();
+    run(connection, CREATE_ROW, election, ownRow.process());
     if (isLockWorthWaiting(connection, election)) {
       run(connection, LOCK, election);
-      long left = Math.max(1, (latest - System.nanoTime()) / 1_000_000);
-      run(connection, LOCK_TIMEOUT, Long.toString(left));
+      long remainingMillis = Math.max(1, (deadline - System.nanoTime()) / 1_000_000);
+      run(connection, LOCK_TIMEOUT, Long.toString(remainingMillis));
     }
-    update(connection, election, mine, latest + ROUND.multipliedBy(2).toNanos());
-    mine.requireSame(election, row(connection, election).orElseThrow());
+    update(connection, election, ownRow, deadline + FORCED_LOCK_WAIT.multipliedBy(2).toNanos());
+    ownRow.requireSame(election, row(connection, election).orElseThrow());
   }
 
   /*
    * Without the advisory lock, the update waits for one transaction after another, and lock_timeout
    * restarts for each. So the whole statement needs a timeout, too.
    */
-  private static void update(Connection connection, String election, Row mine, long latest)
+  private static void update(Connection connection, String election, Row ownRow, long deadline)
       throws SQLException {
-    long left = Math.max(ROUND.toMillis(), (latest - System.nanoTime()) / 1_000_000);
-    run(connection, STATEMENT_TIMEOUT, Long.toString(left));
+    long remainingMillis =
+        Math.max(FORCED_LOCK_WAIT.toMillis(), (deadline - System.nanoTime()) / 1_000_000);
+    run(connection, STATEMENT_TIMEOUT, Long.toString(remainingMillis));
     try {
       run(
           connection,
           ENTER,
-          mine.token(),
-          mine.node(),
-          mine.process(),
+          ownRow.token(),
+          ownRow.node(),
+          ownRow.process(),
           election,
-          mine.token(),
-          mine.token(),
-          mine.process());
+          ownRow.token(),
+          ownRow.token(),
+          ownRow.process());
     } catch (SQLException e) {
       // A cancellation before the timeout came from an administrator.
       boolean timedOut =
-          CANCELLED.equals(e.getSQLState()) && System.nanoTime() + ROUND.toNanos() - latest > 0;
+          CANCELLED.equals(e.getSQLState())
+              && System.nanoTime() + FORCED_LOCK_WAIT.toNanos() - deadline > 0;
       throw timedOut ? new SQLException(e.getMessage(), Postgres.LOCK_NOT_AVAILABLE, e) : e;
     }
     run(connection, STATEMENT_TIMEOUT, "0");
@@ -501,21 +504,22 @@ final class PostgresTable implements FenceTable {
     }
   }
 
-  private static List<Long> endHolders(Connection connection, String election, long token)
+  private static List<Long> terminateHolders(Connection connection, String election, long token)
       throws SQLException {
-    List<Long> ended = new ArrayList<>();
+    List<Long> terminatedIds = new ArrayList<>();
     try (PreparedStatement statement =
-        prepared(connection, END_HOLDERS, election, token, election, token, election, token)) {
+        prepared(
+            connection, TERMINATE_HOLDERS, election, token, election, token, election, token)) {
       statement.setQueryTimeout(0);
       statement.execute();
       statement.getMoreResults();
       try (ResultSet rows = statement.getResultSet()) {
         while (rows.next()) {
-          ended.add(rows.getLong(1));
+          terminatedIds.add(rows.getLong(1));
         }
       }
     }
-    return ended;
+    return terminatedIds;
   }
 
   @Override
@@ -527,15 +531,15 @@ final class PostgresTable implements FenceTable {
   public Outcome outcomeOf(
       Connection connection,
       String election,
-      Row mine,
+      Row ownRow,
       Transaction transaction,
       SQLException failure)
       throws SQLException {
-    return PostgresOutcome.of(connection, transaction, election, mine.location());
+    return PostgresOutcome.of(connection, transaction, election, ownRow.location());
   }
 
   @Override
-  public boolean isOver(Connection connection, Transaction transaction, Row mine)
+  public boolean isOver(Connection connection, Transaction transaction, Row ownRow)
       throws SQLException {
     return PostgresOutcome.isOver(connection, transaction);
   }
@@ -544,7 +548,7 @@ final class PostgresTable implements FenceTable {
     return new Row(rows.getLong(1), rows.getString(2), rows.getObject(3, UUID.class));
   }
 
-  private static SQLException explained(SQLException e) {
+  private static SQLException withAdvice(SQLException e) {
     return UNDEFINED_TABLE.equals(e.getSQLState())
         ? new SQLException(
             "There is no table primacy_fence. Call JdbcFence.migrate once, or apply"

@@ -23,7 +23,7 @@ record PostgresTimeline(String cluster, long number) {
    */
   static Optional<PostgresTimeline> of(Connection connection) {
     try {
-      String[] found = Jdbc.text(connection, QUERY).split(" ", 2);
+      String[] found = Jdbc.queryString(connection, QUERY).split(" ", 2);
       return found.length < 2
           ? Optional.empty()
           : Optional.of(new PostgresTimeline(found[0], Long.parseLong(found[1], 16)));

@@ -25,9 +25,9 @@ record RejectionReporter(Leadership leadership, Supplier<LeaderElection> electio
   /* Ample, because raiseAbove needs only the event loop, and no response from the store. */
   private static final int MAX_RAISE_SECONDS = 5;
 
-  FenceEntry entered(FenceEntry entry) {
-    entry.reportTo(this);
-    entry.belongsTo(leadership);
+  FenceEntry attachTo(FenceEntry entry) {
+    entry.setRejectionListener(this);
+    entry.setLeadership(leadership);
     return entry;
   }
 

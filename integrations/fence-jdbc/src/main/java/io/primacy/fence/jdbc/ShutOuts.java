@@ -22,7 +22,7 @@ import java.util.concurrent.ConcurrentHashMap;
 final class ShutOuts {
 
   /** The cache is cleared above this size, which only costs extra queries. */
-  private static final int MAX_REMEMBERED = 10_000;
+  private static final int MAX_CACHED_ROWS = 10_000;
 
   private record Done(long generation, String run) {}
 
@@ -34,46 +34,47 @@ final class ShutOuts {
   }
 
   boolean areDoneFor(LockHolder holder) {
-    return neededBy(holder).entrySet().stream().allMatch(need -> done(need).isPresent());
+    return neededBy(holder).entrySet().stream()
+        .allMatch(requirement -> findCached(requirement).isPresent());
   }
 
-  void complete(LockHolder holder) throws SQLException {
-    if (byRow.size() > MAX_REMEMBERED) {
-      forget();
+  void shutOutFormerHolders(LockHolder holder) throws SQLException {
+    if (byRow.size() > MAX_CACHED_ROWS) {
+      clearCache();
     }
-    for (Map.Entry<String, Long> need : neededBy(holder).entrySet()) {
-      if (done(need).isEmpty()) {
+    for (Map.Entry<String, Long> requirement : neededBy(holder).entrySet()) {
+      if (findCached(requirement).isEmpty()) {
         // Read the run before writing, so that a failover in between causes a recheck.
         String run = rows.serverRun();
-        if (isOfAllNodes(need, holder)) {
-          rows.shutOutAllNodes(holder, need.getValue());
+        if (isNamespaceRow(requirement, holder)) {
+          rows.shutOutAllNodes(holder, requirement.getValue());
         } else {
-          rows.shutOut(need.getKey(), need.getValue(), holder.node());
+          rows.shutOut(requirement.getKey(), requirement.getValue(), holder.node());
         }
-        byRow.put(need.getKey(), new Done(need.getValue(), run));
+        byRow.put(requirement.getKey(), new Done(requirement.getValue(), run));
       }
     }
   }
 
-  void forget() {
+  void clearCache() {
     byRow.clear();
   }
 
   /** Returns whether the server of a guarded transaction still shuts out the former holders. */
-  boolean areInForceOn(Connection connection, String run, FenceTable.Row own, LockHolder holder)
+  boolean areInForceOn(Connection connection, String run, FenceTable.Row ownRow, LockHolder holder)
       throws SQLException {
-    for (Map.Entry<String, Long> need : neededBy(holder).entrySet()) {
-      if (done(need).filter(known -> known.run().equals(run)).isPresent()) {
+    for (Map.Entry<String, Long> requirement : neededBy(holder).entrySet()) {
+      if (findCached(requirement).filter(known -> known.run().equals(run)).isPresent()) {
         continue;
       }
-      String row = need.getKey();
-      long generation = need.getValue();
+      String row = requirement.getKey();
+      long generation = requirement.getValue();
       FencingToken written =
-          isOfAllNodes(need, holder)
+          isNamespaceRow(requirement, holder)
               ? LockRows.tokenOf(generation + 1)
-              : LockRows.tokenAgainst(generation);
+              : LockRows.shutOutToken(generation);
       if (FenceTables.of(connection)
-          .rowDuringWork(connection, row, own)
+          .rowDuringWork(connection, row, ownRow)
           .filter(found -> found.token() >= written.value())
           .isEmpty()) {
         Rejections.requireWritable(connection);
@@ -88,24 +89,25 @@ final class ShutOuts {
     return true;
   }
 
-  private Optional<Done> done(Map.Entry<String, Long> need) {
-    return Optional.ofNullable(byRow.get(need.getKey()))
-        .filter(known -> known.generation() >= need.getValue());
+  private Optional<Done> findCached(Map.Entry<String, Long> requirement) {
+    return Optional.ofNullable(byRow.get(requirement.getKey()))
+        .filter(known -> known.generation() >= requirement.getValue());
   }
 
-  private static boolean isOfAllNodes(Map.Entry<String, Long> need, LockHolder holder) {
-    return need.getKey().equals(LockRows.ofAllNodes(holder.namespace()));
+  private static boolean isNamespaceRow(Map.Entry<String, Long> requirement, LockHolder holder) {
+    return requirement.getKey().equals(LockRows.namespaceRowName(holder.namespace()));
   }
 
   /** Returns, by row name, the generation up to which former holders must be shut out. */
   private static Map<String, Long> neededBy(LockHolder holder) {
-    Map<String, Long> needs = new LinkedHashMap<>();
-    needs.put(LockRows.ofAllNodes(holder.namespace()), holder.floor());
+    Map<String, Long> requirements = new LinkedHashMap<>();
+    requirements.put(LockRows.namespaceRowName(holder.namespace()), holder.floor());
     holder
         .lost()
         .forEach(
-            (node, generation) -> needs.put(LockRows.of(holder.namespace(), node), generation));
-    needs.values().removeIf(generation -> generation == 0);
-    return needs;
+            (node, generation) ->
+                requirements.put(LockRows.nodeRowName(holder.namespace(), node), generation));
+    requirements.values().removeIf(generation -> generation == 0);
+    return requirements;
   }
 }

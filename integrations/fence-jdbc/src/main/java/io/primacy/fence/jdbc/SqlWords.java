@@ -72,11 +72,11 @@ final class SqlWords {
       return after("\n", position);
     }
     if (sql.startsWith("/*", position)) {
-      Matcher code = here(CODE_COMMENT);
+      Matcher code = matcherAtPosition(CODE_COMMENT);
       return isMysql && code.lookingAt() ? code.end() : afterComment();
     }
     if (c == '$' && !isMysql) {
-      Matcher tag = here(DOLLAR_QUOTE);
+      Matcher tag = matcherAtPosition(DOLLAR_QUOTE);
       if (tag.lookingAt()) {
         return after(tag.group(), tag.end());
       }
@@ -115,7 +115,7 @@ final class SqlWords {
     return i;
   }
 
-  private Matcher here(Pattern pattern) {
+  private Matcher matcherAtPosition(Pattern pattern) {
     return pattern.matcher(sql).region(position, sql.length());
   }
 

@@ -22,29 +22,31 @@ final class StatementHandler implements InvocationHandler {
   }
 
   private final Statement target;
-  private final Owner connection;
+  private final Owner owner;
   private final @Nullable ConnectionGuard guard;
-  private final @Nullable String prepared;
+  private final @Nullable String preparedSql;
   private final boolean isUpdatable;
   private List<String> batch = new ArrayList<>();
 
   private StatementHandler(
-      Statement target, Object[] creation, Owner connection, @Nullable ConnectionGuard guard) {
+      Statement target, Object[] creationArguments, Owner owner, @Nullable ConnectionGuard guard) {
     this.target = target;
-    this.connection = connection;
+    this.owner = owner;
     this.guard = guard;
-    this.prepared = sqlIn(creation);
+    this.preparedSql = sqlIn(creationArguments);
     this.isUpdatable =
-        creation != null && Arrays.asList(creation).contains(ResultSet.CONCUR_UPDATABLE);
+        creationArguments != null
+            && Arrays.asList(creationArguments).contains(ResultSet.CONCUR_UPDATABLE);
   }
 
   /**
-   * @param creation the arguments with which the statement was created
+   * @param creationArguments the arguments with which the statement was created
    * @param guard null if an inner wrapper guards the statement
    */
   static Object wrap(
-      Statement target, Object[] creation, Owner connection, @Nullable ConnectionGuard guard) {
-    return Forwarding.proxyLike(target, new StatementHandler(target, creation, connection, guard));
+      Statement target, Object[] creationArguments, Owner owner, @Nullable ConnectionGuard guard) {
+    return Forwarding.proxyLike(
+        target, new StatementHandler(target, creationArguments, owner, guard));
   }
 
   private static @Nullable String sqlIn(Object @Nullable [] arguments) {
@@ -56,7 +58,7 @@ final class StatementHandler implements InvocationHandler {
     String name = method.getName();
     Call call = () -> Forwarding.call(target, method, arguments);
     if (name.equals("getConnection")) {
-      return connection.get(method.getReturnType(), call);
+      return owner.get(method.getReturnType(), call);
     }
     if (guard == null) {
       return call.run();
@@ -72,12 +74,14 @@ final class StatementHandler implements InvocationHandler {
         name.startsWith("execute")
             ? guard.execute(takeSql(arguments), call, this::hasChangedRows)
             : call.run();
-    return isUpdatable && result instanceof ResultSet rows ? updatable(rows, proxy, guard) : result;
+    return isUpdatable && result instanceof ResultSet rows
+        ? wrapUpdatable(rows, proxy, guard)
+        : result;
   }
 
   private List<String> takeSql(Object[] arguments) {
     String sql = sqlIn(arguments);
-    sql = sql == null ? prepared : sql;
+    sql = sql == null ? preparedSql : sql;
     if (sql != null) {
       return List.of(sql);
     }
@@ -113,7 +117,7 @@ final class StatementHandler implements InvocationHandler {
     }
   }
 
-  private static Object updatable(ResultSet rows, Object statement, ConnectionGuard guard) {
+  private static Object wrapUpdatable(ResultSet rows, Object statement, ConnectionGuard guard) {
     return Forwarding.proxyLike(
         rows,
         (proxy, method, arguments) -> {

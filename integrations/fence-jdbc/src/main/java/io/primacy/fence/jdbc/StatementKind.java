@@ -65,7 +65,7 @@ enum StatementKind {
     switch (first) {
       case "commit", "end" -> addEnd(COMMIT, words.rest(), kinds);
       case "rollback", "abort" -> addEnd(ROLLBACK, words.rest(), kinds);
-      default -> kinds.add(of(first, words));
+      default -> kinds.add(classify(first, words));
     }
   }
 
@@ -77,7 +77,7 @@ enum StatementKind {
     }
   }
 
-  private static StatementKind of(String first, SqlWords words) {
+  private static StatementKind classify(String first, SqlWords words) {
     return switch (first) {
       case "select" -> UNLOCKS.contains(words.next()) ? SETTING : QUERY;
       case "do" -> UNLOCKS.contains(words.next()) ? SETTING : OTHER;
@@ -85,7 +85,7 @@ enum StatementKind {
       case "insert", "update", "delete", "merge", "replace" -> CHANGE;
       case "with" -> hasChange(words.rest()) ? CHANGE : QUERY;
       case "show", "reset", "use", "unlock" -> SETTING;
-      case "set" -> ofSetting(words);
+      case "set" -> classifySet(words);
       case "lock" -> PREPARATION;
       case "begin" -> AFTER_BEGIN.contains(words.next()) ? BEGIN : OTHER;
       case "start" -> words.next().equals("transaction") ? BEGIN : OTHER;
@@ -94,18 +94,18 @@ enum StatementKind {
   }
 
   private static boolean hasChange(List<String> words) {
-    String before = "";
+    String previous = "";
     for (String word : words) {
       // FOR UPDATE and FOR NO KEY UPDATE only lock rows.
-      if (CHANGES.contains(word) && !before.equals("for") && !before.equals("key")) {
+      if (CHANGES.contains(word) && !previous.equals("for") && !previous.equals("key")) {
         return true;
       }
-      before = word;
+      previous = word;
     }
     return false;
   }
 
-  private static StatementKind ofSetting(SqlWords words) {
+  private static StatementKind classifySet(SqlWords words) {
     String name = words.next();
     while (name.equals("local") || name.equals("session")) {
       name = words.next();

@@ -71,7 +71,7 @@ class FencedCommitTest {
         connection.rollback();
       }
       AtomicInteger refused = new AtomicInteger();
-      first.reportTo(refused::incrementAndGet);
+      first.setRejectionListener(refused::incrementAndGet);
       ledger.fence().enter(token(42), "n2");
       for (int i = 0; i < OFTEN; i++) {
         write(connection, "late");

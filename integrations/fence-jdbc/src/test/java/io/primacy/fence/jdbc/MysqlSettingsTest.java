@@ -43,14 +43,14 @@ class MysqlSettingsTest {
     Map<String, String> settings = with("innodb_flush_log_at_trx_commit", "0");
     settings.put("aurora_version", "3.08.0");
     assertEquals("", danger(settings));
-    String checked = MysqlSettings.danger(settings, MysqlDurability.REPLICATION);
+    String checked = MysqlSettings.unsafeReason(settings, MysqlDurability.REPLICATION);
     assertThat(checked).contains("Set innodb_flush_log_at_trx_commit = 1.");
   }
 
   @Test
   void managedStorageExcusesOnlyCommitsThatAreNotSynced() {
-    assertEquals("", MysqlSettings.danger(with("sync_binlog", "0"), MysqlDurability.MANAGED));
-    String galera = MysqlSettings.danger(with("wsrep_on", "ON"), MysqlDurability.MANAGED);
+    assertEquals("", MysqlSettings.unsafeReason(with("sync_binlog", "0"), MysqlDurability.MANAGED));
+    String galera = MysqlSettings.unsafeReason(with("wsrep_on", "ON"), MysqlDurability.MANAGED);
     assertThat(galera).contains("Galera");
   }
 
@@ -71,7 +71,7 @@ class MysqlSettingsTest {
   }
 
   private static String danger(Map<String, String> settings) {
-    return MysqlSettings.danger(settings, MysqlDurability.AUTO);
+    return MysqlSettings.unsafeReason(settings, MysqlDurability.AUTO);
   }
 
   private static Map<String, String> with(String setting, String value) {
