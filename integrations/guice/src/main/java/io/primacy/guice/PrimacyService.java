@@ -28,14 +28,14 @@ public final class PrimacyService implements AutoCloseable {
   }
 
   private final Provider<ServiceParts> parts; // Lazy, so that a component can inject this service.
-  private final DeferredElections injected;
+  private final DeferredElections deferredElections;
   private final AtomicReference<State> state = new AtomicReference<>(State.NEW);
   private volatile @Nullable ElectionService service;
 
   @Inject
-  PrimacyService(Provider<ServiceParts> parts, DeferredElections injected) {
+  PrimacyService(Provider<ServiceParts> parts, DeferredElections deferredElections) {
     this.parts = parts;
-    this.injected = injected;
+    this.deferredElections = deferredElections;
   }
 
   /**
@@ -54,7 +54,7 @@ public final class PrimacyService implements AutoCloseable {
     service = opened;
     boolean running = false;
     try {
-      injected.connect(opened.status().elections());
+      deferredElections.connect(opened.status().elections());
       if (state.get() == State.STARTING) {
         opened.start();
         running = state.compareAndSet(State.STARTING, State.RUNNING);
