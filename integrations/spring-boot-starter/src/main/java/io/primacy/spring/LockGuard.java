@@ -101,7 +101,7 @@ public final class LockGuard {
 
     void begin() {
       if (entries != null) {
-        translated(() -> guardWith(entries.enter(lock, connection)));
+        runTranslatingExceptions(() -> guardWith(entries.enter(lock, connection)));
       } else if (!lock.isHeld()) {
         throw new PessimisticLockingFailureException("The " + lock + " was released or lost.");
       }
@@ -146,7 +146,7 @@ public final class LockGuard {
         throw new PessimisticLockingFailureException("The " + lock + " was lost.");
       }
       if (transaction != null) {
-        translated(transaction::check);
+        runTranslatingExceptions(transaction::check);
       }
       isCommitting = true;
     }
@@ -167,7 +167,7 @@ public final class LockGuard {
       if (transaction == null) {
         return;
       }
-      if (status == STATUS_COMMITTED && commitRest()) {
+      if (status == STATUS_COMMITTED && commitPendingWork()) {
         transaction.committed();
       } else if (isCommitting || status != STATUS_ROLLED_BACK) {
         transaction.inDoubt();
@@ -181,7 +181,7 @@ public final class LockGuard {
      * Spring then reports a commit, but really commits only when it resets the connection, which
      * would be after the lock is released.
      */
-    private boolean commitRest() {
+    private boolean commitPendingWork() {
       try {
         if (!connection.isClosed() && !connection.getAutoCommit()) {
           connection.commit();
@@ -206,7 +206,7 @@ public final class LockGuard {
     void run() throws SQLException, StaleTokenException;
   }
 
-  private static void translated(Step step) throws DataAccessException {
+  private static void runTranslatingExceptions(Step step) throws DataAccessException {
     try {
       step.run();
     } catch (StaleTokenException e) {

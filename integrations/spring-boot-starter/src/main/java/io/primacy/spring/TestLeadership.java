@@ -56,14 +56,14 @@ public final class TestLeadership {
     revoked = true;
     store.disconnect(elections.getObject().config().node());
     store.loseLeadershipNow(MACHINE);
-    require(leading.getObject().awaitNone(), "lose the leadership");
+    requireInTime(leading.getObject().awaitNone(), "lose the leadership");
   }
 
   /** Lets this instance lead again. Returns when methods with {@link LeaderOnly} can run. */
   public void grant() {
     revoked = false;
     store().reconnect(elections.getObject().config().node());
-    require(leading.getObject().awaitAll(), "lead");
+    requireInTime(leading.getObject().awaitAll(), "lead");
   }
 
   private SimulatedStore store() {
@@ -74,10 +74,14 @@ public final class TestLeadership {
     return simulated;
   }
 
-  private static void require(boolean inTime, String what) {
+  private static void requireInTime(boolean inTime, String action) {
     if (!inTime) {
       throw new IllegalStateException(
-          "The application did not " + what + " within " + LeadingInTest.LIMIT.toSeconds() + " s.");
+          "The application did not "
+              + action
+              + " within "
+              + LeadingInTest.LIMIT.toSeconds()
+              + " s.");
     }
   }
 
