@@ -16,14 +16,14 @@ public final class Proxies {
   /**
    * Returns the target class behind all Spring proxies, or the bean's class if it is not a proxy.
    */
-  public static Class<?> classBehind(Object bean) {
+  public static Class<?> targetClass(Object bean) {
     return bean instanceof Advised ? AopProxyUtils.ultimateTargetClass(bean) : bean.getClass();
   }
 
   /** Returns the target object behind all Spring proxies. */
-  public static Object beanBehind(Object bean) {
+  public static Object targetBean(Object bean) {
     Object target = AopProxyUtils.getSingletonTarget(bean);
-    return target == null ? bean : beanBehind(target);
+    return target == null ? bean : targetBean(target);
   }
 
   /** Returns whether a proxy nested inside the given proxy applies {@code @Async}. */

@@ -33,7 +33,7 @@ public final class LeaderOnlyScanner {
           && Proxy.isProxyClass(type)
           && factory.getSingleton(bean) instanceof Advised proxy) {
         // A JDK proxy lacks the annotations of the class behind it.
-        methods = methodsOfApplication(Proxies.classBehind(proxy), factory);
+        methods = methodsOfApplication(Proxies.targetClass(proxy), factory);
       }
       methods.forEach(
           (method, annotation) -> found.add(new LeaderOnlyMethod(bean, method, annotation)));

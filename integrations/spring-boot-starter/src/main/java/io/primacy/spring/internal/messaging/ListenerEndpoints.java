@@ -88,7 +88,7 @@ final class ListenerEndpoints {
     if (bean == null) {
       return Optional.empty();
     }
-    Class<?> type = ClassUtils.getUserClass(Proxies.classBehind(bean));
+    Class<?> type = ClassUtils.getUserClass(Proxies.targetClass(bean));
     List<Method> methods =
         handlers.stream().map(method -> AopUtils.getMostSpecificMethod(method, type)).toList();
     List<Optional<LeaderListeners>> elections =

@@ -91,7 +91,7 @@ public final class LeaderOnlyProcessor extends AbstractBeanFactoryAwareAdvisingP
    */
   @Override
   public Object getEarlyBeanReference(Object bean, String name) {
-    if (!(bean instanceof ScopedObject) && isEligible(Proxies.classBehind(bean))) {
+    if (!(bean instanceof ScopedObject) && isEligible(Proxies.targetClass(bean))) {
       throw new StartupException(
           "@LeaderOnly has no effect on calls through a circular reference to bean '"
               + name
@@ -106,7 +106,7 @@ public final class LeaderOnlyProcessor extends AbstractBeanFactoryAwareAdvisingP
    */
   @Override
   public Object postProcessBeforeInitialization(Object bean, String name) {
-    Class<?> type = Proxies.classBehind(bean);
+    Class<?> type = Proxies.targetClass(bean);
     if (isEligible(type)) {
       requireGuardable(name, type);
       originals.put(new Creation(Thread.currentThread(), name), type);
@@ -117,7 +117,7 @@ public final class LeaderOnlyProcessor extends AbstractBeanFactoryAwareAdvisingP
   @Override
   public Object postProcessAfterInitialization(Object bean, String name) {
     Class<?> original = originals.remove(new Creation(Thread.currentThread(), name));
-    Class<?> type = original != null ? original : Proxies.classBehind(bean);
+    Class<?> type = original != null ? original : Proxies.targetClass(bean);
     if (bean instanceof ScopedObject || !(isEligible(type) || isEligible(bean.getClass()))) {
       return super.postProcessAfterInitialization(bean, name);
     }

@@ -83,7 +83,7 @@ public final class TaskOwners
     Creation creation = CREATION.get();
     if (creation != null && creation.bean().equals(name)) {
       CREATION.remove();
-      proxies.put(Proxies.beanBehind(bean), bean);
+      proxies.put(Proxies.targetBean(bean), bean);
       for (Runnable task : knownTasks()) {
         if (!creation.earlierTasks().contains(task)) {
           creation.ownerOf(task).ifPresent(method -> owners.putIfAbsent(task, method));
