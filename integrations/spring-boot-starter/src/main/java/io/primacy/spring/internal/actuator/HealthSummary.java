@@ -20,7 +20,9 @@ public record HealthSummary(boolean up, Map<String, Object> details) {
       details.put("warning", MemoryStore.WARNING);
     }
     status.warning().ifPresent(warning -> details.put("warning", warning));
-    status.all().forEach(one -> details.put(one.election(), one.state().phase().word()));
+    status
+        .all()
+        .forEach(election -> details.put(election.election(), election.state().phase().word()));
     return new HealthSummary(status.problem().isEmpty(), details);
   }
 }

@@ -79,11 +79,11 @@ public final class JobMetrics
   }
 
   private synchronized void register() {
-    Elections known = elections;
-    if (registry == null || known == null || !started || known.node().equals(registeredAs)) {
+    Elections current = elections;
+    if (registry == null || current == null || !started || current.node().equals(registeredAs)) {
       return;
     }
-    registeredAs = known.node();
+    registeredAs = current.node();
     for (JobRunner runner : lifecycle.jobs()) {
       runner.names().forEach(job -> register(registry, runner, job));
     }
@@ -110,7 +110,8 @@ public final class JobMetrics
           .tags(tags.and("result", result.name().toLowerCase(Locale.ROOT)))
           .register(registry);
     }
-    FunctionCounter.builder("primacy.job.missed.runs", runner, asked -> asked.status(job).missed())
+    FunctionCounter.builder(
+            "primacy.job.missed.runs", runner, source -> source.status(job).missed())
         .description("Runs that were due and did not begin.")
         .tags(tags)
         .register(registry);

@@ -37,11 +37,11 @@ public final class PrimacyEndpoint {
    * How long to wait for the store before returning the last snapshot. The endpoint must respond
    * even while the store is down.
    */
-  private static final long WAIT_MILLIS = 1_000;
+  private static final long REFRESH_TIMEOUT_MILLIS = 1_000;
 
   private final PrimacyLifecycle lifecycle;
   // Both guarded by this.
-  private @Nullable Operations cached;
+  private @Nullable Operations cachedOperations;
   private @Nullable SnapshotCache cache;
 
   public PrimacyEndpoint(PrimacyLifecycle lifecycle) {
@@ -55,7 +55,7 @@ public final class PrimacyEndpoint {
     cluster
         .refresh()
         .toCompletableFuture()
-        .completeOnTimeout(null, WAIT_MILLIS, TimeUnit.MILLISECONDS)
+        .completeOnTimeout(null, REFRESH_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS)
         .join();
     Map<String, Object> document = document(node, election -> lifecycle.jobs(election).status());
     document.put("cluster", cluster.document());
@@ -64,8 +64,8 @@ public final class PrimacyEndpoint {
 
   /** Returns the cache, and replaces it if a restart of the context has opened new elections. */
   private synchronized SnapshotCache cacheOf(NodeStatus node) {
-    if (cache == null || !node.elections().operations().equals(cached)) {
-      cached = node.elections().operations();
+    if (cache == null || !node.elections().operations().equals(cachedOperations)) {
+      cachedOperations = node.elections().operations();
       cache = new SnapshotCache(node, node.clock(), System::nanoTime);
     }
     return cache;

@@ -24,9 +24,9 @@ public final class PrimacyMeterLabels implements MeterFilter, NodeExtension {
 
   @Override
   public Meter.Id map(Meter.Id id) {
-    Elections known = elections;
-    return known == null || !id.getName().startsWith("primacy.") || id.getTag("node") != null
+    Elections current = elections;
+    return current == null || !id.getName().startsWith("primacy.") || id.getTag("node") != null
         ? id
-        : id.withTags(Tags.of("namespace", known.config().namespace(), "node", known.node()));
+        : id.withTags(Tags.of("namespace", current.config().namespace(), "node", current.node()));
   }
 }
