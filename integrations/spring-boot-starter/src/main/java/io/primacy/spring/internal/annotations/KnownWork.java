@@ -35,7 +35,7 @@ public final class KnownWork {
     this.beans = beans;
     for (String bean : beans.getBeanNamesForType(Object.class)) {
       Class<?> type = AutoProxyUtils.determineTargetClass(beans, bean);
-      if (type != null && !LeaderOnlyScanner.belongsToSpring(type) && listens(type)) {
+      if (type != null && !LeaderOnlyScanner.belongsToSpring(type) && listensForLeadership(type)) {
         listeners.add(ClassUtils.getUserClass(type).getSimpleName());
       }
     }
@@ -73,20 +73,21 @@ public final class KnownWork {
             .allMatch(Scheduled.CRON_DISABLED::equals);
   }
 
-  private static boolean listens(Class<?> type) {
+  private static boolean listensForLeadership(Class<?> type) {
     try {
       // Leadership events are not ApplicationEvents, so an ApplicationListener receives them as a
       // payload.
       ResolvableType event = ResolvableType.forClass(ApplicationListener.class, type).getGeneric();
       return isLeadershipEvent(event.getGeneric().toClass())
-          || !MethodIntrospector.selectMethods(type, (MethodFilter) KnownWork::listens).isEmpty();
+          || !MethodIntrospector.selectMethods(type, (MethodFilter) KnownWork::listensForLeadership)
+              .isEmpty();
     } catch (IllegalStateException | LinkageError | TypeNotPresentException e) {
       // The type uses a missing class, which Spring permits if the bean is never created.
       return false;
     }
   }
 
-  private static boolean listens(Method method) {
+  private static boolean listensForLeadership(Method method) {
     EventListener listener =
         AnnotatedElementUtils.findMergedAnnotation(method, EventListener.class);
     return listener != null

@@ -44,7 +44,7 @@ public final class LeaderOnlyAnnotations {
    * Spring calls the methods of these types to manage a bean, and must be able to do so on a
    * standby.
    */
-  private static final List<Class<?>> MANAGEMENT =
+  private static final List<Class<?>> LIFECYCLE_TYPES =
       List.of(
           Object.class,
           AutoCloseable.class,
@@ -63,7 +63,7 @@ public final class LeaderOnlyAnnotations {
 
   /** Matches the methods for which {@link #of} has a result. */
   public static Pointcut pointcut() {
-    Pointcut ofClass =
+    Pointcut classPointcut =
         new ComposablePointcut(
             new AnnotationClassFilter(LeaderOnly.class, true),
             new StaticMethodMatcher() {
@@ -73,7 +73,7 @@ public final class LeaderOnlyAnnotations {
               }
             });
     return new ComposablePointcut(new AnnotationMatchingPointcut(null, LeaderOnly.class, true))
-        .union(ofClass);
+        .union(classPointcut);
   }
 
   /**
@@ -82,23 +82,24 @@ public final class LeaderOnlyAnnotations {
    */
   public static @Nullable LeaderOnly of(
       Method method, Class<?> bean, ConfigurableBeanFactory properties) {
-    LeaderOnly own = AnnotatedElementUtils.findMergedAnnotation(method, LeaderOnly.class);
-    if (own != null) {
-      return resolved(own, method, properties);
+    LeaderOnly methodAnnotation =
+        AnnotatedElementUtils.findMergedAnnotation(method, LeaderOnly.class);
+    if (methodAnnotation != null) {
+      return resolvePlaceholders(methodAnnotation, method, properties);
     }
-    LeaderOnly ofClass = AnnotatedElementUtils.findMergedAnnotation(bean, LeaderOnly.class);
-    if (ofClass == null || !isCoveredByClass(method, bean)) {
+    LeaderOnly classAnnotation = AnnotatedElementUtils.findMergedAnnotation(bean, LeaderOnly.class);
+    if (classAnnotation == null || !isCoveredByClass(method, bean)) {
       return null;
     }
-    if (!ofClass.job().isEmpty()) {
+    if (!classAnnotation.job().isEmpty()) {
       throw new StartupException(
           "@LeaderOnly(job = \""
-              + ofClass.job()
+              + classAnnotation.job()
               + "\") on "
               + ClassUtils.getUserClass(bean).getName()
               + " would give all its jobs the same name. Move it to the scheduled method.");
     }
-    return resolved(ofClass, method, properties);
+    return resolvePlaceholders(classAnnotation, method, properties);
   }
 
   public static boolean isScheduled(Method method) {
@@ -123,7 +124,7 @@ public final class LeaderOnlyAnnotations {
     }
     return (method.getModifiers() & (Modifier.PRIVATE | Modifier.STATIC)) == 0
         && !AnnotatedElementUtils.hasAnnotation(method, Bean.class)
-        && MANAGEMENT.stream()
+        && LIFECYCLE_TYPES.stream()
             .noneMatch(type -> type.isAssignableFrom(bean) && declares(type, method));
   }
 
@@ -135,15 +136,16 @@ public final class LeaderOnlyAnnotations {
                     && Arrays.equals(each.getParameterTypes(), method.getParameterTypes()));
   }
 
-  private static LeaderOnly resolved(
+  private static LeaderOnly resolvePlaceholders(
       LeaderOnly annotation, Method method, ConfigurableBeanFactory properties) {
     Map<String, Object> values = AnnotationUtils.getAnnotationAttributes(annotation);
-    values.put("value", resolved(annotation.value(), method, properties));
-    values.put("job", resolved(annotation.job(), method, properties));
+    values.put("value", resolvePlaceholders(annotation.value(), method, properties));
+    values.put("job", resolvePlaceholders(annotation.job(), method, properties));
     return AnnotationUtils.synthesizeAnnotation(values, LeaderOnly.class, method);
   }
 
-  private static String resolved(String text, Method method, ConfigurableBeanFactory properties) {
+  private static String resolvePlaceholders(
+      String text, Method method, ConfigurableBeanFactory properties) {
     try {
       return String.valueOf(properties.resolveEmbeddedValue(text));
     } catch (IllegalArgumentException e) {
