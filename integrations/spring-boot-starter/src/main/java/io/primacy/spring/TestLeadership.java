@@ -174,7 +174,7 @@ public final class TestLeadership {
       }
       if (application.containsBean("primacyLeadingInTest")) {
         ElectionsConfig config = application.getBean("primacyElections", Elections.class).config();
-        if (TestNamespace.isAlone(config, application.getEnvironment())) {
+        if (TestNamespace.isIsolated(config, application.getEnvironment())) {
           application.getBean(LeadingInTest.class).awaitAllOrWarn();
         }
       }

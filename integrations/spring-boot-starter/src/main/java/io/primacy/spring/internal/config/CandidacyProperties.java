@@ -62,10 +62,10 @@ final class CandidacyProperties {
 
   CandidacyProperties(Environment environment) {
     this.environment = environment;
-    Deque<ConfigurationPropertySource> weakestFirst = new ArrayDeque<>();
-    ConfigurationPropertySources.get(environment).forEach(weakestFirst::addFirst);
+    Deque<ConfigurationPropertySource> lowestPrecedenceFirst = new ArrayDeque<>();
+    ConfigurationPropertySources.get(environment).forEach(lowestPrecedenceFirst::addFirst);
     try {
-      weakestFirst.forEach(this::overrideWith);
+      lowestPrecedenceFirst.forEach(this::overrideWith);
     } catch (BindException e) {
       throw new StartupException(
           e.getName()
@@ -149,7 +149,7 @@ final class CandidacyProperties {
       YamlNumbers numbers = new YamlNumbers();
       String setting = setting(key);
       String value = binder.bind(key, Bindable.of(String.class), numbers).orElse("");
-      String yamlText = numbers.written().get(key.toString());
+      String yamlText = numbers.originalTexts().get(key.toString());
       TrailingComment.warning(key.toString(), value).ifPresent(warnings::add);
       if (setting.equals(NAME)) {
         PropertyWarnings.misreadNumber(key.toString(), value, yamlText).ifPresent(warnings::add);

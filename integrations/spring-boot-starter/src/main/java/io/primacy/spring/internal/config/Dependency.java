@@ -14,27 +14,27 @@ public enum Dependency {
       "org.springframework.jdbc.datasource.ConnectionHolder");
 
   private final String artifact;
-  private final String type;
+  private final String markerClass;
 
-  Dependency(String artifact, String type) {
+  Dependency(String artifact, String markerClass) {
     this.artifact = artifact;
-    this.type = type;
+    this.markerClass = markerClass;
   }
 
   /** Returns whether the dependency is on the class path. */
   boolean isPresent() {
-    return ClassUtils.isPresent(type, Dependency.class.getClassLoader());
+    return ClassUtils.isPresent(markerClass, Dependency.class.getClassLoader());
   }
 
   /**
    * Fails the startup if the dependency is missing.
    *
-   * @param user the feature that needs the dependency, for the message
+   * @param feature the feature that needs the dependency, for the message
    */
-  public void require(String user) {
+  public void require(String feature) {
     if (!isPresent()) {
       throw new StartupException(
-          "Add " + artifact + " to the dependencies of the application: " + user + " needs it.");
+          "Add " + artifact + " to the dependencies of the application: " + feature + " needs it.");
     }
   }
 }

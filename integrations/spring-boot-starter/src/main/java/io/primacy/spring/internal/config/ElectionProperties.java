@@ -47,9 +47,9 @@ final class ElectionProperties {
   private final Set<String> verbatimPrefixes = new HashSet<>();
 
   /**
-   * @param given the store that the application declares as a bean, if any
+   * @param providerBean the store that the application declares as a bean, if any
    */
-  ElectionProperties(Environment environment, @Nullable ElectionProvider given) {
+  ElectionProperties(Environment environment, @Nullable ElectionProvider providerBean) {
     asWritten =
         Binder.get(environment)
             .bind("primacy.election", Bindable.mapOf(String.class, String.class), numbers)
@@ -57,11 +57,13 @@ final class ElectionProperties {
     GeneralSettings.ALL.forEach(setting -> declare(setting.name(), setting));
     // Searching the class path slows down startup, and most applications set nothing.
     List<ElectionProvider> stores =
-        given != null ? List.of(given) : asWritten.isEmpty() ? List.of() : Elections.providers();
+        providerBean != null
+            ? List.of(providerBean)
+            : asWritten.isEmpty() ? List.of() : Elections.providers();
     for (ElectionProvider store : stores) {
       store.settings().forEach(setting -> declare(store.name() + "." + setting.name(), setting));
     }
-    if (asWritten.keySet().stream().anyMatch(ElectionProperties::isOfOldStore)) {
+    if (asWritten.keySet().stream().anyMatch(ElectionProperties::isOldStoreKey)) {
       declare(MOVE_FROM + "provider", GeneralSettings.PROVIDER);
       declare(MOVE_FROM + "namespace", GeneralSettings.NAMESPACE);
       for (ElectionProvider store : Elections.providers()) {
@@ -71,7 +73,7 @@ final class ElectionProperties {
     }
   }
 
-  private static boolean isOfOldStore(String key) {
+  private static boolean isOldStoreKey(String key) {
     return lettersAndDigits(key).startsWith(lettersAndDigits(MOVE_FROM));
   }
 
@@ -91,7 +93,7 @@ final class ElectionProperties {
    * Returns the settings of the store that the elections move away from: the values below {@code
    * move-from}, by their declared names without that prefix.
    */
-  Map<String, String> ofOldStore() {
+  Map<String, String> oldStoreSettings() {
     Map<String, String> values = new HashMap<>();
     asWritten.forEach(
         (key, value) -> {
@@ -106,7 +108,7 @@ final class ElectionProperties {
   void copyTo(ElectionsConfig.Builder config, boolean withOldStore) {
     asWritten.forEach(
         (key, value) -> {
-          if (withOldStore || !isOfOldStore(key)) {
+          if (withOldStore || !isOldStoreKey(key)) {
             copy(key, value, config);
           }
         });
@@ -114,9 +116,9 @@ final class ElectionProperties {
 
   private void copy(String key, String value, ElectionsConfig.Builder config) {
     String name = declaredName(key);
-    String yamlText = numbers.written().get(PREFIX + key);
+    String yamlText = numbers.originalTexts().get(PREFIX + key);
     boolean verbatim = isVerbatim(name);
-    PropertyWarnings.about(PREFIX + name, value, verbatim).ifPresent(PropertyWarnings::log);
+    PropertyWarnings.aboutValue(PREFIX + name, value, verbatim).ifPresent(PropertyWarnings::log);
     if (yamlText != null && verbatim) {
       config.set(CORE_PREFIX + name, yamlText);
       return;

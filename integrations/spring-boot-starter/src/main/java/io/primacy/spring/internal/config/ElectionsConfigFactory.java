@@ -55,21 +55,21 @@ public final class ElectionsConfigFactory {
             .identity(PrimacyProperties.originalName(environment))
             .namespace(name);
     // Create the store bean first, because in a test it adds properties.
-    ElectionProvider given = storeBean.getIfAvailable();
-    ElectionProperties properties = new ElectionProperties(environment, given);
+    ElectionProvider providerBean = storeBean.getIfAvailable();
+    ElectionProperties properties = new ElectionProperties(environment, providerBean);
     // A test or a training run must not take part in the elections of the store that move-from
     // names.
     boolean mayMove = !inTest && !TrainingRun.isActive();
     properties.copyTo(builder, mayMove);
-    Optional.ofNullable(given)
+    Optional.ofNullable(providerBean)
         .or(() -> chooseStore(properties.asWritten()))
         .ifPresent(builder::provider);
     if (mayMove) {
-      oldDatabase(properties.ofOldStore()).ifPresent(builder::moveFrom);
+      oldDatabase(properties.oldStoreSettings()).ifPresent(builder::moveFrom);
     }
     ElectionsConfig config = build(builder, properties);
     return inTest && TestNamespace.applies(config, environment)
-        ? builder.namespace(TestNamespace.insteadOf(config.namespace())).build()
+        ? builder.namespace(TestNamespace.withRandomSuffix(config.namespace())).build()
         : config;
   }
 

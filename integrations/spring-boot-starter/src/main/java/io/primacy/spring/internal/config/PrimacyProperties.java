@@ -28,9 +28,9 @@ public final class PrimacyProperties {
     return flag(environment, CANDIDATE, true) && !TrainingRun.isActive();
   }
 
-  private static boolean flag(Environment environment, String key, boolean byDefault) {
+  private static boolean flag(Environment environment, String key, boolean defaultValue) {
     try {
-      return Binder.get(environment).bind(key, Boolean.class).orElse(byDefault);
+      return Binder.get(environment).bind(key, Boolean.class).orElse(defaultValue);
     } catch (BindException e) {
       String value = Excerpt.of(environment.getProperty(key, ""));
       throw new StartupException(key + " = '" + value + "': write true or false.", e);

@@ -63,21 +63,23 @@ final class PropertyWarnings {
     List<String> warnings = new ArrayList<>();
     if (environment instanceof ConfigurableEnvironment sources) {
       for (PropertySource<?> source : sources.getPropertySources()) {
-        if (source instanceof EnumerablePropertySource<?> all) {
-          for (String name : all.getPropertyNames()) {
-            misplaced(name, all, environment).ifPresent(warnings::add);
+        if (source instanceof EnumerablePropertySource<?> enumerable) {
+          for (String name : enumerable.getPropertyNames()) {
+            misplaced(name, enumerable, environment).ifPresent(warnings::add);
           }
         }
-        if (source instanceof EnumerablePropertySource<?> all && isOfApplication(source)) {
-          for (String name : all.getPropertyNames()) {
-            String plain = name.toLowerCase(Locale.ROOT);
-            if (plain.equals("primacy")) {
+        if (source instanceof EnumerablePropertySource<?> enumerable
+            && isApplicationSource(source)) {
+          for (String name : enumerable.getPropertyNames()) {
+            String lowerCaseName = name.toLowerCase(Locale.ROOT);
+            if (lowerCaseName.equals("primacy")) {
               warnings.add(
                   "primacy has no properties below it. In YAML, indent election and elections by two"
                       + " spaces more than primacy.");
-            } else if (plain.startsWith("spring.primacy.")) {
+            } else if (lowerCaseName.startsWith("spring.primacy.")) {
               warnings.add(name + " has no effect. Remove the prefix 'spring.'.");
-            } else if (plain.startsWith("primacy.") && !KNOWN.matcher(plain).matches()) {
+            } else if (lowerCaseName.startsWith("primacy.")
+                && !KNOWN.matcher(lowerCaseName).matches()) {
               warnings.add(
                   name
                       + " is not a property of Primacy, and has no effect. All settings begin with"
@@ -105,20 +107,22 @@ final class PropertyWarnings {
             .replace('_', bare.contains(".") ? '-' : '.')
             .toLowerCase(Locale.ROOT);
     return MisplacedKeys.intendedKey(key, Elections::providers)
-        .filter(meant -> KNOWN.matcher(meant).matches() && !key.startsWith("spring.primacy."))
         .filter(
-            meant ->
+            intendedKey ->
+                KNOWN.matcher(intendedKey).matches() && !key.startsWith("spring.primacy."))
+        .filter(
+            intendedKey ->
                 !environment
-                    .resolvePlaceholders("${" + meant + "}")
+                    .resolvePlaceholders("${" + intendedKey + "}")
                     .equals(String.valueOf(source.getProperty(name))))
-        .map(meant -> MisplacedKeys.warning(name, meant));
+        .map(intendedKey -> MisplacedKeys.warning(name, intendedKey));
   }
 
   /*
    * Excludes environment variables and system properties, where the standalone node and the CLI
    * have their own keys with the same prefix.
    */
-  private static boolean isOfApplication(PropertySource<?> source) {
+  private static boolean isApplicationSource(PropertySource<?> source) {
     return !source.getName().equals(StandardEnvironment.SYSTEM_ENVIRONMENT_PROPERTY_SOURCE_NAME)
         && !source.getName().equals(StandardEnvironment.SYSTEM_PROPERTIES_PROPERTY_SOURCE_NAME);
   }
@@ -128,7 +132,7 @@ final class PropertyWarnings {
    *
    * @param isVerbatim whether every character counts
    */
-  static Optional<String> about(String key, String value, boolean isVerbatim) {
+  static Optional<String> aboutValue(String key, String value, boolean isVerbatim) {
     if (UNRESOLVED.matcher(value).find()) {
       return Optional.of(
           key + ": a placeholder ${...} in this value has no value. Set its variable or property.");
@@ -136,7 +140,7 @@ final class PropertyWarnings {
     if (TrailingComment.warning(key, value).isPresent()) {
       return FlatSettings.syntaxWarning(key, value);
     }
-    if (isMisread(value)) {
+    if (isMisdecodedUtf8(value)) {
       return Optional.of(
           key
               + ": this value comes from a file in UTF-8 that was read as ISO 8859-1, so a"
@@ -163,7 +167,7 @@ final class PropertyWarnings {
    * Detects UTF-8 that was decoded as ISO 8859-1, as some Spring Boot versions do with properties
    * files.
    */
-  private static boolean isMisread(String value) {
+  private static boolean isMisdecodedUtf8(String value) {
     if (value.chars().allMatch(letter -> letter < 0x80)
         || value.chars().anyMatch(letter -> letter > 0xff)) {
       return false;

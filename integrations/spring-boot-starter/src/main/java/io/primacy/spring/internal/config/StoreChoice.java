@@ -35,7 +35,7 @@ public final class StoreChoice {
   public static final Set<String> DATABASES = Set.of("PostgreSQL", "MySQL", "MariaDB");
 
   private static final String SETTINGS = "primacy.election.";
-  private static final String OTHER_STORES =
+  private static final String OTHER_STORES_HINT =
       ". For local development, set primacy.election.provider=memory. For tests, add"
           + " io.primacy:primacy-tck in test scope. Otherwise, set"
           + " primacy.election.postgres.url or primacy.election.mysql.url, user and password.";
@@ -55,22 +55,22 @@ public final class StoreChoice {
       String provider,
       String title,
       String scheme,
-      List<Dependency> needs,
+      List<Dependency> dependencies,
       Optional<SqlProvider> found) {
 
     boolean isInstalled() {
-      return found.isPresent() && needs.stream().allMatch(Dependency::isPresent);
+      return found.isPresent() && dependencies.stream().allMatch(Dependency::isPresent);
     }
 
     void requireInstalled() {
-      needs.forEach(each -> each.require("the store for elections in " + title));
+      dependencies.forEach(each -> each.require("the store for elections in " + title));
     }
 
     /*
      * Matches the URL scheme for a store that is not installed, and so cannot recognize its URLs
      * itself.
      */
-    boolean fits(DataSource database) {
+    boolean matchesUrlOf(DataSource database) {
       return urlOf(database).filter(url -> url.matches(scheme + ".*")).isPresent();
     }
   }
@@ -109,11 +109,11 @@ public final class StoreChoice {
       ObjectProvider<DataSource> database,
       boolean inPod,
       Supplier<List<ElectionProvider>> installed) {
-    List<Store> possible = possible(settings.get("provider"));
-    if (possible.isEmpty()) {
+    List<Store> candidates = candidateStores(settings.get("provider"));
+    if (candidates.isEmpty()) {
       return Optional.empty();
     }
-    for (Store store : possible) {
+    for (Store store : candidates) {
       if (settings.containsKey(store.provider + ".url")) {
         store.requireInstalled();
         return store.found.map(
@@ -133,9 +133,10 @@ public final class StoreChoice {
       if (inPod && kubernetes.isPresent() && !settings.containsKey("provider")) {
         return kubernetes;
       }
-      throw none(kubernetes.isPresent());
+      throw noDataSource(kubernetes.isPresent());
     }
-    return Optional.of(in(found, possible).orElseThrow(() -> unknown(found, possible)));
+    return Optional.of(
+        providerFor(found, candidates).orElseThrow(() -> unsupportedDatabase(found, candidates)));
   }
 
   /**
@@ -168,8 +169,8 @@ public final class StoreChoice {
    */
   static void requireNoDatabaseBesideMemory(ObjectProvider<DataSource> database) {
     DataSource found = database.getIfUnique();
-    for (Store store : possible(null)) {
-      if (found != null && store.isInstalled() && in(found, List.of(store)).isPresent()) {
+    for (Store store : candidateStores(null)) {
+      if (found != null && store.isInstalled() && providerFor(found, List.of(store)).isPresent()) {
         throw new StartupException(
             "primacy.election.provider=memory would let every instance lead, although the"
                 + " application has a "
@@ -198,14 +199,14 @@ public final class StoreChoice {
    * Kubernetes does not count: tests that run in a pod do not take part in elections there.
    */
   public static boolean exists(Environment environment, ObjectProvider<DataSource> database) {
-    List<Store> possible = possible(environment.getProperty(SETTINGS + "provider"));
-    if (possible.isEmpty()
-        || possible.stream()
+    List<Store> candidates = candidateStores(environment.getProperty(SETTINGS + "provider"));
+    if (candidates.isEmpty()
+        || candidates.stream()
             .anyMatch(store -> environment.containsProperty(SETTINGS + store.provider + ".url"))) {
       return true;
     }
     DataSource found = database.getIfUnique();
-    return found != null && in(found, possible).isPresent();
+    return found != null && providerFor(found, candidates).isPresent();
   }
 
   /** Returns the canonical name of a store, for example {@code postgres} for {@code PostgreSQL}. */
@@ -220,7 +221,7 @@ public final class StoreChoice {
   }
 
   /** Returns the SQL store with the given name, if there is one, or all SQL stores for null. */
-  private static List<Store> possible(@Nullable String provider) {
+  private static List<Store> candidateStores(@Nullable String provider) {
     Map<String, Store> stores = new LinkedHashMap<>();
     EXCLUDABLE.forEach(store -> stores.put(store.provider, store));
     ClassLoader loader = StoreChoice.class.getClassLoader();
@@ -231,19 +232,21 @@ public final class StoreChoice {
             sql.name(),
             known == null
                 ? new Store(sql.name(), sql.title(), "", List.of(), Optional.of(sql))
-                : new Store(sql.name(), sql.title(), known.scheme, known.needs, Optional.of(sql)));
+                : new Store(
+                    sql.name(), sql.title(), known.scheme, known.dependencies, Optional.of(sql)));
       }
     }
-    String meant = provider == null ? null : resolve(provider);
+    String canonicalName = provider == null ? null : resolve(provider);
     return stores.values().stream()
-        .filter(store -> meant == null || meant.equals(store.provider))
+        .filter(store -> canonicalName == null || canonicalName.equals(store.provider))
         .toList();
   }
 
-  private static Optional<ElectionProvider> in(DataSource database, List<Store> possible) {
-    for (Store store : possible) {
+  private static Optional<ElectionProvider> providerFor(
+      DataSource database, List<Store> candidates) {
+    for (Store store : candidates) {
       if (!store.isInstalled()) {
-        if (possible.size() == 1 || store.fits(database)) {
+        if (candidates.size() == 1 || store.matchesUrlOf(database)) {
           store.requireInstalled();
         }
         continue;
@@ -269,9 +272,9 @@ public final class StoreChoice {
     }
   }
 
-  private static StartupException unknown(DataSource database, List<Store> possible) {
+  private static StartupException unsupportedDatabase(DataSource database, List<Store> candidates) {
     String product = product(database);
-    String titles = possible.stream().map(Store::title).collect(Collectors.joining(", "));
+    String titles = candidates.stream().map(Store::title).collect(Collectors.joining(", "));
     return new StartupException(
         (product.isEmpty() || titles.contains(product)
                 ? "Primacy cannot read the URL of a database with "
@@ -279,7 +282,7 @@ public final class StoreChoice {
                     + " from "
                     + database.getClass().getName()
                 : "Primacy needs " + titles + ", and the database of the application is " + product)
-            + OTHER_STORES);
+            + OTHER_STORES_HINT);
   }
 
   /** Returns the product name of the database, for example H2; empty if it does not answer. */
@@ -291,13 +294,13 @@ public final class StoreChoice {
     }
   }
 
-  private static StartupException none(boolean kubernetesInstalled) {
+  private static StartupException noDataSource(boolean kubernetesInstalled) {
     return new StartupException(
         "Primacy found no data source. Add spring-boot-starter-jdbc and spring.datasource.url. "
             + (kubernetesInstalled
                 ? "To use Kubernetes instead, run the application in a pod with the token of its"
                     + " service account, or set primacy.election.provider=kubernetes"
                 : "To use Kubernetes instead, add io.primacy:primacy-election-kubernetes")
-            + OTHER_STORES);
+            + OTHER_STORES_HINT);
   }
 }

@@ -13,12 +13,12 @@ public final class TestNamespace {
 
   static final String PROPERTY = "primacy.test.isolated";
 
-  private static final int LONGEST_PREFIX = 40;
+  private static final int MAX_PREFIX_LENGTH = 40;
 
   private TestNamespace() {}
 
   /** Returns whether no other application can take part in the elections of this test. */
-  public static boolean isAlone(ElectionsConfig config, Environment properties) {
+  public static boolean isIsolated(ElectionsConfig config, Environment properties) {
     return config.provider() instanceof MemoryStore || applies(config, properties);
   }
 
@@ -32,8 +32,8 @@ public final class TestNamespace {
   }
 
   /** Returns the namespace with a random suffix, so that nobody else uses it. */
-  static String insteadOf(String namespace) {
-    return namespace.substring(0, Math.min(LONGEST_PREFIX, namespace.length()))
+  static String withRandomSuffix(String namespace) {
+    return namespace.substring(0, Math.min(MAX_PREFIX_LENGTH, namespace.length()))
         + "-test-"
         + UUID.randomUUID().toString().substring(0, 8);
   }

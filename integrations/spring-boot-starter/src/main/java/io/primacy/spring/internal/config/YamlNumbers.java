@@ -28,7 +28,7 @@ final class YamlNumbers implements BindHandler {
 
   private static final Pattern PLAIN = Pattern.compile("[^\\s,\\[\\]{}]+");
 
-  private final Map<String, String> written = new HashMap<>();
+  private final Map<String, String> originalTexts = new HashMap<>();
 
   @Override
   public Object onSuccess(
@@ -37,26 +37,26 @@ final class YamlNumbers implements BindHandler {
     if (property != null
         && result instanceof String text
         && !(property.getValue() instanceof CharSequence)
-        && place(property) instanceof TextResourceOrigin origin) {
-      text(origin)
+        && fileOrigin(property) instanceof TextResourceOrigin origin) {
+      readOriginalText(origin)
           .filter(found -> !found.equals(text))
-          .ifPresent(found -> written.put(name.toString(), found));
+          .ifPresent(found -> originalTexts.put(name.toString(), found));
     }
     return result;
   }
 
   /** Returns the original text of each property whose parsed value differs from it. */
-  Map<String, String> written() {
-    return written;
+  Map<String, String> originalTexts() {
+    return originalTexts;
   }
 
   /* Spring Boot wraps the file origin in an origin for the property source. */
-  private static @Nullable Origin place(ConfigurationProperty property) {
+  private static @Nullable Origin fileOrigin(ConfigurationProperty property) {
     Origin origin = property.getOrigin();
     return origin instanceof OriginProvider wrapper ? wrapper.getOrigin() : origin;
   }
 
-  private static Optional<String> text(TextResourceOrigin origin) {
+  private static Optional<String> readOriginalText(TextResourceOrigin origin) {
     TextResourceOrigin.Location location = origin.getLocation();
     if (location == null || origin.getResource() == null) {
       return Optional.empty();
