@@ -34,7 +34,7 @@ final class Job {
   private static final Logger LOG = System.getLogger("io.primacy.spring.JobRunner");
 
   /** The delay before a retry after a store failure, in milliseconds. */
-  static final long RETRY = Duration.ofSeconds(10).toMillis();
+  static final long RETRY_MILLIS = Duration.ofSeconds(10).toMillis();
 
   private final String name;
   private final JobHost host;
@@ -105,20 +105,20 @@ final class Job {
     if (busy.get() || job.handle().isDone() || job.handle().isSubmitted()) {
       return;
     }
-    Situation now = host.situation(name, job.since()).orElse(null);
-    if (now == null || isPausedAfterFailure(now.leadership())) {
+    Situation situation = host.situation(name, job.since()).orElse(null);
+    if (situation == null || isPausedAfterFailure(situation.leadership())) {
       return;
     }
-    Decision decision = job.rules().decide(now.moment(), now.stored(), memory());
-    long wait = decision.nextAt() - now.moment().now();
-    if (decision.runs() || !decision.last().equals(now.stored())) {
+    Decision decision = job.rules().decide(situation.moment(), situation.stored(), memory());
+    long waitMillis = decision.nextAt() - situation.moment().now();
+    if (decision.runs() || !decision.last().equals(situation.stored())) {
       job.handle().submit(this::attempt, 0);
-    } else if (wait <= JobHost.CHECK_EVERY) {
+    } else if (waitMillis <= JobHost.CHECK_INTERVAL_MILLIS) {
       // The extra millisecond allows for the scheduler's clock rounding differently.
-      job.handle().submit(this::attempt, wait + 1);
+      job.handle().submit(this::attempt, waitMillis + 1);
     } else if (!busy.get() && lastRun == null) {
       job.rules()
-          .skipAtStart(now.moment(), decision)
+          .explainSkipAtStart(situation.moment(), decision)
           .filter(notice -> !hasReportedSkip.getAndSet(true))
           .ifPresent(notice -> log(name, host, notice));
     }
@@ -128,7 +128,7 @@ final class Job {
     Failure last = failure;
     return last != null
         && last.leadership().token().equals(leadership.token())
-        && millisSince(last.nanoTime()) < RETRY;
+        && millisSince(last.nanoTime()) < RETRY_MILLIS;
   }
 
   /*
@@ -147,17 +147,17 @@ final class Job {
 
   private void attempt(Leadership leadership) {
     Definition job = definition;
-    Situation now = host.situation(name, job.since()).orElse(null);
-    if (now == null
+    Situation situation = host.situation(name, job.since()).orElse(null);
+    if (situation == null
         || job.handle().isDone()
-        || !now.leadership().token().equals(leadership.token())) {
+        || !situation.leadership().token().equals(leadership.token())) {
       return;
     }
-    Decision decision = job.rules().decide(now.moment(), now.stored(), memory());
+    Decision decision = job.rules().decide(situation.moment(), situation.stored(), memory());
     JobRun next = decision.last().orElseThrow();
-    if (!decision.last().equals(now.stored())) {
+    if (!decision.last().equals(situation.stored())) {
       try {
-        if (!replace(leadership, now.stored(), next)) {
+        if (!replace(leadership, situation.stored(), next)) {
           return; // The store had another record, which the next check will see.
         }
       } catch (ElectionException e) {
@@ -180,7 +180,9 @@ final class Job {
   private Optional<Memory> memory() {
     Optional<Memory> last = written;
     Run run = lastRun;
-    return run == null ? last : last.map(mine -> new Memory(mine.token(), run.withEnd(mine.run())));
+    return run == null
+        ? last
+        : last.map(remembered -> new Memory(remembered.token(), run.withEnd(remembered.run())));
   }
 
   /** A run that this process has begun. */
@@ -188,7 +190,7 @@ final class Job {
 
     private final Leadership leadership;
     private final JobRules rules;
-    private final JobRun begun;
+    private final JobRun startRecord;
     private final long start = time.nanoTime();
     private final JobCall call;
     private volatile long returnedAt; // Spring counts a fixed delay from here.
@@ -196,10 +198,10 @@ final class Job {
 
     private record End(Outcome outcome, long tookMillis) {}
 
-    Run(Leadership leadership, JobRules rules, JobRun begun) {
+    Run(Leadership leadership, JobRules rules, JobRun startRecord) {
       this.leadership = leadership;
       this.rules = rules;
-      this.begun = begun;
+      this.startRecord = startRecord;
       this.call = new JobCall(leadership, this::recordEnd);
     }
 
@@ -213,12 +215,12 @@ final class Job {
 
     /** Adds this run's outcome to a record that still shows it as running. */
     JobRun withEnd(JobRun run) {
-      End known = end;
-      return known != null
+      End knownEnd = end;
+      return knownEnd != null
               && JobRules.isRunning(run)
-              && run.token() == begun.token()
-              && run.startedAt() == begun.startedAt()
-          ? rules.ended(run, known.outcome(), known.tookMillis(), returnedAt)
+              && run.token() == startRecord.token()
+              && run.startedAt() == startRecord.startedAt()
+          ? rules.ended(run, knownEnd.outcome(), knownEnd.tookMillis(), returnedAt)
           : run;
     }
 
@@ -229,44 +231,44 @@ final class Job {
         return CompletableFuture.completedStage(reportUnrecorded("The leadership has ended."));
       }
       return host.history()
-          .replace(leadership, name, Optional.of(begun), withEnd(begun))
-          .handle((stored, why) -> why == null || reportUnrecorded(why.getMessage()));
+          .replace(leadership, name, Optional.of(startRecord), withEnd(startRecord))
+          .handle((stored, cause) -> cause == null || reportUnrecorded(cause.getMessage()));
     }
 
-    private boolean reportUnrecorded(@Nullable String why) {
+    private boolean reportUnrecorded(@Nullable String cause) {
       LOG.log(
           Level.WARNING,
           "The store does not contain the outcome of job {0} of {1}, so another leader"
               + " would report this run as unfinished. {2}",
           name,
           host.election(),
-          why);
+          cause);
       return false;
     }
   }
 
   /** Replaces the job's record. Returns false if the store did not contain the expected run. */
   private boolean replace(Leadership leadership, Optional<JobRun> expected, JobRun run) {
-    Duration limit = host.timing().callTimeout().multipliedBy(20);
+    Duration timeout = host.timing().callTimeout().multipliedBy(20);
     try {
       return host.history()
           .replace(leadership, name, expected, run)
           .toCompletableFuture()
-          .get(limit.toNanos(), TimeUnit.NANOSECONDS)
+          .get(timeout.toNanos(), TimeUnit.NANOSECONDS)
           .equals(run);
     } catch (ExecutionException e) {
-      throw e.getCause() instanceof ElectionException why
-          ? why
+      throw e.getCause() instanceof ElectionException cause
+          ? cause
           : new ElectionException("The store cannot be changed: " + e.getCause(), e);
     } catch (TimeoutException e) {
-      throw new ElectionException("There was no answer within " + limit + ".", e);
+      throw new ElectionException("There was no answer within " + timeout + ".", e);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new ElectionException("The thread was interrupted.", e);
     }
   }
 
-  private void reportFailure(Leadership leadership, boolean due, ElectionException why) {
+  private void reportFailure(Leadership leadership, boolean due, ElectionException cause) {
     if (failure == null && leadership.isHeld()) {
       LOG.log(
           Level.WARNING,
@@ -275,7 +277,7 @@ final class Job {
           name,
           host.election(),
           due ? "is due and does not begin" : "is not recorded",
-          why.getMessage());
+          cause.getMessage());
     }
     failure = new Failure(leadership, time.nanoTime());
   }

@@ -21,22 +21,22 @@ final class JobAttributes {
   private static final Logger LOG = System.getLogger("io.primacy.spring.JobAttributes");
 
   /* The locations of the annotations that have an effect, or were already reported. */
-  private final Set<String> settled = ConcurrentHashMap.newKeySet();
+  private final Set<String> handled = ConcurrentHashMap.newKeySet();
 
-  void recorded(LeaderOnlyMethod method) {
-    settled.add(place(method));
+  void markRecorded(LeaderOnlyMethod method) {
+    handled.add(annotationLocation(method));
   }
 
   /** Reports the methods that no schedule calls directly. */
-  void requireSchedules(List<LeaderOnlyMethod> all, Predicate<LeaderOnlyMethod> hasTask) {
+  void warnIfUnscheduled(List<LeaderOnlyMethod> all, Predicate<LeaderOnlyMethod> hasTask) {
     List<String> scheduled =
         all.stream()
             .filter(hasTask.or(each -> LeaderOnlyAnnotations.isScheduled(each.method())))
-            .map(JobAttributes::place)
+            .map(JobAttributes::annotationLocation)
             .toList();
     for (LeaderOnlyMethod method : all) {
-      if (!scheduled.contains(place(method))) {
-        notRecorded(
+      if (!scheduled.contains(annotationLocation(method))) {
+        warnNotRecorded(
             method,
             "it has no @Scheduled. A schedule on another bean or in code restarts with each"
                 + " instance, so the work can run twice or never. Put @Scheduled and @LeaderOnly on"
@@ -45,13 +45,13 @@ final class JobAttributes {
     }
   }
 
-  void notRecorded(LeaderOnlyMethod method, String causeAndFix) {
-    List<String> attributes = used(method.annotation());
-    if (!attributes.isEmpty() && settled.add(place(method))) {
+  void warnNotRecorded(LeaderOnlyMethod method, String causeAndFix) {
+    List<String> attributes = attributesSetIn(method.annotation());
+    if (!attributes.isEmpty() && handled.add(annotationLocation(method))) {
       LOG.log(
           Level.WARNING,
           "@LeaderOnly on {0} sets {1}, which has no effect: {2}",
-          place(method),
+          annotationLocation(method),
           String.join(" and ", attributes),
           causeAndFix);
     }
@@ -61,13 +61,13 @@ final class JobAttributes {
    * Describes where a method's annotation is declared. All methods share the location of a
    * class-level annotation, which has an effect if any of them is a job.
    */
-  private static String place(LeaderOnlyMethod found) {
+  private static String annotationLocation(LeaderOnlyMethod found) {
     return AnnotatedElementUtils.hasAnnotation(found.method(), LeaderOnly.class)
         ? found.method().toString()
         : "the class of bean '" + found.bean().replaceFirst("^scopedTarget[.]", "") + "'";
   }
 
-  private static List<String> used(LeaderOnly annotation) {
+  private static List<String> attributesSetIn(LeaderOnly annotation) {
     List<String> names = new ArrayList<>();
     if (!annotation.job().isEmpty()) {
       names.add("job");

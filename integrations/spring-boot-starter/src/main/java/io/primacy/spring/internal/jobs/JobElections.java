@@ -9,7 +9,7 @@ import java.util.List;
 public interface JobElections {
 
   /** Returns the {@link LeaderOnly} methods that were found at startup. */
-  List<LeaderOnlyMethod> found();
+  List<LeaderOnlyMethod> annotatedMethods();
 
   /** Returns the job runner of the annotation's election. */
   JobRunner jobs(LeaderOnly annotation);

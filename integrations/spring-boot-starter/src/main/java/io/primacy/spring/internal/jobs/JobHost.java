@@ -14,7 +14,7 @@ interface JobHost {
    * The time between two checks for due jobs. It does not delay a job: each check looks this far
    * ahead.
    */
-  long CHECK_EVERY = 250;
+  long CHECK_INTERVAL_MILLIS = 250;
 
   /** What the rules need to decide about a job, and the leadership under which it would run. */
   record Situation(Leadership leadership, Moment moment, Optional<JobRun> stored) {}

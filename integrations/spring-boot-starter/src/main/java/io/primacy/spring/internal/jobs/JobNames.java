@@ -16,7 +16,7 @@ import org.springframework.aop.scope.ScopedProxyUtils;
 public final class JobNames {
 
   /** Leaves room for the number that is appended when a method has several schedules. */
-  private static final int LONGEST_NAME = 110;
+  private static final int MAX_NAME_LENGTH = 110;
 
   /** The kinds of schedule, in the order in which a method's schedules are numbered. */
   enum Kind {
@@ -55,12 +55,12 @@ public final class JobNames {
 
   /** Assigns a name to a schedule, or returns empty if the jobs record is full. */
   synchronized Optional<String> take(LeaderOnlyMethod method, Kind kind) {
-    if (free(method, kind).isEmpty()) {
+    if (findUnused(method, kind).isEmpty()) {
       reserve(method, kind);
     }
-    Optional<Entry> free = free(method, kind);
-    free.ifPresent(entry -> entry.taken = true);
-    return free.map(entry -> entry.name);
+    Optional<Entry> unused = findUnused(method, kind);
+    unused.ifPresent(entry -> entry.taken = true);
+    return unused.map(entry -> entry.name);
   }
 
   /** Keeps the name of a cancelled job for the next instance of its bean. */
@@ -72,19 +72,19 @@ public final class JobNames {
    * Finds a reserved name of the method that is not in use, preferably for the same kind of
    * schedule. Any kind will do, because a refreshed bean may have changed the job's schedule.
    */
-  private Optional<Entry> free(LeaderOnlyMethod method, Kind kind) {
-    List<Entry> free =
+  private Optional<Entry> findUnused(LeaderOnlyMethod method, Kind kind) {
+    List<Entry> unused =
         entries.stream().filter(entry -> !entry.taken && entry.method.equals(method)).toList();
-    return free.stream()
+    return unused.stream()
         .filter(entry -> entry.kind == kind)
         .findFirst()
-        .or(() -> free.stream().findFirst());
+        .or(() -> unused.stream().findFirst());
   }
 
   private static String name(LeaderOnlyMethod found) {
-    String given = found.annotation().job();
-    if (!given.isEmpty()) {
-      return given;
+    String explicitName = found.annotation().job();
+    if (!explicitName.isEmpty()) {
+      return explicitName;
     }
     String bean =
         ScopedProxyUtils.isScopedTarget(found.bean())
@@ -95,7 +95,7 @@ public final class JobNames {
             .replaceAll("[^A-Za-z0-9._-]+", "-")
             .replaceFirst("^[^A-Za-z0-9]+", "");
     // Truncate at the front, because the method name is at the end.
-    String end = name.substring(Math.max(0, name.length() - LONGEST_NAME));
+    String end = name.substring(Math.max(0, name.length() - MAX_NAME_LENGTH));
     return Names.isValid(end) ? end : "job" + end;
   }
 
@@ -106,14 +106,14 @@ public final class JobNames {
    */
   public static void requireValidName(LeaderOnlyMethod found) {
     String name = found.annotation().job();
-    if (!name.isEmpty() && (!Names.isValid(name) || name.length() > LONGEST_NAME)) {
+    if (!name.isEmpty() && (!Names.isValid(name) || name.length() > MAX_NAME_LENGTH)) {
       throw new StartupException(
           "@LeaderOnly(job = \""
               + name
               + "\") on "
               + found.method()
               + " is not a name. Write 1 to "
-              + LONGEST_NAME
+              + MAX_NAME_LENGTH
               + " ASCII letters, digits, '.', '_' or '-', beginning with a letter or digit.");
     }
   }

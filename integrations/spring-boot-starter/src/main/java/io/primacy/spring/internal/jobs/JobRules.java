@@ -31,7 +31,7 @@ record JobRules(JobSchedule schedule, boolean makesUpMissed, boolean repeatsUnfi
   static final long RECOVERY_TOLERANCE = Duration.ofSeconds(10).toMillis();
 
   /** A fixed-rate run that starts at most this late does not shift the following runs. */
-  private static final long ON_TIME = Duration.ofSeconds(1).toMillis();
+  private static final long ON_TIME_TOLERANCE = Duration.ofSeconds(1).toMillis();
 
   /** The limit for counting missed runs: about a week's worth for a job that runs every minute. */
   private static final int MAX_COUNTED = 10_000;
@@ -93,23 +93,23 @@ record JobRules(JobSchedule schedule, boolean makesUpMissed, boolean repeatsUnfi
     Optional<JobRun> remembered =
         memory
             .filter(
-                mine ->
-                    mine.token() == moment.token()
-                        || stored.filter(run -> isNewer(mine.run(), run)).isPresent())
+                local ->
+                    local.token() == moment.token()
+                        || stored.filter(run -> isNewer(local.run(), run)).isPresent())
             .map(Memory::run);
     Evaluation evaluation = new Evaluation(moment);
     return remembered
         .or(() -> stored)
         .filter(run -> !isUndated(run))
-        .map(run -> evaluation.after(run, remembered.isPresent()))
-        .orElseGet(evaluation::first);
+        .map(run -> evaluation.decideAfter(run, remembered.isPresent()))
+        .orElseGet(evaluation::decideFirstRun);
   }
 
   /**
    * Explains a decision that keeps a job with an endless period from running, where plain Spring
    * would run it after each start.
    */
-  Optional<Notice> skipAtStart(Moment moment, Decision decision) {
+  Optional<Notice> explainSkipAtStart(Moment moment, Decision decision) {
     if (!(schedule instanceof Every every && every.isEndless())
         || decision.nextAt() - moment.now() <= every.initialDelay()) {
       return Optional.empty();
@@ -146,10 +146,10 @@ record JobRules(JobSchedule schedule, boolean makesUpMissed, boolean repeatsUnfi
    * Returns whether the store is missing a run or its outcome, because the write failed or was
    * lost.
    */
-  private static boolean isNewer(JobRun mine, JobRun stored) {
-    return mine.token() >= stored.token()
-        && mine.settledAt() >= stored.settledAt()
-        && (mine.settledAt() > stored.settledAt() || isRunning(stored));
+  private static boolean isNewer(JobRun local, JobRun stored) {
+    return local.token() >= stored.token()
+        && local.settledAt() >= stored.settledAt()
+        && (local.settledAt() > stored.settledAt() || isRunning(stored));
   }
 
   /**
@@ -174,7 +174,7 @@ record JobRules(JobSchedule schedule, boolean makesUpMissed, boolean repeatsUnfi
     }
     // A standby with a newer schedule must not report a run as overdue that the leader's schedule
     // does not contain.
-    return hasChanged(run) && run.nextAt() > 0 ? run.nextAt() : schedule.next(run.settledAt());
+    return scheduleChanged(run) && run.nextAt() > 0 ? run.nextAt() : schedule.next(run.settledAt());
   }
 
   /**
@@ -217,7 +217,7 @@ record JobRules(JobSchedule schedule, boolean makesUpMissed, boolean repeatsUnfi
   /*
    * An empty schedule is not a change, because earlier Primacy versions do not record the schedule.
    */
-  private boolean hasChanged(JobRun run) {
+  private boolean scheduleChanged(JobRun run) {
     return !run.schedule().isEmpty() && !run.schedule().equals(schedule.id());
   }
 
@@ -270,7 +270,7 @@ record JobRules(JobSchedule schedule, boolean makesUpMissed, boolean repeatsUnfi
   }
 
   /** Returns the due times after one instant, up to and including another. */
-  private Times times(long after, long until) {
+  private Times dueTimes(long after, long until) {
     long first = schedule.next(after);
     if (schedule instanceof Every every) {
       return new Times(Math.max(0, (until - after) / every.period()), first);
@@ -315,9 +315,9 @@ record JobRules(JobSchedule schedule, boolean makesUpMissed, boolean repeatsUnfi
      * counted as missed, because the job may not have existed then. An initial delay of a whole period or more applies only
      * to the very first run, so the job runs even if no instance lives that long.
      */
-    Decision first() {
+    Decision decideFirstRun() {
       if (!(schedule instanceof Every every)) {
-        return cron(neverRun(leadingSince));
+        return decideCron(neverRun(leadingSince));
       }
       boolean isWholePeriod = every.initialDelay() >= every.period();
       long first = isWholePeriod ? now + every.initialDelay() - moment.startedFor() : notBefore;
@@ -335,11 +335,11 @@ record JobRules(JobSchedule schedule, boolean makesUpMissed, boolean repeatsUnfi
                 + ", and not now: "
                 + (afterUnrecorded
                     ? "an earlier leader may have run it without a record."
-                    : recovered() + ", and may have lost an earlier run."));
+                    : describeRecovery() + ", and may have lost an earlier run."));
       }
       return first <= now && !isWholePeriod
           ? start(Result.RUNNING, 0, now)
-          : later(neverRun(Math.max(0, first - every.period())), first);
+          : waitUntil(neverRun(Math.max(0, first - every.period())), first);
     }
 
     private JobRun neverRun(long settledAt) {
@@ -352,9 +352,9 @@ record JobRules(JobSchedule schedule, boolean makesUpMissed, boolean repeatsUnfi
      *
      * @param remembered whether the run comes from this process's memory instead of the store
      */
-    Decision after(JobRun last, boolean remembered) {
+    Decision decideAfter(JobRun last, boolean remembered) {
       JobRun run = last;
-      if (run.settledAt() > now + lead() + CLOCK_TOLERANCE) {
+      if (run.settledAt() > now + maxSettledAhead() + CLOCK_TOLERANCE) {
         warn(
             "Its last run is dated "
                 + time(run.settledAt())
@@ -364,7 +364,7 @@ record JobRules(JobSchedule schedule, boolean makesUpMissed, boolean repeatsUnfi
         run = settle(run, 0, now);
       }
       if (isRunning(run) && (run.token() != moment.token() || run.interrupted())) {
-        String found =
+        String description =
             "The run that began at "
                 + time(run.startedAt())
                 + " on "
@@ -375,15 +375,15 @@ record JobRules(JobSchedule schedule, boolean makesUpMissed, boolean repeatsUnfi
                     : "");
         if (uncertainUntil > 0 && run.startedAt() <= uncertainUntil) {
           warn(
-              found
+              description
                   + ", as far as the store knows. It is not repeated: "
-                  + recovered()
+                  + describeRecovery()
                   + ", and may have lost its outcome or a repeated run. Check what it has"
                   + " done.");
         } else if (repeatsUnfinished && run.result() == Result.RUNNING) {
-          return notBefore > now ? later(run, notBefore) : repeat(run, found);
+          return notBefore > now ? waitUntil(run, notBefore) : repeat(run, description);
         } else {
-          warn(found + ", and is not repeated. Check what it has done.");
+          warn(description + ", and is not repeated. Check what it has done.");
         }
         run = withResult(run, Result.UNFINISHED, run.tookMillis(), run.interrupted());
       } else if (isRunning(run) && !remembered) {
@@ -391,12 +391,12 @@ record JobRules(JobSchedule schedule, boolean makesUpMissed, boolean repeatsUnfi
         return start(run.result(), run.missed(), run.settledAt());
       }
       return schedule instanceof Every every
-          ? every(every, skipUncertain(run))
-          : cron(skipUncertain(adoptSchedule(run)));
+          ? decideInterval(every, skipUncertain(run))
+          : decideCron(skipUncertain(adoptSchedule(run)));
     }
 
     /** Returns how far in the future a job can be settled because of a long initial delay. */
-    private long lead() {
+    private long maxSettledAhead() {
       return schedule instanceof Every every
           ? Math.max(0, every.initialDelay() - every.period())
           : 0;
@@ -406,13 +406,13 @@ record JobRules(JobSchedule schedule, boolean makesUpMissed, boolean repeatsUnfi
      * Repeats an unfinished run. The repetition also replaces missed runs, but a cron run that is
      * still on time starts afterwards.
      */
-    private Decision repeat(JobRun unfinished, String found) {
-      warn(found + ". It is repeated now.");
+    private Decision repeat(JobRun unfinished, String description) {
+      warn(description + ". It is repeated now.");
       boolean isCron = !(schedule instanceof Every);
       JobRun run = isCron ? adoptSchedule(unfinished) : unfinished;
       long settledAt = Math.max(run.settledAt(), isCron ? Math.min(now, nextOnTime(run) - 1) : now);
-      Times missed = times(run.settledAt(), settledAt);
-      long count = hasChanged(run) ? 0 : missed.count();
+      Times missed = dueTimes(run.settledAt(), settledAt);
+      long count = scheduleChanged(run) ? 0 : missed.count();
       if (count > 0) {
         warn(missed.missed() + ": " + NOT_STARTED);
       }
@@ -421,7 +421,7 @@ record JobRules(JobSchedule schedule, boolean makesUpMissed, boolean repeatsUnfi
 
     /** Skips the runs that may have happened although a recovered store has no record of them. */
     private JobRun skipUncertain(JobRun run) {
-      Times uncertain = times(run.settledAt(), uncertainUntil);
+      Times uncertain = dueTimes(run.settledAt(), uncertainUntil);
       if (uncertain.count() == 0) {
         return run;
       }
@@ -429,24 +429,25 @@ record JobRules(JobSchedule schedule, boolean makesUpMissed, boolean repeatsUnfi
           "It was due "
               + uncertain
               + ", and may have run: "
-              + recovered()
+              + describeRecovery()
               + ", and may have lost the record. There is no catch-up run. Check whether it"
               + " ran.");
       return settle(run, uncertain.count(), uncertainUntil);
     }
 
-    private String recovered() {
+    private String describeRecovery() {
       return "the store was recovered at " + moment.recoveredAt().orElseThrow();
     }
 
-    private Decision every(Every every, JobRun run) {
+    private Decision decideInterval(Every every, JobRun run) {
       long next = every.next(run.settledAt());
       if (Math.max(next, notBefore) > now) {
         boolean wasRemoved = run.nextAt() == 0 && !run.schedule().isEmpty();
-        return later(wasRemoved ? settle(run, 0, run.settledAt()) : run, Math.max(next, notBefore));
+        return waitUntil(
+            wasRemoved ? settle(run, 0, run.settledAt()) : run, Math.max(next, notBefore));
       }
       // A shortened period does not apply retroactively.
-      long due = hasChanged(run) ? Math.max(next, Math.min(run.nextAt(), leadingSince)) : next;
+      long due = scheduleChanged(run) ? Math.max(next, Math.min(run.nextAt(), leadingSince)) : next;
       long missed = (now - due) / every.period();
       if (due <= leadingSince || missed > 0) {
         notices.add(
@@ -461,7 +462,8 @@ record JobRules(JobSchedule schedule, boolean makesUpMissed, boolean repeatsUnfi
                         ? " Since then, it has missed " + Plural.of(missed, "more run") + "."
                         : "")));
       }
-      return start(Result.RUNNING, run.missed() + missed, now - next <= ON_TIME ? next : now);
+      return start(
+          Result.RUNNING, run.missed() + missed, now - next <= ON_TIME_TOLERANCE ? next : now);
     }
 
     /*
@@ -469,7 +471,7 @@ record JobRules(JobSchedule schedule, boolean makesUpMissed, boolean repeatsUnfi
      * old and the new schedule stays due.
      */
     private JobRun adoptSchedule(JobRun run) {
-      if (!hasChanged(run)) {
+      if (!scheduleChanged(run)) {
         return run;
       }
       long former = run.nextAt();
@@ -497,15 +499,15 @@ record JobRules(JobSchedule schedule, boolean makesUpMissed, boolean repeatsUnfi
      * A run that fell due during this leadership starts however late it is. If several are due, one
      * run replaces them all.
      */
-    private Decision cron(JobRun run) {
-      Times due = times(run.settledAt(), now);
+    private Decision decideCron(JobRun run) {
+      Times due = dueTimes(run.settledAt(), now);
       if (due.count() == 0) {
-        return later(settle(run, 0, run.settledAt()), due.first());
+        return waitUntil(settle(run, 0, run.settledAt()), due.first());
       }
       boolean isOnTime = nextOnTime(run) <= now;
       if (!isOnTime && !makesUpMissed) {
         warn(due.missed() + ": " + NOT_STARTED);
-        return later(settle(run, due.count(), now), schedule.next(now));
+        return waitUntil(settle(run, due.count(), now), schedule.next(now));
       }
       Times missed = new Times(due.count() - 1, due.first());
       boolean nobodyLed = due.first() <= leadingSince;
@@ -525,7 +527,7 @@ record JobRules(JobSchedule schedule, boolean makesUpMissed, boolean repeatsUnfi
       return new Decision(Optional.of(settle(run, 0, settledAt)), true, now, notices);
     }
 
-    private Decision later(JobRun run, long at) {
+    private Decision waitUntil(JobRun run, long at) {
       return new Decision(Optional.of(run), false, at, notices);
     }
 

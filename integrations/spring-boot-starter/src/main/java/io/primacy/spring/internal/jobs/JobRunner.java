@@ -71,7 +71,7 @@ public final class JobRunner implements Component, JobHost {
     volatile @Nullable CompletableFuture<Optional<Instant>> firstRead;
 
     /* Accessed only by the thread that runs the checks. */
-    long askedAt;
+    long readStartedAt;
     boolean problemLogged;
 
     Term(Leadership leadership) {
@@ -175,10 +175,12 @@ public final class JobRunner implements Component, JobHost {
 
   @Override
   public void start(Activation activation) {
-    Term begun = new Term(activation.leadership());
-    term = begun;
-    begun.checks.execute(
-        () -> LowMemory.repeat(begun.checks, Duration.ofMillis(CHECK_EVERY), this::check));
+    Term newTerm = new Term(activation.leadership());
+    term = newTerm;
+    newTerm.checks.execute(
+        () ->
+            LowMemory.repeat(
+                newTerm.checks, Duration.ofMillis(CHECK_INTERVAL_MILLIS), this::check));
   }
 
   /* Stops only the checks. Running jobs are stopped together with all other @LeaderOnly methods. */
@@ -196,53 +198,54 @@ public final class JobRunner implements Component, JobHost {
    * leadership ends first.
    */
   Future<?> checkNow() {
-    Term present = term;
-    return present == null
+    Term currentTerm = term;
+    return currentTerm == null
         ? CompletableFuture.completedFuture(null)
-        : CompletableFuture.runAsync(this::check, present.checks);
+        : CompletableFuture.runAsync(this::check, currentTerm.checks);
   }
 
   private void check() {
-    Term present = term;
-    if (present == null) {
+    Term currentTerm = term;
+    if (currentTerm == null) {
       return;
     }
     postponed.removeIf(OneTimeRun::isDone);
-    postponed.forEach(task -> guarded(present, task::submit));
-    guarded(present, () -> present.removed.check(millisSince(present.since)));
+    postponed.forEach(task -> runCatching(currentTerm, task::submit));
+    runCatching(currentTerm, () -> currentTerm.removed.check(millisSince(currentTerm.since)));
     if (!jobs.isEmpty()) {
-      guarded(present, () -> readStore(present));
-      jobs.forEach(job -> guarded(present, job::check));
+      runCatching(currentTerm, () -> readStore(currentTerm));
+      jobs.forEach(job -> runCatching(currentTerm, job::check));
     }
   }
 
   /* An exception must neither stop the periodic check nor affect other jobs. */
-  private void guarded(Term present, Runnable step) {
+  private void runCatching(Term currentTerm, Runnable step) {
     try {
       step.run();
     } catch (RuntimeException | Error e) {
-      if (!present.problemLogged) {
-        present.problemLogged = true;
+      if (!currentTerm.problemLogged) {
+        currentTerm.problemLogged = true;
         LOG.log(Level.ERROR, "Cannot schedule a job of " + election + ". Primacy keeps trying.", e);
       }
     }
   }
 
-  private void readStore(Term present) {
-    CompletableFuture<Optional<Instant>> asked = present.firstRead;
-    if (asked != null
-        && !(asked.isCompletedExceptionally() && millisSince(present.askedAt) >= Job.RETRY)) {
+  private void readStore(Term currentTerm) {
+    CompletableFuture<Optional<Instant>> previousRead = currentTerm.firstRead;
+    if (previousRead != null
+        && !(previousRead.isCompletedExceptionally()
+            && millisSince(currentTerm.readStartedAt) >= Job.RETRY_MILLIS)) {
       return;
     }
-    boolean isFirst = asked == null;
-    present.askedAt = time.nanoTime();
-    CompletableFuture<Optional<Instant>> answer = history().refresh().toCompletableFuture();
-    present.firstRead = answer;
-    answer.whenComplete(
+    boolean isFirst = previousRead == null;
+    currentTerm.readStartedAt = time.nanoTime();
+    CompletableFuture<Optional<Instant>> read = history().refresh().toCompletableFuture();
+    currentTerm.firstRead = read;
+    read.whenComplete(
         (recoveredAt, failure) -> {
           if (failure == null) {
             checkNow();
-          } else if (isFirst && present.leadership.isHeld()) {
+          } else if (isFirst && currentTerm.leadership.isHeld()) {
             LOG.log(
                 Level.WARNING,
                 "No job of {0} runs until Primacy can read their last runs. It keeps trying. {1}",
@@ -254,15 +257,16 @@ public final class JobRunner implements Component, JobHost {
 
   @Override
   public Optional<Situation> situation(String job, long scheduledAt) {
-    Term present = term;
-    CompletableFuture<Optional<Instant>> firstRead = present == null ? null : present.firstRead;
-    if (present == null
+    Term currentTerm = term;
+    CompletableFuture<Optional<Instant>> firstRead =
+        currentTerm == null ? null : currentTerm.firstRead;
+    if (currentTerm == null
         || firstRead == null
         || !firstRead.isDone()
         || firstRead.isCompletedExceptionally()) {
       return Optional.empty();
     }
-    Leadership leadership = present.leadership;
+    Leadership leadership = currentTerm.leadership;
     Optional<Map<String, JobRun>> runs = history().latest();
     Optional<ElectionView> view =
         elections.election(election).view().filter(seen -> contains(seen, leadership));
@@ -275,7 +279,7 @@ public final class JobRunner implements Component, JobHost {
             elections.node(),
             leadership.token().value(),
             time.wallMillis(),
-            Math.min(millisSince(present.since), scheduledFor),
+            Math.min(millisSince(currentTerm.since), scheduledFor),
             scheduledFor,
             isAfterUnrecorded(view.get(), runs.get().values()),
             failover(timing()).toMillis(),

@@ -17,7 +17,7 @@ public sealed interface JobSchedule {
    * Runs with a shorter period are not recorded, because the writes would cost more than a missed
    * run.
    */
-  Duration SHORTEST = Duration.ofMinutes(1);
+  Duration MIN_RECORDED_PERIOD = Duration.ofMinutes(1);
 
   /** The due time of a job that has no next run. */
   long NEVER = Long.MAX_VALUE;
@@ -29,7 +29,7 @@ public sealed interface JobSchedule {
   long next(long settledAt);
 
   /** Returns whether the period is long enough for the runs to be recorded in the store. */
-  boolean isLong();
+  boolean hasLongPeriod();
 
   /** Returns a short identifier for the store, which changes when the schedule does. */
   String id();
@@ -43,7 +43,7 @@ public sealed interface JobSchedule {
   record Every(long period, boolean afterEnd, long initialDelay) implements JobSchedule {
 
     /** Longer than any application runs, but short enough not to overflow. */
-    private static final Duration LONGEST = Duration.ofDays(365_000);
+    private static final Duration MAX_DURATION = Duration.ofDays(365_000);
 
     private static final Duration DECADE = Duration.ofDays(3_650);
 
@@ -54,7 +54,7 @@ public sealed interface JobSchedule {
     private static long millis(Duration duration) {
       return duration.isNegative()
           ? 0
-          : (duration.compareTo(LONGEST) > 0 ? LONGEST : duration).toMillis();
+          : (duration.compareTo(MAX_DURATION) > 0 ? MAX_DURATION : duration).toMillis();
     }
 
     /**
@@ -84,8 +84,8 @@ public sealed interface JobSchedule {
     }
 
     @Override
-    public boolean isLong() {
-      return period >= SHORTEST.toMillis();
+    public boolean hasLongPeriod() {
+      return period >= MIN_RECORDED_PERIOD.toMillis();
     }
 
     @Override
@@ -134,13 +134,13 @@ public sealed interface JobSchedule {
      * minute that it matches.
      */
     @Override
-    public boolean isLong() {
-      long minute = SHORTEST.toMillis();
-      long any = next(0);
-      if (any == NEVER) {
+    public boolean hasLongPeriod() {
+      long minute = MIN_RECORDED_PERIOD.toMillis();
+      long anyDueTime = next(0);
+      if (anyDueTime == NEVER) {
         return false;
       }
-      long first = next(any / minute * minute - 1);
+      long first = next(anyDueTime / minute * minute - 1);
       return next(first) >= first / minute * minute + minute;
     }
   }

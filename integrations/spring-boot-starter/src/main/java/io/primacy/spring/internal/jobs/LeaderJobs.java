@@ -60,7 +60,7 @@ public final class LeaderJobs
   private final Map<JobRunner, JobNames> names = new ConcurrentHashMap<>();
   private final JobAttributes attributes = new JobAttributes();
   // Used if a configurer has removed the scheduler.
-  private @Nullable ThreadPoolTaskScheduler fallback;
+  private @Nullable ThreadPoolTaskScheduler fallbackScheduler;
 
   public LeaderJobs(JobElections elections, TaskOwners owners, Environment properties) {
     this.properties = properties;
@@ -77,13 +77,13 @@ public final class LeaderJobs
   @Override
   public void afterSingletonsInstantiated() {
     if (!owners.isSchedulingEnabled()) {
-      attributes.requireSchedules(elections.found(), owners::hasTask);
+      attributes.warnIfUnscheduled(elections.annotatedMethods(), owners::hasTask);
     }
   }
 
   @Override
   public void configureTasks(ScheduledTaskRegistrar registrar) {
-    if (elections.found().isEmpty() && owners.isEmpty()) {
+    if (elections.annotatedMethods().isEmpty() && owners.isEmpty()) {
       return;
     }
     // Convert plain interval tasks now. Spring would do it later, and wrap their runnables so that
@@ -97,26 +97,26 @@ public final class LeaderJobs
             registrar.getFixedDelayTaskList(),
             registrar.getCronTaskList(),
             registrar.getTriggerTaskList())) {
-      owners.addTasksOfConfigurers(tasks, elections.found());
+      owners.addTasksOfConfigurers(tasks, elections.annotatedMethods());
     }
-    attributes.requireSchedules(elections.found(), owners::hasTask);
+    attributes.warnIfUnscheduled(elections.annotatedMethods(), owners::hasTask);
     // Reserve the names first, because Spring schedules the kinds in a different order than they
     // are numbered.
-    registrar.getFixedRateTaskList().forEach(task -> reserve(task, Kind.RATE, every(task)));
-    registrar.getFixedDelayTaskList().forEach(task -> reserve(task, Kind.DELAY, every(task)));
-    registrar.getCronTaskList().forEach(task -> reserve(task, Kind.CRON, cron(task)));
+    registrar.getFixedRateTaskList().forEach(task -> reserveName(task, Kind.RATE, every(task)));
+    registrar.getFixedDelayTaskList().forEach(task -> reserveName(task, Kind.DELAY, every(task)));
+    registrar.getCronTaskList().forEach(task -> reserveName(task, Kind.CRON, cron(task)));
     TaskScheduler scheduler = registrar.getScheduler();
     if (scheduler == null) {
-      fallback = StarterThreads.applicationScheduler();
-      scheduler = fallback;
+      fallbackScheduler = StarterThreads.applicationScheduler();
+      scheduler = fallbackScheduler;
     }
     registrar.setTaskScheduler(new Scheduler(scheduler));
   }
 
   @Override
   public void destroy() {
-    if (fallback != null) {
-      fallback.destroy();
+    if (fallbackScheduler != null) {
+      fallbackScheduler.destroy();
     }
   }
 
@@ -147,15 +147,15 @@ public final class LeaderJobs
     return Cron.of(new CronTrigger(task.getExpression()), ZoneOffset.UTC);
   }
 
-  private void reserve(Task task, Kind kind, JobSchedule schedule) {
+  private void reserveName(Task task, Kind kind, JobSchedule schedule) {
     owners
         .of(task.getRunnable())
-        .filter(method -> schedule.isLong())
+        .filter(method -> schedule.hasLongPeriod())
         .ifPresent(
             method -> {
               names(method).reserve(method, kind);
               if (!(schedule instanceof Every every && isOncePerStart(method, every))) {
-                attributes.recorded(method);
+                attributes.markRecorded(method);
               }
             });
   }
@@ -196,7 +196,7 @@ public final class LeaderJobs
 
     @Override
     public @Nullable ScheduledFuture<?> schedule(Runnable task, Trigger trigger) {
-      if (trigger instanceof CronTrigger cron && Cron.of(cron, ZoneOffset.UTC).isLong()) {
+      if (trigger instanceof CronTrigger cron && Cron.of(cron, ZoneOffset.UTC).hasLongPeriod()) {
         Optional<ScheduledFuture<?>> job =
             asJob(task, Kind.CRON, clock -> Cron.of(cron, clock.getZone()));
         if (job.isPresent()) {
@@ -215,12 +215,12 @@ public final class LeaderJobs
       if (method.isEmpty()) {
         return target.schedule(task, start);
       }
-      return oncePerStart(task, method.get(), until(start), null);
+      return oncePerStart(task, method.get(), initialDelayUntil(start), null);
     }
 
     private TaskHandle oncePerStart(
         Runnable task, LeaderOnlyMethod method, Duration initialDelay, @Nullable Duration period) {
-      attributes.notRecorded(
+      attributes.warnNotRecorded(
           method,
           "it runs once per start, and such runs are not recorded. Remove that, or give it a"
               + " recurring schedule.");
@@ -235,7 +235,7 @@ public final class LeaderJobs
 
     @Override
     public ScheduledFuture<?> scheduleAtFixedRate(Runnable task, Instant start, Duration period) {
-      return asJob(task, Kind.RATE, period, until(start))
+      return asJob(task, Kind.RATE, period, initialDelayUntil(start))
           .orElseGet(() -> target.scheduleAtFixedRate(onLeader(task), start, period));
     }
 
@@ -247,7 +247,7 @@ public final class LeaderJobs
 
     @Override
     public ScheduledFuture<?> scheduleWithFixedDelay(Runnable task, Instant start, Duration delay) {
-      return asJob(task, Kind.DELAY, delay, until(start))
+      return asJob(task, Kind.DELAY, delay, initialDelayUntil(start))
           .orElseGet(() -> target.scheduleWithFixedDelay(onLeader(task), start, delay));
     }
 
@@ -257,7 +257,7 @@ public final class LeaderJobs
           .orElseGet(() -> target.scheduleWithFixedDelay(onLeader(task), delay));
     }
 
-    private Duration until(Instant start) {
+    private Duration initialDelayUntil(Instant start) {
       return Duration.between(
           RecordingClock.takeLastReading().orElseGet(target.getClock()::instant), start);
     }
@@ -266,7 +266,7 @@ public final class LeaderJobs
         Runnable task, Kind kind, Duration period, Duration initialDelay) {
       Every every = Every.of(period, kind == Kind.DELAY, initialDelay);
       LeaderOnlyMethod method = owners.of(task).orElse(null);
-      if (method == null || !every.isLong()) {
+      if (method == null || !every.hasLongPeriod()) {
         return Optional.empty();
       }
       if (!isOncePerStart(method, every)) {
@@ -288,7 +288,7 @@ public final class LeaderJobs
       if (method == null) {
         return Optional.empty();
       }
-      attributes.recorded(method);
+      attributes.markRecorded(method);
       Optional<String> name = names(method).take(method, kind);
       if (name.isEmpty()) {
         LOG.log(
@@ -324,12 +324,12 @@ public final class LeaderJobs
       if (method == null) {
         return task;
       }
-      attributes.notRecorded(
+      attributes.warnNotRecorded(
           method,
           "runs are recorded only for a fixed rate, fixed delay or cron schedule with at least a"
               + " minute between them. Remove that, or change the schedule.");
       LeaderMethods methods = elections.methods(method.annotation().value());
-      return SpringTask.like(task, () -> methods.runScheduled(task, leadership -> task.run()));
+      return SpringTask.wrapAs(task, () -> methods.runScheduled(task, leadership -> task.run()));
     }
   }
 

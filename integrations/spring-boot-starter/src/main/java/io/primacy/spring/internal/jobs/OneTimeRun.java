@@ -19,7 +19,7 @@ final class OneTimeRun {
   private static final Logger LOG = System.getLogger("io.primacy.spring.OneTimeRun");
 
   /* The longest delay that Java's schedulers can represent. */
-  private static final Duration LONGEST = Duration.ofNanos(Long.MAX_VALUE).minusSeconds(1);
+  private static final Duration MAX_DELAY = Duration.ofNanos(Long.MAX_VALUE).minusSeconds(1);
 
   private final SpringTask task;
   private final @Nullable Duration period;
@@ -47,9 +47,9 @@ final class OneTimeRun {
   }
 
   TaskHandle schedule(Duration delay) {
-    long millis = (delay.compareTo(LONGEST) > 0 ? LONGEST : delay).toMillis() + 1;
+    long millis = (delay.compareTo(MAX_DELAY) > 0 ? MAX_DELAY : delay).toMillis() + 1;
     next = task.clock().instant().plusMillis(millis);
-    handle.submit(this::fallDue, millis);
+    handle.submit(this::onDue, millis);
     return handle;
   }
 
@@ -64,7 +64,7 @@ final class OneTimeRun {
     }
   }
 
-  private void fallDue() {
+  private void onDue() {
     due.set(true);
     if (!attempt()) {
       LOG.log(

@@ -29,25 +29,25 @@ final class RemovedJobs {
    * The delay before the first attempt and between retries. The first attempt must wait, because an
    * instance can lead before Spring has scheduled its jobs.
    */
-  private static final long DELAY = Duration.ofSeconds(20).toMillis();
+  private static final long DELAY_MILLIS = Duration.ofSeconds(20).toMillis();
 
   private final Elections elections;
   private final Leadership leadership;
-  private final Supplier<List<String>> ownJobs;
+  private final Supplier<List<String>> localJobs;
   private final Supplier<JobHistory> history;
 
   // Both confined to the thread that runs the checks.
   private @Nullable CompletableFuture<Void> attempt;
-  private long dueAfter = DELAY;
+  private long dueAfter = DELAY_MILLIS;
 
   RemovedJobs(
       Elections elections,
       Leadership leadership,
-      Supplier<List<String>> ownJobs,
+      Supplier<List<String>> localJobs,
       Supplier<JobHistory> history) {
     this.elections = elections;
     this.leadership = leadership;
-    this.ownJobs = ownJobs;
+    this.localJobs = localJobs;
     this.history = history;
   }
 
@@ -57,18 +57,18 @@ final class RemovedJobs {
       return;
     }
     boolean isFirst = attempt == null;
-    dueAfter = leadingForMillis + DELAY;
+    dueAfter = leadingForMillis + DELAY_MILLIS;
     // Reads the record directly, because an application without jobs does not watch it.
     attempt =
         Internals.administration(elections)
             .jobs(leadership.election())
-            .thenCompose(this::unscheduleOthers)
+            .thenCompose(this::unscheduleRemoved)
             .whenComplete(
                 (done, failure) -> {
                   // If this instance has jobs, JobRunner already logs the same failure.
                   if (failure != null
                       && isFirst
-                      && ownJobs.get().isEmpty()
+                      && localJobs.get().isEmpty()
                       && leadership.isHeld()) {
                     LOG.log(
                         Level.INFO,
@@ -80,11 +80,11 @@ final class RemovedJobs {
             .toCompletableFuture();
   }
 
-  private CompletableFuture<Void> unscheduleOthers(Map<String, JobRun> stored) {
-    List<String> own = ownJobs.get();
+  private CompletableFuture<Void> unscheduleRemoved(Map<String, JobRun> stored) {
+    List<String> localNames = localJobs.get();
     return CompletableFuture.allOf(
         stored.entrySet().stream()
-            .filter(job -> job.getValue().nextAt() > 0 && !own.contains(job.getKey()))
+            .filter(job -> job.getValue().nextAt() > 0 && !localNames.contains(job.getKey()))
             .map(job -> unschedule(job.getKey(), job.getValue()))
             .toArray(CompletableFuture<?>[]::new));
   }

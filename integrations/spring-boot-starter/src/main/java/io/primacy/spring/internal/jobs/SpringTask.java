@@ -29,7 +29,7 @@ record SpringTask(
 
   static SpringTask on(TaskScheduler scheduler, Runnable method) {
     DistantTrigger trigger = new DistantTrigger(scheduler.getClock());
-    Future<?> placeholder = scheduler.schedule(like(method, () -> {}), trigger);
+    Future<?> placeholder = scheduler.schedule(wrapAs(method, () -> {}), trigger);
     return new SpringTask(scheduler, method, trigger.clock, placeholder);
   }
 
@@ -57,9 +57,9 @@ record SpringTask(
    * Submits code to the scheduler in place of the method. The future is already done if the
    * scheduler rejects it.
    */
-  Future<?> submit(Runnable code, long inMillis) {
+  Future<?> submit(Runnable code, long delayMillis) {
     try {
-      return scheduler.schedule(like(method, code), clock.instant().plusMillis(inMillis));
+      return scheduler.schedule(wrapAs(method, code), clock.instant().plusMillis(delayMillis));
     } catch (RejectedExecutionException e) {
       LOG.log(Level.DEBUG, "The scheduler has stopped, so {0} does not run", method);
       return CompletableFuture.failedFuture(e);
@@ -74,7 +74,7 @@ record SpringTask(
   }
 
   /** Wraps code so that it has the task's name and goes to the same scheduler. */
-  static Runnable like(Runnable task, Runnable code) {
+  static Runnable wrapAs(Runnable task, Runnable code) {
     return new SchedulingAwareRunnable() {
       @Override
       public void run() {

@@ -34,8 +34,8 @@ final class TaskHandle implements ScheduledFuture<Boolean> {
   /**
    * Submits code to the scheduler. The code itself must check that the task has not been cancelled.
    */
-  void submit(Runnable code, long inMillis) {
-    submitted = task.submit(code, inMillis);
+  void submit(Runnable code, long delayMillis) {
+    submitted = task.submit(code, delayMillis);
   }
 
   /** Ends a one-time task. */

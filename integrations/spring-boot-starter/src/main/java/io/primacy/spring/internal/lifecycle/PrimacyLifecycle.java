@@ -137,7 +137,7 @@ public final class PrimacyLifecycle
 
   /** Returns all methods with {@link LeaderOnly}. */
   @Override
-  public List<LeaderOnlyMethod> found() {
+  public List<LeaderOnlyMethod> annotatedMethods() {
     return found;
   }
 

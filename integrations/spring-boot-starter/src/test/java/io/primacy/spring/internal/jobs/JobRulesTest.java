@@ -214,15 +214,15 @@ final class JobRulesTest {
 
   @Test
   void onlySchedulesWithoutShortGapsAreRemembered() {
-    assertFalse(Every.of(Duration.ofMillis(59_999), true, Duration.ZERO).isLong());
-    assertTrue(Every.of(Duration.ofMinutes(1), true, Duration.ZERO).isLong());
+    assertFalse(Every.of(Duration.ofMillis(59_999), true, Duration.ZERO).hasLongPeriod());
+    assertTrue(Every.of(Duration.ofMinutes(1), true, Duration.ZERO).hasLongPeriod());
     for (String rare : List.of("0 * * * * *", "59 0 3 * * *", "@daily", "0 0 0 29 2 *")) {
-      assertTrue(cron(rare, false).schedule().isLong(), rare);
+      assertTrue(cron(rare, false).schedule().hasLongPeriod(), rare);
     }
     for (String frequent : List.of("* * * * * *", "*/30 * * * * *", "0,1 0 3 * * *")) {
-      assertFalse(cron(frequent, false).schedule().isLong(), frequent);
+      assertFalse(cron(frequent, false).schedule().hasLongPeriod(), frequent);
     }
-    assertFalse(cron("0 0 0 31 2 *", false).schedule().isLong(), "never runs");
+    assertFalse(cron("0 0 0 31 2 *", false).schedule().hasLongPeriod(), "never runs");
     Every longest = Every.of(Duration.ofSeconds(Long.MAX_VALUE), false, Duration.ZERO);
     assertThat(longest.next(START)).isGreaterThan(START);
   }
