@@ -23,7 +23,7 @@ public final class CurrentLeadership implements Leadership {
     this.election = election;
   }
 
-  private Leadership present() {
+  private Leadership requireLeadership() {
     return election.leadership().orElseThrow(() -> NotLeadingException.without(election.name()));
   }
 
@@ -44,21 +44,21 @@ public final class CurrentLeadership implements Leadership {
 
   @Override
   public FencingToken token() {
-    return present().token();
+    return requireLeadership().token();
   }
 
   @Override
   public <T extends @Nullable Object> T whileHeld(Callable<T> action) throws Exception {
-    return present().whileHeld(action);
+    return requireLeadership().whileHeld(action);
   }
 
   @Override
   public CompletionStage<EndReason> ending() {
-    return present().ending();
+    return requireLeadership().ending();
   }
 
   @Override
   public CompletionStage<EndReason> ended() {
-    return present().ended();
+    return requireLeadership().ended();
   }
 }

@@ -72,9 +72,9 @@ public final class PrimacyLifecycle
   private volatile @Nullable ElectionService service; // Replaced when the context restarts.
 
   /* All set once, while the application starts. */
-  private ElectionService.@Nullable Builder description;
+  private ElectionService.@Nullable Builder serviceBuilder;
   private @Nullable FencedTransactions fencedTransactions; // Only if there are fenced methods.
-  private List<LeaderOnlyMethod> found = List.of();
+  private List<LeaderOnlyMethod> annotatedMethods = List.of();
 
   private volatile boolean running;
   private volatile boolean closed;
@@ -96,9 +96,9 @@ public final class PrimacyLifecycle
     this.extensions = extensions;
     this.customizers = customizers;
     for (String name : names) {
-      LeaderMethods ofElection = new LeaderMethods(name);
-      methods.put(name, ofElection);
-      jobs.put(name, new JobRunner(ofElection, elections, time));
+      LeaderMethods leaderMethods = new LeaderMethods(name);
+      methods.put(name, leaderMethods);
+      jobs.put(name, new JobRunner(leaderMethods, elections, time));
     }
   }
 
@@ -138,7 +138,7 @@ public final class PrimacyLifecycle
   /** Returns all methods with {@link LeaderOnly}. */
   @Override
   public List<LeaderOnlyMethod> annotatedMethods() {
-    return found;
+    return annotatedMethods;
   }
 
   /** Returns the periodic jobs of the election that an annotation names. */
@@ -178,7 +178,7 @@ public final class PrimacyLifecycle
   private void watchListeners() {
     List<ListenerContainer.Registry> registries =
         List.copyOf(beans.getBeansOfType(ListenerContainer.Registry.class).values());
-    methods.values().forEach(ofElection -> ofElection.listeners().watch(registries));
+    methods.values().forEach(leaderMethods -> leaderMethods.listeners().watch(registries));
     // Makes this bean stop before the JMS and RabbitMQ registries, which have the same phase.
     // Otherwise a listener of Revoked could not wait for the messages in progress.
     for (String name : beans.getBeanNamesForType(SmartLifecycle.class, false, false)) {
@@ -190,8 +190,8 @@ public final class PrimacyLifecycle
 
   private void prepare() {
     Set<String> fenced = new HashSet<>();
-    found = beans.getBean(LeaderOnlyProcessor.class).find();
-    for (LeaderOnlyMethod method : found) {
+    annotatedMethods = beans.getBean(LeaderOnlyProcessor.class).find();
+    for (LeaderOnlyMethod method : annotatedMethods) {
       JobNames.requireValidName(method);
       String election = methods(method.annotation().value()).election();
       if (method.annotation().fenced()) {
@@ -199,9 +199,9 @@ public final class PrimacyLifecycle
       }
     }
     ElectionService.Builder builder = ElectionService.builder(elections);
-    description = builder;
+    serviceBuilder = builder;
     if (!PrimacyProperties.isCandidate(beans.getBean(Environment.class))) {
-      logThatThisIsNoCandidate();
+      logNotACandidate();
       service = builder.build();
       return;
     }
@@ -216,16 +216,17 @@ public final class PrimacyLifecycle
     extensions.orderedStream().forEach(builder::extension);
     customizers.orderedStream().forEach(customizer -> customizer.accept(builder));
     KnownWork work = new KnownWork(beans);
-    methods.forEach((name, ofElection) -> builder.work(name, work.of(found(ofElection))));
+    methods.forEach(
+        (name, leaderMethods) -> builder.work(name, work.of(annotatedMethods(leaderMethods))));
     // Add these last, so that methods run only after all other components have started.
     methods.forEach(
-        (name, ofElection) ->
+        (name, leaderMethods) ->
             builder.components(
-                name, new LeaderSequence(ofElection, events, elections), jobs(name)));
+                name, new LeaderSequence(leaderMethods, events, elections), jobs(name)));
     service = builder.build();
   }
 
-  private void logThatThisIsNoCandidate() {
+  private void logNotACandidate() {
     Log log = LogFactory.getLog("io.primacy.spring.PrimacyLifecycle");
     log.info("This instance is not a candidate, so it never runs methods with @LeaderOnly");
     // The customizers are not run to see whether they add a health check, because they may depend
@@ -244,9 +245,9 @@ public final class PrimacyLifecycle
     }
   }
 
-  private List<LeaderOnlyMethod> found(LeaderMethods ofElection) {
-    return found.stream()
-        .filter(method -> methods(method.annotation().value()).equals(ofElection))
+  private List<LeaderOnlyMethod> annotatedMethods(LeaderMethods leaderMethods) {
+    return annotatedMethods.stream()
+        .filter(method -> methods(method.annotation().value()).equals(leaderMethods))
         .toList();
   }
 
@@ -255,19 +256,20 @@ public final class PrimacyLifecycle
     if (closed) {
       RestartableElections.reopen(elections);
       jobs.values().forEach(JobRunner::reopened);
-      service = requireNonNull(description).build();
+      service = requireNonNull(serviceBuilder).build();
       closed = false;
     }
     SpringLogBridge.install();
     // Only a restart helps after such a failure, so report it as a liveness failure.
     elections
         .failed()
-        .thenAccept(why -> AvailabilityChangeEvent.publish(events, why, LivenessState.BROKEN));
+        .thenAccept(
+            failure -> AvailabilityChangeEvent.publish(events, failure, LivenessState.BROKEN));
     for (String election : methods.keySet()) {
       elections.election(election).observe(new StandbyLog(elections));
     }
     // After a restart, Spring starts all containers, even those without auto-startup.
-    methods.values().forEach(ofElection -> ofElection.listeners().stopUnlessLeading());
+    methods.values().forEach(leaderMethods -> leaderMethods.listeners().stopUnlessLeading());
     requireNonNull(service).start();
     running = true;
   }

@@ -27,17 +27,18 @@ final class RestartableElections implements InvocationHandler {
           "org.springframework.transaction.support.TransactionSynchronizationManager",
           RestartableElections.class.getClassLoader());
 
-  private static final Set<String> ENDINGS = Set.of("leaveElections", "close", "closeAsync");
+  private static final Set<String> CLOSING_METHODS =
+      Set.of("leaveElections", "close", "closeAsync");
 
   private final Supplier<Elections> opener;
   private final Map<String, LeaderElection> elections = new ConcurrentHashMap<>();
   private final Map<String, Locks> locks = new ConcurrentHashMap<>();
-  private volatile Elections present;
+  private volatile Elections delegate;
   private volatile boolean hasEnded;
 
   private RestartableElections(Supplier<Elections> opener) {
     this.opener = opener;
-    this.present = opener.get();
+    this.delegate = opener.get();
   }
 
   static Elections open(Supplier<Elections> opener) {
@@ -54,8 +55,8 @@ final class RestartableElections implements InvocationHandler {
               + ". Restart the application.");
     }
     if (handler.hasEnded) {
-      handler.present.close();
-      handler.present = handler.opener.get();
+      handler.delegate.close();
+      handler.delegate = handler.opener.get();
       handler.hasEnded = false;
     }
   }
@@ -63,10 +64,10 @@ final class RestartableElections implements InvocationHandler {
   @Override
   public @Nullable Object invoke(Object proxy, Method method, Object @Nullable [] arguments)
       throws Throwable {
-    if (ENDINGS.contains(method.getName())) {
+    if (CLOSING_METHODS.contains(method.getName())) {
       hasEnded = true;
     }
-    Object result = forward(proxy, present, method, arguments);
+    Object result = forward(proxy, delegate, method, arguments);
     if (result instanceof Locks set) {
       return locks.computeIfAbsent(set.name(), this::locks);
     }
@@ -78,14 +79,14 @@ final class RestartableElections implements InvocationHandler {
   private LeaderElection election(String name) {
     return proxy(
         LeaderElection.class,
-        (proxy, method, arguments) -> forward(proxy, present.election(name), method, arguments));
+        (proxy, method, arguments) -> forward(proxy, delegate.election(name), method, arguments));
   }
 
   private Locks locks(String name) {
     Locks set =
         proxy(
             Locks.class,
-            (proxy, method, arguments) -> forward(proxy, present.locks(name), method, arguments));
+            (proxy, method, arguments) -> forward(proxy, delegate.locks(name), method, arguments));
     return HAS_TRANSACTIONS ? new TransactionalLocks(set) : set;
   }
 

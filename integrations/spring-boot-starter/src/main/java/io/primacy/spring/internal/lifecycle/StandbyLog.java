@@ -21,13 +21,13 @@ final class StandbyLog implements ElectionObserver {
 
   @Override
   public void changed(ElectionView view) {
-    Optional<String> present = view.leader().map(ElectionView.Holder::node);
-    if (!present.equals(leader) && present.filter(elections.node()::equals).isEmpty()) {
-      present.ifPresent(
+    Optional<String> newLeader = view.leader().map(ElectionView.Holder::node);
+    if (!newLeader.equals(leader) && newLeader.filter(elections.node()::equals).isEmpty()) {
+      newLeader.ifPresent(
           other ->
               LOG.log(
                   Level.INFO, other + " leads " + view.election() + ". This instance stands by"));
     }
-    leader = present;
+    leader = newLeader;
   }
 }
