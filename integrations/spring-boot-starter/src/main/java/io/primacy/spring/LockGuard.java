@@ -80,7 +80,8 @@ public final class LockGuard {
     }
     Guard guard = new Guard(holder.getConnection(), lock);
     TransactionSynchronizationManager.registerSynchronization(guard);
-    TransactionEnd.ofThread().then(status -> FenceScope.outside(() -> guard.end(status)));
+    TransactionEnd.forCurrentTransaction()
+        .onEnd(status -> FenceScope.outside(() -> guard.end(status)));
     FenceScope.outside(guard::begin);
   }
 

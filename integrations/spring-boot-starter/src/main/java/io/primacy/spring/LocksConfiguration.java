@@ -68,7 +68,7 @@ class LocksConfiguration {
 
     @Bean
     LockRegistry primacyLockRegistry(Elections elections) {
-      return new PrimacyLockRegistry(elections.locks(PrimacyLockRegistry.SET));
+      return new PrimacyLockRegistry(elections.locks(PrimacyLockRegistry.LOCK_SET_NAME));
     }
   }
 

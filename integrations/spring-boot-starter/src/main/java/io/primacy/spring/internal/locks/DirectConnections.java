@@ -24,9 +24,9 @@ final class DirectConnections {
           "a database", "", url -> true, List.of(), type -> Optional.empty());
 
   /** Shorter than the time for which other threads wait while this thread enters the fence. */
-  private static final int CONNECT_SECONDS = 2;
+  private static final int CONNECT_TIMEOUT_SECONDS = 2;
 
-  private static final int ANSWER_MILLIS = 30_000;
+  private static final int SOCKET_TIMEOUT_MILLIS = 30_000;
 
   private static final String POSTGRES_IDENTITY =
       "select row(current_user, current_database(), to_regclass('primacy_fence')::oid,"
@@ -56,14 +56,14 @@ final class DirectConnections {
    * Returns an instance for a pool, or empty if the pool's URL and credentials lead to another
    * server, table or role.
    */
-  static Optional<DirectConnections> beside(DataSource pool) throws SQLException {
+  static Optional<DirectConnections> forPool(DataSource pool) throws SQLException {
     try (Connection pooled = pool.getConnection()) {
       boolean autoCommit = pooled.getAutoCommit();
       pooled.setAutoCommit(false);
       try {
         DirectConnections candidate = new DirectConnections(pool, pooled);
         try (Connection direct = candidate.open().orElse(null)) {
-          return direct != null && candidate.shareLocks(pooled, direct)
+          return direct != null && candidate.reachSameServer(pooled, direct)
               ? Optional.of(candidate)
               : Optional.empty();
         }
@@ -79,15 +79,16 @@ final class DirectConnections {
    * testing it on the other. A copy of the database would have the same names and ids, but not the
    * same locks.
    */
-  private boolean shareLocks(Connection pooled, Connection direct) throws SQLException {
+  private boolean reachSameServer(Connection pooled, Connection direct) throws SQLException {
     long key = ThreadLocalRandom.current().nextLong();
     if (isPostgres) {
-      String take = "select pg_try_advisory_xact_lock(?)::int";
-      return text(pooled, take, key).equals("1") && text(direct, take, key).equals("0");
+      String lockSql = "select pg_try_advisory_xact_lock(?)::int";
+      return queryString(pooled, lockSql, key).equals("1")
+          && queryString(direct, lockSql, key).equals("0");
     }
     String name = "primacy." + key;
-    return text(direct, "select get_lock(?, 0)", name).equals("1")
-        && text(pooled, "select is_free_lock(?)", name).equals("0");
+    return queryString(direct, "select get_lock(?, 0)", name).equals("1")
+        && queryString(pooled, "select is_free_lock(?)", name).equals("0");
   }
 
   /**
@@ -106,8 +107,8 @@ final class DirectConnections {
       return Optional.empty();
     }
     // PostgreSQL's driver expects seconds, whereas those of MySQL and MariaDB expect milliseconds.
-    int connectTimeout = isPostgres ? CONNECT_SECONDS : CONNECT_SECONDS * 1000;
-    int socketTimeout = isPostgres ? ANSWER_MILLIS / 1000 : ANSWER_MILLIS;
+    int connectTimeout = isPostgres ? CONNECT_TIMEOUT_SECONDS : CONNECT_TIMEOUT_SECONDS * 1000;
+    int socketTimeout = isPostgres ? SOCKET_TIMEOUT_MILLIS / 1000 : SOCKET_TIMEOUT_MILLIS;
     login.options().putIfAbsent("connectTimeout", String.valueOf(connectTimeout));
     login.options().putIfAbsent("socketTimeout", String.valueOf(socketTimeout));
     Connection direct = DriverManager.getConnection(login.url(), login.options());
@@ -116,7 +117,7 @@ final class DirectConnections {
       if (!isPostgres) {
         direct.setCatalog(schema);
       } else if (!schema.equals(schemaOf(direct))) {
-        text(direct, "select set_config('search_path', ?, false)", schema);
+        queryString(direct, "select set_config('search_path', ?, false)", schema);
       }
       isSame = identity.equals(identityOf(direct));
       return isSame ? Optional.of(direct) : Optional.empty();
@@ -132,18 +133,19 @@ final class DirectConnections {
    * snapshot from before the fence is entered could miss the previous lock holder's last writes.
    */
   private static String schemaOf(Connection connection) throws SQLException {
-    return text(connection, isPostgres(connection) ? "show search_path" : "select database()");
+    return queryString(
+        connection, isPostgres(connection) ? "show search_path" : "select database()");
   }
 
   private static String identityOf(Connection connection) throws SQLException {
-    return text(connection, isPostgres(connection) ? POSTGRES_IDENTITY : MYSQL_IDENTITY);
+    return queryString(connection, isPostgres(connection) ? POSTGRES_IDENTITY : MYSQL_IDENTITY);
   }
 
   private static boolean isPostgres(Connection connection) throws SQLException {
     return "PostgreSQL".equals(connection.getMetaData().getDatabaseProductName());
   }
 
-  private static String text(Connection connection, String sql, Object... arguments)
+  private static String queryString(Connection connection, String sql, Object... arguments)
       throws SQLException {
     try (PreparedStatement statement = connection.prepareStatement(sql)) {
       for (int i = 0; i < arguments.length; i++) {

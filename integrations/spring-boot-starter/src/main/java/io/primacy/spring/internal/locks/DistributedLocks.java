@@ -44,12 +44,12 @@ final class DistributedLocks {
               }
               return method.getDeclaringClass().isInstance(lock)
                   ? AopUtils.invokeJoinpointUsingReflection(lock, method, arguments)
-                  : withTimeToLive(lock, method.getName(), arguments);
+                  : invokeIgnoringTimeToLive(lock, method.getName(), arguments);
             });
   }
 
-  private static @Nullable Object withTimeToLive(Lock lock, String method, Object[] arguments)
-      throws InterruptedException {
+  private static @Nullable Object invokeIgnoringTimeToLive(
+      Lock lock, String method, Object[] arguments) throws InterruptedException {
     if (!HAS_WARNED.getAndSet(true)) {
       LOG.log(
           Level.WARNING,

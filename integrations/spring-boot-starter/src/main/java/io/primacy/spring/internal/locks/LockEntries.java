@@ -34,20 +34,20 @@ public final class LockEntries {
 
   public LockEntries(FencedDatabase database) {
     pool = database.source();
-    direct = directBeside(pool);
-    DataSource ofAttempt =
+    direct = findDirectConnections(pool);
+    DataSource attemptSource =
         new DelegatingDataSource(pool) {
           @Override
           public Connection getConnection() throws SQLException {
             return requireNonNull(ATTEMPT.get()).connection();
           }
         };
-    fence = LockFence.of(ofAttempt).withDurability(database.durability());
+    fence = LockFence.of(attemptSource).withDurability(database.durability());
   }
 
-  private static Optional<DirectConnections> directBeside(DataSource pool) {
+  private static Optional<DirectConnections> findDirectConnections(DataSource pool) {
     try {
-      Optional<DirectConnections> found = DirectConnections.beside(pool);
+      Optional<DirectConnections> found = DirectConnections.forPool(pool);
       if (found.isEmpty()) {
         warn("its URL and credentials lead to another database, role or durability");
       }
@@ -88,8 +88,8 @@ public final class LockEntries {
       return fence.enter(lock);
     } finally {
       ATTEMPT.remove();
-      if (attempt.own != null) {
-        attempt.own.destroy();
+      if (attempt.unpooled != null) {
+        attempt.unpooled.destroy();
       }
     }
   }
@@ -100,18 +100,18 @@ public final class LockEntries {
    */
   private final class Attempt {
     private final Connection caller;
-    private boolean hasTried;
-    private @Nullable SingleConnectionDataSource own;
+    private boolean hasTriedDirect;
+    private @Nullable SingleConnectionDataSource unpooled;
 
     Attempt(Connection caller) {
       this.caller = caller;
     }
 
     Connection connection() throws SQLException {
-      if (!hasTried && direct.isPresent()) {
-        hasTried = true;
+      if (!hasTriedDirect && direct.isPresent()) {
+        hasTriedDirect = true;
         try {
-          own =
+          unpooled =
               direct
                   .get()
                   .openFor(caller)
@@ -121,7 +121,7 @@ public final class LockEntries {
           warn(e);
         }
       }
-      return (own == null ? pool : own).getConnection();
+      return (unpooled == null ? pool : unpooled).getConnection();
     }
   }
 }

@@ -13,7 +13,7 @@ import org.springframework.integration.support.locks.LockRegistry;
  */
 public record PrimacyLockRegistry(Locks locks) implements LockRegistry {
 
-  public static final String SET = "registry";
+  public static final String LOCK_SET_NAME = "registry";
 
   @Override
   public Lock obtain(Object lockKey) {

@@ -30,7 +30,7 @@ public final class TransactionEnd implements TransactionSynchronization {
    * How long to wait for the store to confirm the releases. Short, because the transaction still
    * holds its connection.
    */
-  private static final Duration RELEASE_LIMIT = Duration.ofSeconds(2);
+  private static final Duration RELEASE_TIMEOUT = Duration.ofSeconds(2);
 
   private final Queue<IntConsumer> actions = new ArrayDeque<>();
   private final List<HeldLock> released = new ArrayList<>();
@@ -48,14 +48,16 @@ public final class TransactionEnd implements TransactionSynchronization {
     boolean isActive =
         TransactionSynchronizationManager.isSynchronizationActive()
             && TransactionSynchronizationManager.isActualTransactionActive();
-    return isActive ? Optional.of(ofThread()).filter(end -> !end.isOver) : Optional.empty();
+    return isActive
+        ? Optional.of(forCurrentTransaction()).filter(end -> !end.isOver)
+        : Optional.empty();
   }
 
   /**
    * Returns the instance for this thread's transaction, which must exist. If the transaction is
    * already over, actions run after its {@code afterCommit} callbacks.
    */
-  public static TransactionEnd ofThread() {
+  public static TransactionEnd forCurrentTransaction() {
     for (TransactionSynchronization each :
         TransactionSynchronizationManager.getSynchronizations()) {
       if (each instanceof TransactionEnd end) {
@@ -70,16 +72,16 @@ public final class TransactionEnd implements TransactionSynchronization {
   /**
    * Adds an action to run when the transaction ends, with the status of {@link #afterCompletion}.
    */
-  public void then(IntConsumer action) {
+  public void onEnd(IntConsumer action) {
     actions.add(action);
   }
 
   /** Keeps the keys of a lock that is about to be released until the transaction is over. */
-  void holdBack(HeldLock lock) {
+  void deferRelease(HeldLock lock) {
     lock.pin()
         .ifPresent(
             pin -> {
-              then(status -> pin.close());
+              onEnd(status -> pin.close());
               released.add(lock);
             });
   }
@@ -126,7 +128,7 @@ public final class TransactionEnd implements TransactionSynchronization {
             .toArray(CompletableFuture<?>[]::new);
     released.clear();
     try {
-      CompletableFuture.allOf(confirmations).get(RELEASE_LIMIT.toMillis(), TimeUnit.MILLISECONDS);
+      CompletableFuture.allOf(confirmations).get(RELEASE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     } catch (ExecutionException | TimeoutException e) {

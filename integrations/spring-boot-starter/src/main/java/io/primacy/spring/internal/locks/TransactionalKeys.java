@@ -23,20 +23,20 @@ final class TransactionalKeys {
 
   private record Owner(Thread thread, String key) {}
 
-  static final Duration DEADLOCK_LIMIT = Duration.ofSeconds(30);
+  static final Duration DEADLOCK_TIMEOUT = Duration.ofSeconds(30);
 
   /** How many calls of {@code unlock} each thread has deferred, across all sets of locks. */
   private static final Map<Thread, Integer> DEFERRED = new ConcurrentHashMap<>();
 
   private final Locks locks;
-  private final Duration deadlockLimit;
+  private final Duration deadlockTimeout;
 
   /** The hold count of each thread and key, not counting deferred unlocks. */
   private final Map<Owner, Integer> holds = new ConcurrentHashMap<>();
 
-  TransactionalKeys(Locks locks, Duration deadlockLimit) {
+  TransactionalKeys(Locks locks, Duration deadlockTimeout) {
     this.locks = locks;
-    this.deadlockLimit = deadlockLimit;
+    this.deadlockTimeout = deadlockTimeout;
   }
 
   private static boolean hasDeferredUnlock() {
@@ -57,22 +57,22 @@ final class TransactionalKeys {
     }
 
     /* Looked up each time, because the application context can restart its elections. */
-    private Lock lockOfKey() {
+    private Lock delegate() {
       return locks.asLock(key);
     }
 
     @Override
     public void lock() {
       if (hasDeferredUnlock()) {
-        lockUninterruptiblyWithinLimit();
+        lockUninterruptiblyWithTimeout();
       } else {
-        lockOfKey().lock();
+        delegate().lock();
       }
-      count(true);
+      recordHoldIf(true);
     }
 
-    private void lockUninterruptiblyWithinLimit() {
-      long deadline = System.nanoTime() + deadlockLimit.toNanos();
+    private void lockUninterruptiblyWithTimeout() {
+      long deadline = System.nanoTime() + deadlockTimeout.toNanos();
       boolean wasInterrupted = false;
       try {
         while (true) {
@@ -91,36 +91,36 @@ final class TransactionalKeys {
     }
 
     private void lockWithin(long nanos) throws InterruptedException {
-      if (!lockOfKey().tryLock(nanos, TimeUnit.NANOSECONDS)) {
+      if (!delegate().tryLock(nanos, TimeUnit.NANOSECONDS)) {
         throw new CannotAcquireLockException(
             ("The %s was not free within %d ms. This may be a deadlock, because this transaction"
                     + " holds the keys that it has unlocked until it ends. Roll back and try again,"
                     + " and lock keys in the same order everywhere.")
-                .formatted(this, deadlockLimit.toMillis()));
+                .formatted(this, deadlockTimeout.toMillis()));
       }
     }
 
     @Override
     public void lockInterruptibly() throws InterruptedException {
       if (hasDeferredUnlock()) {
-        lockWithin(deadlockLimit.toNanos());
+        lockWithin(deadlockTimeout.toNanos());
       } else {
-        lockOfKey().lockInterruptibly();
+        delegate().lockInterruptibly();
       }
-      count(true);
+      recordHoldIf(true);
     }
 
     @Override
     public boolean tryLock() {
-      return count(lockOfKey().tryLock());
+      return recordHoldIf(delegate().tryLock());
     }
 
     @Override
     public boolean tryLock(long time, TimeUnit unit) throws InterruptedException {
-      return count(lockOfKey().tryLock(time, unit));
+      return recordHoldIf(delegate().tryLock(time, unit));
     }
 
-    private boolean count(boolean isLocked) {
+    private boolean recordHoldIf(boolean isLocked) {
       if (isLocked) {
         TransactionEnd.watch();
         holds.merge(new Owner(Thread.currentThread(), key), 1, Integer::sum);
@@ -137,24 +137,24 @@ final class TransactionalKeys {
       holds.computeIfPresent(owner, (same, count) -> count == 1 ? null : count - 1);
       Optional<TransactionEnd> end = TransactionEnd.watch();
       if (end.isPresent()) {
-        Unlock unlock = new Unlock(lockOfKey());
+        Unlock unlock = new Unlock(delegate());
         TransactionSynchronizationManager.registerSynchronization(unlock);
-        end.get().then(unlock::run);
+        end.get().onEnd(unlock::run);
         DEFERRED.merge(Thread.currentThread(), 1, Integer::sum);
         unlock.requireHeld(); // Reports a loss at once, as outside a transaction.
       } else {
-        lockOfKey().unlock();
+        delegate().unlock();
       }
     }
 
     @Override
     public Condition newCondition() {
-      return lockOfKey().newCondition();
+      return delegate().newCondition();
     }
 
     @Override
     public String toString() {
-      return lockOfKey().toString();
+      return delegate().toString();
     }
   }
 

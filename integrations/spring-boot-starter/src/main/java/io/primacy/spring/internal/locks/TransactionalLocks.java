@@ -23,7 +23,7 @@ public final class TransactionalLocks implements Locks {
 
   public TransactionalLocks(Locks locks) {
     this.locks = locks;
-    this.keys = new TransactionalKeys(locks, TransactionalKeys.DEADLOCK_LIMIT);
+    this.keys = new TransactionalKeys(locks, TransactionalKeys.DEADLOCK_TIMEOUT);
   }
 
   @Override
@@ -32,22 +32,22 @@ public final class TransactionalLocks implements Locks {
   }
 
   @Override
-  public Optional<HeldLock> tryLock(Set<String> wanted, String owner, Duration wait)
+  public Optional<HeldLock> tryLock(Set<String> requestedKeys, String owner, Duration wait)
       throws InterruptedException {
     TransactionEnd.watch();
-    return locks.tryLock(wanted, owner, wait).map(Held::new);
+    return locks.tryLock(requestedKeys, owner, wait).map(Held::new);
   }
 
   @Override
   public CompletionStage<Optional<HeldLock>> tryLockAsync(
-      Set<String> wanted, String owner, Duration wait) {
+      Set<String> requestedKeys, String owner, Duration wait) {
     TransactionEnd.watch();
-    CompletableFuture<Optional<HeldLock>> answer =
-        locks.tryLockAsync(wanted, owner, wait).toCompletableFuture();
+    CompletableFuture<Optional<HeldLock>> acquisition =
+        locks.tryLockAsync(requestedKeys, owner, wait).toCompletableFuture();
     // thenApply is not enough: it would neither propagate a cancellation nor release a lock that is
     // granted afterwards.
     CompletableFuture<Optional<HeldLock>> result = new CompletableFuture<>();
-    answer.whenComplete(
+    acquisition.whenComplete(
         (lock, failure) -> {
           if (failure != null) {
             result.completeExceptionally(failure);
@@ -55,7 +55,7 @@ public final class TransactionalLocks implements Locks {
             lock.ifPresent(HeldLock::close);
           }
         });
-    result.whenComplete((lock, failure) -> answer.cancel(false));
+    result.whenComplete((lock, failure) -> acquisition.cancel(false));
     return result;
   }
 
@@ -83,7 +83,7 @@ public final class TransactionalLocks implements Locks {
      * handled here: a transaction under LockGuard has its own pin for that.
      */
     private void pinUntilTheTransactionEnds() {
-      TransactionEnd.watch().ifPresent(end -> end.holdBack(lock));
+      TransactionEnd.watch().ifPresent(end -> end.deferRelease(lock));
     }
 
     @Override
