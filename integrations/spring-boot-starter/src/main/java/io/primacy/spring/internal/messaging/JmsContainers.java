@@ -42,20 +42,22 @@ public final class JmsContainers implements JmsListenerConfigurer, ListenerConta
   }
 
   @Override
-  public void configureJmsListeners(JmsListenerEndpointRegistrar given) {
-    registrar = given;
-    if (endpoints.exist()) {
+  public void configureJmsListeners(JmsListenerEndpointRegistrar endpointRegistrar) {
+    registrar = endpointRegistrar;
+    if (endpoints.hasLeaderOnlyListeners()) {
       Class<JmsListenerEndpointRegistry> type = JmsListenerEndpointRegistry.class;
       String name = JmsListenerConfigUtils.JMS_LISTENER_ENDPOINT_REGISTRY_BEAN_NAME;
       JmsListenerEndpointRegistry registry =
-          requireNonNullElseGet(given.getEndpointRegistry(), () -> beans.getBean(name, type));
-      given.setEndpointRegistry(
+          requireNonNullElseGet(
+              endpointRegistrar.getEndpointRegistry(), () -> beans.getBean(name, type));
+      endpointRegistrar.setEndpointRegistry(
           ListenerEndpoints.intercept(
               registry,
               type,
               (endpoint, factory) ->
-                  endpoint instanceof MethodJmsListenerEndpoint ofMethod
-                      && register(registry, ofMethod, (JmsListenerContainerFactory<?>) factory)));
+                  endpoint instanceof MethodJmsListenerEndpoint methodEndpoint
+                      && register(
+                          registry, methodEndpoint, (JmsListenerContainerFactory<?>) factory)));
     }
   }
 
@@ -77,8 +79,8 @@ public final class JmsContainers implements JmsListenerConfigurer, ListenerConta
     if (container instanceof AbstractJmsListeningContainer listening) {
       listening.setAutoStartup(false);
     }
-    if (container instanceof DefaultMessageListenerContainer standard) {
-      prepare(standard, guarded);
+    if (container instanceof DefaultMessageListenerContainer defaultContainer) {
+      prepare(defaultContainer, guarded);
     } else {
       guarded.warn(
           "its container may keep its consumers while it is stopped. Use a"
@@ -90,7 +92,7 @@ public final class JmsContainers implements JmsListenerConfigurer, ListenerConta
   }
 
   private static void prepare(DefaultMessageListenerContainer container, Guarded guarded) {
-    if (acknowledgesFirst(container)) {
+    if (acknowledgesBeforeProcessing(container)) {
       // Without this setting, Spring would discard a message that arrives during a handover.
       container.setAcceptMessagesWhileStopping(true);
       guarded.warn(
@@ -111,7 +113,7 @@ public final class JmsContainers implements JmsListenerConfigurer, ListenerConta
     }
   }
 
-  private static boolean acknowledgesFirst(DefaultMessageListenerContainer container) {
+  private static boolean acknowledgesBeforeProcessing(DefaultMessageListenerContainer container) {
     int mode = container.getSessionAcknowledgeMode();
     // With JTA, the session itself is not transacted, so the transaction manager is checked too. It
     // has no public getter.
@@ -158,8 +160,8 @@ public final class JmsContainers implements JmsListenerConfigurer, ListenerConta
     @Override
     public boolean isStopping() {
       return !target.isRunning()
-          && target instanceof DefaultMessageListenerContainer standard
-          && standard.getActiveConsumerCount() > 0;
+          && target instanceof DefaultMessageListenerContainer defaultContainer
+          && defaultContainer.getActiveConsumerCount() > 0;
     }
   }
 }

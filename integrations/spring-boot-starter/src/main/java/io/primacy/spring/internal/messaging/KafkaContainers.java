@@ -43,20 +43,22 @@ public final class KafkaContainers implements KafkaListenerConfigurer, ListenerC
   }
 
   @Override
-  public void configureKafkaListeners(KafkaListenerEndpointRegistrar given) {
-    registrar = given;
-    if (endpoints.exist()) {
+  public void configureKafkaListeners(KafkaListenerEndpointRegistrar endpointRegistrar) {
+    registrar = endpointRegistrar;
+    if (endpoints.hasLeaderOnlyListeners()) {
       Class<KafkaListenerEndpointRegistry> type = KafkaListenerEndpointRegistry.class;
       String name = KafkaListenerConfigUtils.KAFKA_LISTENER_ENDPOINT_REGISTRY_BEAN_NAME;
       KafkaListenerEndpointRegistry registry =
-          requireNonNullElseGet(given.getEndpointRegistry(), () -> beans.getBean(name, type));
-      given.setEndpointRegistry(
+          requireNonNullElseGet(
+              endpointRegistrar.getEndpointRegistry(), () -> beans.getBean(name, type));
+      endpointRegistrar.setEndpointRegistry(
           ListenerEndpoints.intercept(
               registry,
               type,
               (endpoint, factory) ->
-                  endpoint instanceof MethodKafkaListenerEndpoint<?, ?> ofMethod
-                      && register(registry, ofMethod, (KafkaListenerContainerFactory<?>) factory)));
+                  endpoint instanceof MethodKafkaListenerEndpoint<?, ?> methodEndpoint
+                      && register(
+                          registry, methodEndpoint, (KafkaListenerContainerFactory<?>) factory)));
     }
   }
 
@@ -65,8 +67,8 @@ public final class KafkaContainers implements KafkaListenerConfigurer, ListenerC
       MethodKafkaListenerEndpoint<?, ?> endpoint,
       KafkaListenerContainerFactory<?> factory) {
     List<Method> handlers =
-        endpoint instanceof MultiMethodKafkaListenerEndpoint<?, ?> ofClass
-            ? ofClass.getMethods()
+        endpoint instanceof MultiMethodKafkaListenerEndpoint<?, ?> classEndpoint
+            ? classEndpoint.getMethods()
             : Stream.ofNullable(endpoint.getMethod()).toList();
     Guarded guarded = endpoints.guarded(endpoint.getBean(), handlers).orElse(null);
     if (guarded == null) {

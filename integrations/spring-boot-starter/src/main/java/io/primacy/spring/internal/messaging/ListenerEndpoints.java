@@ -78,7 +78,7 @@ final class ListenerEndpoints {
    * Returns whether any JMS or Kafka listener has {@link LeaderOnly}. If not, the registries are
    * left unproxied.
    */
-  boolean exist() {
+  boolean hasLeaderOnlyListeners() {
     return LeaderOnlyScanner.find(beans).stream()
         .anyMatch(found -> MessageListeners.isManaged(found.method()));
   }
