@@ -171,7 +171,7 @@ final class Job {
     if (decision.runs()) {
       Run run = new Run(leadership, job.rules(), next);
       lastRun = run;
-      methods.call().include(name, run.call);
+      methods.requireCurrentCall().include(name, run.call);
       run.call.run(() -> run.invoke(job.task().method()));
     }
   }

@@ -90,7 +90,7 @@ enum Admission {
   }
 
   /** Returns how another election classifies a call from a method that is running in this stage. */
-  Source ofNestedCall() {
+  Source sourceOfNestedCall() {
     return switch (this) {
       case STARTING, REVOKING, ABORTING, CLOSED -> Source.OWN;
       case DRAINING, SETTLING -> Source.FINISHING;

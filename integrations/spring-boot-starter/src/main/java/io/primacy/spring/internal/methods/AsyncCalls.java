@@ -64,7 +64,7 @@ final class AsyncCalls implements MethodInterceptor {
   /**
    * Returns the state that was attached to a call before it was queued, or null if there is none.
    */
-  static @Nullable Moved movedWith(MethodInvocation call) {
+  static @Nullable Moved attachedTo(MethodInvocation call) {
     return (Moved) ((ProxyMethodInvocation) call).getUserAttribute(ATTRIBUTE);
   }
 
@@ -72,7 +72,7 @@ final class AsyncCalls implements MethodInterceptor {
   public @Nullable Object invoke(MethodInvocation call) throws Throwable {
     Origin origin;
     try {
-      origin = movedWith(call) != null ? null : admission.apply(call).orElse(null);
+      origin = attachedTo(call) != null ? null : admission.apply(call).orElse(null);
     } catch (NotLeadingException e) {
       if (call.getMethod().getReturnType().isAssignableFrom(CompletableFuture.class)) {
         return CompletableFuture.failedFuture(e);

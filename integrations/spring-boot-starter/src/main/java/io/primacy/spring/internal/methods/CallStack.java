@@ -25,31 +25,31 @@ final class CallStack {
    * executor.
    */
   static boolean hasScheduler() {
-    return has(
+    return hasFrame(
         frame ->
             TASKS.contains(frame.getClassName()) || frame.getMethodName().equals("runAndReset"));
   }
 
   static boolean hasScheduledMethod() {
-    return has(frame -> frame.getClassName().equals(SCHEDULED_METHOD));
+    return hasFrame(frame -> frame.getClassName().equals(SCHEDULED_METHOD));
   }
 
   /** Returns whether this thread is delivering a JMS or Kafka message. */
   static boolean hasListenerContainer() {
-    return has(
+    return hasFrame(
         frame ->
             frame.getClassName().startsWith("org.springframework.jms.listener.")
                 || frame.getClassName().startsWith("org.springframework.kafka.listener."));
   }
 
   static boolean hasAfterCommitCallback() {
-    return has(
+    return hasFrame(
         frame ->
             frame.getClassName().startsWith("org.springframework.transaction.")
                 && frame.getMethodName().equals("invokeAfterCommit"));
   }
 
-  private static boolean has(Predicate<StackFrame> wanted) {
+  private static boolean hasFrame(Predicate<StackFrame> wanted) {
     return StackWalker.getInstance().walk(frames -> frames.anyMatch(wanted));
   }
 }

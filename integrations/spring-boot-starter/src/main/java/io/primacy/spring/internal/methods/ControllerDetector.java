@@ -32,7 +32,7 @@ final class ControllerDetector {
           "org.springframework.web.reactive.function.server.support.HandlerFunctionAdapter");
 
   /** Followed by an election's name, this is the request attribute for {@link #admittedToken}. */
-  private static final String ADMITTED = "io.primacy.spring.admitted.";
+  private static final String ADMITTED_PREFIX = "io.primacy.spring.admitted.";
 
   private ControllerDetector() {}
 
@@ -43,7 +43,7 @@ final class ControllerDetector {
   static boolean isInController() {
     return (HAS_CONTROLLERS && hasHandler(RequestContextHolder.getRequestAttributes()))
         || (HAS_REACTIVE_CONTROLLERS
-            && StackWalker.getInstance().walk(ControllerDetector::hasCaller));
+            && StackWalker.getInstance().walk(ControllerDetector::hasReactiveCaller));
   }
 
   /**
@@ -56,10 +56,10 @@ final class ControllerDetector {
         HAS_CONTROLLERS ? RequestContextHolder.getRequestAttributes() : null;
     if (request == null
         || !hasHandler(request)
-        || leadership.token().equals(admittedWith(leadership.election()))) {
+        || leadership.token().equals(admittedToken(leadership.election()))) {
       return;
     }
-    String name = ADMITTED + leadership.election();
+    String name = ADMITTED_PREFIX + leadership.election();
     try {
       request.setAttribute(name, leadership.token(), RequestAttributes.SCOPE_REQUEST);
       request.registerDestructionCallback(name, begin.get(), RequestAttributes.SCOPE_REQUEST);
@@ -69,13 +69,14 @@ final class ControllerDetector {
   }
 
   /** Returns the token under which this thread's request has begun work, if it has. */
-  static @Nullable FencingToken admittedWith(String election) {
+  static @Nullable FencingToken admittedToken(String election) {
     return HAS_CONTROLLERS
-        ? (FencingToken) attribute(RequestContextHolder.getRequestAttributes(), ADMITTED + election)
+        ? (FencingToken)
+            attribute(RequestContextHolder.getRequestAttributes(), ADMITTED_PREFIX + election)
         : null;
   }
 
-  private static boolean hasCaller(Stream<StackWalker.StackFrame> calls) {
+  private static boolean hasReactiveCaller(Stream<StackWalker.StackFrame> calls) {
     return calls.anyMatch(call -> REACTIVE_CALLERS.contains(call.getClassName()));
   }
 

@@ -33,10 +33,10 @@ final class EveryListener implements ApplicationEventPublisher {
 
   private static final Logger LOG = System.getLogger("io.primacy.spring.LeaderMethods");
 
-  private static final @Nullable Method LISTENERS =
+  private static final @Nullable Method GET_LISTENERS =
       find("getApplicationListeners", ApplicationEvent.class, ResolvableType.class);
-  private static final @Nullable Method EXECUTOR = find("getTaskExecutor");
-  private static final @Nullable Method ERROR_HANDLER = find("getErrorHandler");
+  private static final @Nullable Method GET_EXECUTOR = find("getTaskExecutor");
+  private static final @Nullable Method GET_ERROR_HANDLER = find("getErrorHandler");
 
   private final ApplicationEventPublisher events;
 
@@ -98,15 +98,15 @@ final class EveryListener implements ApplicationEventPublisher {
       ConfigurableApplicationContext context, PayloadApplicationEvent<?> event) {
     Object original =
         context.getBeanFactory().getSingleton(APPLICATION_EVENT_MULTICASTER_BEAN_NAME);
-    if (LISTENERS == null
+    if (GET_LISTENERS == null
         || original == null
         || original.getClass() != SimpleApplicationEventMulticaster.class
-        || !isUnset(EXECUTOR, original)
-        || !isUnset(ERROR_HANDLER, original)) {
+        || !isUnset(GET_EXECUTOR, original)
+        || !isUnset(GET_ERROR_HANDLER, original)) {
       return null;
     }
     Object listeners =
-        ReflectionUtils.invokeMethod(LISTENERS, original, event, event.getResolvableType());
+        ReflectionUtils.invokeMethod(GET_LISTENERS, original, event, event.getResolvableType());
     SimpleApplicationEventMulticaster copy = new SimpleApplicationEventMulticaster();
     for (Object listener : (Collection<?>) requireNonNull(listeners)) {
       copy.addApplicationListener((ApplicationListener<?>) listener);

@@ -18,8 +18,8 @@ public final class LeaderListeners {
   private volatile List<ListenerContainer> stoppedByApplication = List.of();
 
   /** Sets where to look for containers that the application stops itself. */
-  public void watch(List<ListenerContainer.Registry> all) {
-    registries = all;
+  public void watch(List<ListenerContainer.Registry> newRegistries) {
+    registries = newRegistries;
   }
 
   /** Takes over a container that has not started. A lazy bean can add one at any time. */
@@ -53,15 +53,15 @@ public final class LeaderListeners {
   }
 
   private boolean leads() {
-    Leadership present = leadership;
-    return present != null && present.isHeld();
+    Leadership current = leadership;
+    return current != null && current.isHeld();
   }
 
   /**
    * Makes {@link #haveStopped} also cover the unmanaged containers that are stopping. A listener of
    * {@link LeadershipEvent.Revoked} may have stopped a container without waiting for it.
    */
-  void includeThoseStoppedByTheApplication() {
+  void trackContainersStoppedByApplication() {
     stoppedByApplication =
         registries.stream()
             .flatMap(registry -> registry.unmanaged().stream())

@@ -49,10 +49,10 @@ public final class LeaderMethods {
   }
 
   /** Begins to admit calls. */
-  RunningWork lead(Leadership leadership, StartAttempt start, LogWriter log) {
-    RunningWork begun = new RunningWork(leadership, start, log);
-    work = begun;
-    return begun;
+  RunningWork beginLeading(Leadership leadership, StartAttempt start, LogWriter log) {
+    RunningWork newWork = new RunningWork(leadership, start, log);
+    work = newWork;
+    return newWork;
   }
 
   /** Returns to standby. Call this when all work of the leadership has ended. */
@@ -63,17 +63,17 @@ public final class LeaderMethods {
   /**
    * Runs the listeners of an event.
    *
-   * @param limit how long the listeners may take
+   * @param timeout how long the listeners may take
    */
-  void publish(ApplicationEventPublisher events, LeadershipEvent event, Duration limit) {
+  void publish(ApplicationEventPublisher events, LeadershipEvent event, Duration timeout) {
     Gate gate = requireNonNull(work).gate();
-    gate.watch(new ListenerWatch(event.getClass().getSimpleName(), limit));
+    gate.setWatch(new ListenerWatch(event.getClass().getSimpleName(), timeout));
     PUBLISHING.set(event);
     try {
       events.publishEvent(event);
     } finally {
       PUBLISHING.remove();
-      gate.watch(null);
+      gate.setWatch(null);
     }
   }
 
@@ -107,19 +107,19 @@ public final class LeaderMethods {
     if (outer != null) {
       return outer.leadership().whileHeld(() -> body.run(outer.leadership()));
     }
-    RunningWork present = work;
+    RunningWork runningWork = work;
     JobCall job = origin.job();
     Call call =
-        present == null || origin.isRefused() || (job != null && job.hasEnded())
+        runningWork == null || origin.isRefused() || (job != null && job.hasEnded())
             ? null
-            : present.begin(method, () -> source(present), origin.ticket());
-    if (present == null || call == null) {
-      refuse(method, origin, present != null);
+            : runningWork.begin(method, () -> source(runningWork), origin.ticket());
+    if (runningWork == null || call == null) {
+      refuse(method, origin, runningWork != null);
       return null;
     }
     Leadership leadership = call.leadership();
     try {
-      includeRequest(present);
+      includeRequest(runningWork);
       Object result = leadership.whileHeld(() -> body.run(leadership));
       if (call.wasInterrupted() && CallStack.hasListenerContainer()) {
         // The interrupted method may have returned early, so its message must not be acknowledged.
@@ -138,18 +138,18 @@ public final class LeaderMethods {
    * Makes a handover wait for the current HTTP request, if there is one. The request may make
    * further calls, or commit a transaction that encloses this call.
    */
-  private static void includeRequest(RunningWork present) {
+  private static void includeRequest(RunningWork runningWork) {
     ControllerDetector.markAdmitted(
-        present.leadership(),
+        runningWork.leadership(),
         () -> {
-          Ticket ticket = present.reserve("a request", () -> Source.OWN);
+          Ticket ticket = runningWork.reserve("a request", () -> Source.OWN);
           return ticket == null ? () -> {} : ticket::release;
         });
   }
 
-  private Source source(RunningWork present) {
+  private Source source(RunningWork runningWork) {
     return ControllerDetector.isInController()
-            && !present.leadership().token().equals(ControllerDetector.admittedWith(election))
+            && !runningWork.leadership().token().equals(ControllerDetector.admittedToken(election))
         ? Source.REQUEST
         : sourceOfThread();
   }
@@ -158,9 +158,9 @@ public final class LeaderMethods {
     if (PUBLISHING.get() != null) {
       return Source.OWN;
     }
-    Call ofOtherElection = RunningWork.innermost();
-    if (ofOtherElection != null) {
-      return ofOtherElection.asSource();
+    Call otherElectionCall = RunningWork.innermost();
+    if (otherElectionCall != null) {
+      return otherElectionCall.asSource();
     }
     if (CallStack.hasScheduler()) {
       return CallStack.hasScheduledMethod() ? Source.SCHEDULE : Source.TIMER;
@@ -173,7 +173,7 @@ public final class LeaderMethods {
     if (origin.job() != null) {
       origin.job().interrupt();
     }
-    rejectMessage(method);
+    rejectIfMessage(method);
     boolean maySkip =
         method.getReturnType() == void.class
             && origin.ticket() == null
@@ -186,7 +186,7 @@ public final class LeaderMethods {
    * Throws if the call delivers a message. Stops the container first, because redeliveries could
    * otherwise use up the message's attempts within milliseconds.
    */
-  private void rejectMessage(Method method) {
+  private void rejectIfMessage(Method method) {
     if (listeners.isDelivering(method)) {
       listeners.stopUnlessLeading(method);
       throw NotLeadingException.without(election);
@@ -200,25 +200,25 @@ public final class LeaderMethods {
    * @throws NotLeadingException unless the call is skipped
    */
   void refuse(Method method, boolean maySkip) {
-    RunningWork present = work;
-    boolean isEnding = present != null && present.isOver();
-    if (present != null && isEnding) {
+    RunningWork runningWork = work;
+    boolean isEnding = runningWork != null && runningWork.isOver();
+    if (runningWork != null && isEnding) {
       // The call may come from a job's worker thread, which may swallow the exception, so the
       // running jobs are recorded as unfinished.
-      present.abandonJobs();
+      runningWork.abandonJobs();
     }
-    if (present != null && CallStack.hasListenerContainer()) {
-      delayRedelivery(present);
+    if (runningWork != null && CallStack.hasListenerContainer()) {
+      delayRedelivery(runningWork);
     }
     // Work left over from the ending leadership must see the refusal. A scheduler is exempt,
     // because an exception would cancel the periodic task of a plain executor for good.
-    boolean mayBeWork =
-        (isEnding || (present != null && Thread.currentThread().isInterrupted()))
+    boolean mayBeLeftoverWork =
+        (isEnding || (runningWork != null && Thread.currentThread().isInterrupted()))
             && !isListenerThatMustContinue()
             && !SkippedCalls.isCalledByScheduler(method);
-    if (!maySkip || mayBeWork || listeners.isDeliveringLate()) {
+    if (!maySkip || mayBeLeftoverWork || listeners.isDeliveringLate()) {
       // If part of a request was done, its client must not be invited to retry.
-      FencingToken token = ControllerDetector.admittedWith(election);
+      FencingToken token = ControllerDetector.admittedToken(election);
       throw token == null
           ? NotLeadingException.without(election)
           : NotLeadingException.during(election, token);
@@ -267,12 +267,12 @@ public final class LeaderMethods {
   }
 
   private boolean runIfAdmitted(Object name, Supplier<Source> source, Consumer<Leadership> task) {
-    RunningWork present = work;
-    if (present == null || !present.leadership().isHeld()) {
+    RunningWork runningWork = work;
+    if (runningWork == null || !runningWork.leadership().isHeld()) {
       return false;
     }
-    Call outer = present.current();
-    Call call = outer != null ? outer : present.begin(name, source, null);
+    Call outer = runningWork.current();
+    Call call = outer != null ? outer : runningWork.begin(name, source, null);
     if (call == null) {
       return false;
     }
@@ -298,29 +298,29 @@ public final class LeaderMethods {
     boolean isRequest =
         ControllerDetector.isInController()
             && !AnnotatedElementUtils.hasAnnotation(method, EventListener.class);
-    RunningWork present = work;
+    RunningWork runningWork = work;
     Ticket ticket =
-        present == null
+        runningWork == null
             ? null
-            : present.reserve(method, () -> isRequest ? source(present) : sourceOfThread());
-    if (present != null && ticket != null) {
-      includeRequest(present);
+            : runningWork.reserve(method, () -> isRequest ? source(runningWork) : sourceOfThread());
+    if (runningWork != null && ticket != null) {
+      includeRequest(runningWork);
     } else if (isRequest || current() != null || listeners.isDelivering(method)) {
-      rejectMessage(method);
+      rejectIfMessage(method);
       refuse(method, false);
     }
     // A refusal is not reconsidered on the executor's thread, which would be mistaken for a job's
     // worker thread and could be admitted.
-    return present == null ? null : new Origin(JobCall.take(), ticket, ticket == null);
+    return runningWork == null ? null : new Origin(JobCall.take(), ticket, ticket == null);
   }
 
   /** Returns the call that this thread is running, which must exist. */
-  public Call call() {
+  public Call requireCurrentCall() {
     return requireNonNull(current());
   }
 
   private @Nullable Call current() {
-    RunningWork present = work;
-    return present == null ? null : present.current();
+    RunningWork runningWork = work;
+    return runningWork == null ? null : runningWork.current();
   }
 }

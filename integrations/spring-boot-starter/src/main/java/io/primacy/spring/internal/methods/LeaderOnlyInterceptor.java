@@ -83,12 +83,12 @@ public final class LeaderOnlyInterceptor implements MethodInterceptor {
    * is destroying its beans.
    */
   private LeaderCalls calls() {
-    LeaderCalls known = calls;
-    if (known == null) {
-      known = lifecycle.getObject();
-      calls = known;
+    LeaderCalls cached = calls;
+    if (cached == null) {
+      cached = lifecycle.getObject();
+      calls = cached;
     }
-    return known;
+    return cached;
   }
 
   private Optional<Origin> admit(MethodInvocation call) {
@@ -116,28 +116,28 @@ public final class LeaderOnlyInterceptor implements MethodInterceptor {
   public @Nullable Object invoke(MethodInvocation call) throws Exception {
     Method method = methodOf(call);
     LeaderOnly annotation = annotationOf(call, method).orElseThrow();
-    LeaderCalls instance = calls();
-    LeaderMethods methods = instance.methods(annotation.value());
+    LeaderCalls leaderCalls = calls();
+    LeaderMethods methods = leaderCalls.methods(annotation.value());
     if (isReactive(method) && LeaderOnlyAnnotations.isScheduled(method)) {
       // Spring calls a reactive @Scheduled method only once, before any instance leads, and
       // subscribes for each run.
       return ReactiveWork.deferred(
           methods, method, () -> proceed(((ProxyMethodInvocation) call).invocableClone()));
     }
-    AsyncCalls.Moved moved = AsyncCalls.movedWith(call);
+    AsyncCalls.Moved moved = AsyncCalls.attachedTo(call);
     Origin origin = moved != null ? moved.origin() : new Origin(JobCall.take(), null, false);
     Callable<@Nullable Object> work =
         () ->
-            instance.run(
+            leaderCalls.run(
                 method,
                 annotation,
                 origin,
-                () -> follow(proceed(call), methods, method, annotation, origin.job()));
+                () -> trackAsyncResult(proceed(call), methods, method, annotation, origin.job()));
     return moved != null ? moved.run(work) : work.call();
   }
 
   /* Tracks asynchronous work. It inspects the result, because the declared type may be Object. */
-  private @Nullable Object follow(
+  private @Nullable Object trackAsyncResult(
       @Nullable Object result,
       LeaderMethods methods,
       Method method,
@@ -153,7 +153,7 @@ public final class LeaderOnlyInterceptor implements MethodInterceptor {
     }
     if (work != null && !work.isDone()) {
       warnIfFenced(method, annotation);
-      methods.call().include(method, work);
+      methods.requireCurrentCall().include(method, work);
     }
     return result;
   }

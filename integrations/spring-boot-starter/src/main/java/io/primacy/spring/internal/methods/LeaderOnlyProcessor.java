@@ -48,7 +48,7 @@ public final class LeaderOnlyProcessor extends AbstractBeanFactoryAwareAdvisingP
   /*
    * The original classes of the beans being created, because another post-processor may wrap them.
    */
-  private final transient Map<Creation, Class<?>> originals = new ConcurrentHashMap<>();
+  private final transient Map<Creation, Class<?>> originalClasses = new ConcurrentHashMap<>();
 
   /* The names of the guarded beans, because another post-processor may wrap the proxy, too. */
   private final transient Set<String> guarded = ConcurrentHashMap.newKeySet();
@@ -109,14 +109,14 @@ public final class LeaderOnlyProcessor extends AbstractBeanFactoryAwareAdvisingP
     Class<?> type = Proxies.targetClass(bean);
     if (isEligible(type)) {
       requireGuardable(name, type);
-      originals.put(new Creation(Thread.currentThread(), name), type);
+      originalClasses.put(new Creation(Thread.currentThread(), name), type);
     }
     return bean;
   }
 
   @Override
   public Object postProcessAfterInitialization(Object bean, String name) {
-    Class<?> original = originals.remove(new Creation(Thread.currentThread(), name));
+    Class<?> original = originalClasses.remove(new Creation(Thread.currentThread(), name));
     Class<?> type = original != null ? original : Proxies.targetClass(bean);
     if (bean instanceof ScopedObject || !(isEligible(type) || isEligible(bean.getClass()))) {
       return super.postProcessAfterInitialization(bean, name);
@@ -179,7 +179,7 @@ public final class LeaderOnlyProcessor extends AbstractBeanFactoryAwareAdvisingP
   /* Makes the checks that need the finished proxy. */
   private void requireIntercepted(Method method, Class<?> type, Object proxy) {
     if (AopUtils.isCglibProxy(proxy) && !ProxyLimits.isVisible(method, proxy.getClass())) {
-      throw new StartupException(ProxyLimits.invisible(method, type));
+      throw new StartupException(ProxyLimits.notVisibleMessage(method, type));
     }
     boolean async =
         AnnotatedElementUtils.hasAnnotation(method, Async.class)
@@ -227,10 +227,10 @@ public final class LeaderOnlyProcessor extends AbstractBeanFactoryAwareAdvisingP
             each.method());
       }
     }
-    BeanFactory above = factory.getParentBeanFactory();
-    while (above instanceof ConfigurableListableBeanFactory parent) {
+    BeanFactory ancestor = factory.getParentBeanFactory();
+    while (ancestor instanceof ConfigurableListableBeanFactory parent) {
       requireStarterIn(parent);
-      above = parent.getParentBeanFactory();
+      ancestor = parent.getParentBeanFactory();
     }
     return found;
   }

@@ -19,24 +19,24 @@ import org.jspecify.annotations.Nullable;
 final class ListenerWatch {
 
   private static final Logger LOG = System.getLogger("io.primacy.spring.LeaderMethods");
-  private static final Duration PATIENCE = Duration.ofSeconds(2);
+  private static final Duration MAX_BLOCKED_TIME = Duration.ofSeconds(2);
 
   private final Thread listener = Thread.currentThread();
-  private final long begun = System.nanoTime();
+  private final long startNanos = System.nanoTime();
   private final Set<Source> passing = ConcurrentHashMap.newKeySet();
   private final String event;
-  private final Duration limit;
+  private final Duration timeout;
 
   /* Guarded by this. */
-  private @Nullable Object awaited;
-  private Duration awaitedSince = Duration.ZERO;
+  private @Nullable Object lastBlocker;
+  private Duration blockedSince = Duration.ZERO;
 
   /**
-   * @param limit how long the listeners, which this thread is about to run, may take
+   * @param timeout how long the listeners, which this thread is about to run, may take
    */
-  ListenerWatch(String event, Duration limit) {
+  ListenerWatch(String event, Duration timeout) {
     this.event = event;
-    this.limit = limit;
+    this.timeout = timeout;
   }
 
   /**
@@ -49,7 +49,7 @@ final class ListenerWatch {
 
   /** Checks whether the listener is stuck, on behalf of the call that is waiting on this thread. */
   void check(Object name, Source source) {
-    Duration elapsed = Duration.ofNanos(System.nanoTime() - begun);
+    Duration elapsed = Duration.ofNanos(System.nanoTime() - startNanos);
     if (isStuck(source, listener.getState(), LockSupport.getBlocker(listener), elapsed)
         && passing.add(source)) {
       LOG.log(
@@ -72,20 +72,22 @@ final class ListenerWatch {
    */
   synchronized boolean isStuck(
       Source source, Thread.State state, @Nullable Object blocker, Duration elapsed) {
-    Object seen = Objects.requireNonNullElse(blocker, state);
-    if (seen != awaited) {
-      awaited = seen;
-      awaitedSince = elapsed;
+    Object currentBlocker = Objects.requireNonNullElse(blocker, state);
+    if (currentBlocker != lastBlocker) {
+      lastBlocker = currentBlocker;
+      blockedSince = elapsed;
     }
     if (state == Thread.State.RUNNABLE) {
       return false;
     }
-    boolean isUnlikely =
-        seen == Thread.State.TIMED_WAITING || source == Source.TIMER || source == Source.MESSAGE;
-    if (isUnlikely) {
-      return elapsed.compareTo(limit.dividedBy(2)) > 0;
+    boolean isDeadlockUnlikely =
+        currentBlocker == Thread.State.TIMED_WAITING
+            || source == Source.TIMER
+            || source == Source.MESSAGE;
+    if (isDeadlockUnlikely) {
+      return elapsed.compareTo(timeout.dividedBy(2)) > 0;
     }
-    Duration blocked = elapsed.minus(awaitedSince);
-    return blocked.compareTo(PATIENCE) > 0 || blocked.compareTo(limit.dividedBy(5)) > 0;
+    Duration blocked = elapsed.minus(blockedSince);
+    return blocked.compareTo(MAX_BLOCKED_TIME) > 0 || blocked.compareTo(timeout.dividedBy(5)) > 0;
   }
 }

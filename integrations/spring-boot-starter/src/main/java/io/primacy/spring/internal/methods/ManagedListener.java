@@ -22,14 +22,14 @@ final class ManagedListener {
 
   private static final long POLL_MILLIS = 10;
   private static final long FIRST_RETRY_MILLIS = 500;
-  private static final long LONGEST_RETRY_MILLIS = 30_000;
+  private static final long MAX_RETRY_MILLIS = 30_000;
   private static final long SLOW_START_SECONDS = 15;
 
   private final ListenerContainer container;
   private final List<Method> methods;
   private final boolean autoStartup;
   private final BooleanSupplier leads;
-  private final ScheduledExecutorService thread = StarterThreads.onDemand("listener");
+  private final ScheduledExecutorService executor = StarterThreads.onDemand("listener");
 
   private volatile Future<?> attempt = CompletableFuture.completedFuture(null);
   private volatile Future<?> stopped = CompletableFuture.completedFuture(null);
@@ -39,7 +39,7 @@ final class ManagedListener {
    * A container without auto-startup is restarted only if it was running when Primacy stopped it,
    * and had not been started by a listener of Granted.
    */
-  private volatile boolean resumes;
+  private volatile boolean shouldResume;
   private volatile boolean startedWithGranted;
 
   ManagedListener(
@@ -62,13 +62,13 @@ final class ManagedListener {
    * first attempt.
    */
   synchronized Future<?> start() {
-    attempt = thread.submit(this::startIfWanted);
+    attempt = executor.submit(this::startIfWanted);
     return attempt;
   }
 
   private void startIfWanted() {
     startedWithGranted = container.isRunning();
-    if (autoStartup || resumes) {
+    if (autoStartup || shouldResume) {
       connect(FIRST_RETRY_MILLIS);
     } else if (!startedWithGranted) {
       warn(
@@ -93,13 +93,13 @@ final class ManagedListener {
     connecting = true;
     try {
       container.start();
-      resumes = false;
+      shouldResume = false;
     } catch (RuntimeException | Error e) {
       LOG.log(
           Level.WARNING,
           "Cannot start the listener " + methods.get(0) + ". Primacy retries while it leads.",
           e);
-      stopHere(); // Kafka's container counts as running after a failed start.
+      stopOnCurrentThread(); // Kafka's container counts as running after a failed start.
       retryIn(retryMillis);
     } finally {
       connecting = false;
@@ -108,24 +108,24 @@ final class ManagedListener {
   }
 
   private synchronized void retryIn(long millis) {
-    long next = Math.min(2 * millis, LONGEST_RETRY_MILLIS);
-    attempt = thread.schedule(() -> connect(next), millis, TimeUnit.MILLISECONDS);
+    long next = Math.min(2 * millis, MAX_RETRY_MILLIS);
+    attempt = executor.schedule(() -> connect(next), millis, TimeUnit.MILLISECONDS);
   }
 
   synchronized void stop() {
     attempt.cancel(true);
     CompletableFuture<Boolean> result = new CompletableFuture<>();
     stopped = result;
-    thread.execute(
+    executor.execute(
         () -> {
-          stopHere();
+          stopOnCurrentThread();
           completeWhenStopped(result);
         });
   }
 
   private void completeWhenStopped(CompletableFuture<Boolean> result) {
     if (container.isStopping()) {
-      thread.schedule(() -> completeWhenStopped(result), POLL_MILLIS, TimeUnit.MILLISECONDS);
+      executor.schedule(() -> completeWhenStopped(result), POLL_MILLIS, TimeUnit.MILLISECONDS);
     } else {
       result.complete(true);
     }
@@ -142,17 +142,17 @@ final class ManagedListener {
   /** Stops the container before this thread can receive another message. */
   void stopUnlessLeading() {
     if (!leads.getAsBoolean()) {
-      stopHere();
+      stopOnCurrentThread();
       if (leads.getAsBoolean()) {
         start(); // A leadership began in between.
       }
     }
   }
 
-  private void stopHere() {
+  private void stopOnCurrentThread() {
     try {
       if (container.isRunning() && !startedWithGranted) {
-        resumes = true;
+        shouldResume = true;
       }
       container.stop();
     } catch (RuntimeException e) {
@@ -160,7 +160,7 @@ final class ManagedListener {
     }
   }
 
-  private void warn(String what) {
-    LOG.log(Level.WARNING, "The listener {0} {1}", methods.get(0), what);
+  private void warn(String problem) {
+    LOG.log(Level.WARNING, "The listener {0} {1}", methods.get(0), problem);
   }
 }

@@ -35,7 +35,7 @@ final class ProxyLimits {
    * Return types whose work runs after the method has returned. They are given by name, because the
    * libraries are optional.
    */
-  private static final List<String> DEFERRED =
+  private static final List<String> DEFERRED_TYPES =
       List.of(
           "org.reactivestreams.Publisher",
           "java.util.concurrent.Flow$Publisher",
@@ -69,7 +69,7 @@ final class ProxyLimits {
       return Optional.of(noEffect + ". Remove the modifier private, final or static.");
     }
     if (!isVisible(method, bean)) {
-      return Optional.of(invisible(method, bean));
+      return Optional.of(notVisibleMessage(method, bean));
     }
     if (isCallback(bean, definition, method)) {
       if (!AnnotatedElementUtils.hasAnnotation(method, LeaderOnly.class)) {
@@ -118,7 +118,7 @@ final class ProxyLimits {
   }
 
   /** Returns the message for a method that is not {@linkplain #isVisible visible}. */
-  static String invisible(Method method, Class<?> bean) {
+  static String notVisibleMessage(Method method, Class<?> bean) {
     return "@LeaderOnly has no effect on "
         + method
         + ": it is package-private, and Spring's proxy for "
@@ -133,11 +133,11 @@ final class ProxyLimits {
       return true;
     }
     String name = method.getName();
-    boolean plain = method.getParameterCount() == 0;
-    if (plain && name.equals("afterPropertiesSet")) {
+    boolean hasNoParameters = method.getParameterCount() == 0;
+    if (hasNoParameters && name.equals("afterPropertiesSet")) {
       return InitializingBean.class.isAssignableFrom(bean);
     }
-    return plain
+    return hasNoParameters
         && definition != null
         && (list(definition.getInitMethodNames()).contains(name)
             || (!definition.isPrototype() && isDestroyMethod(bean, definition, name)));
@@ -164,7 +164,7 @@ final class ProxyLimits {
 
   private static boolean isDeferred(@Nullable Class<?> type) {
     return type != null
-        && (DEFERRED.stream().anyMatch(name -> matches(type.getName(), name))
+        && (DEFERRED_TYPES.stream().anyMatch(name -> matches(type.getName(), name))
             || isDeferred(type.getSuperclass())
             || Arrays.stream(type.getInterfaces()).anyMatch(ProxyLimits::isDeferred));
   }

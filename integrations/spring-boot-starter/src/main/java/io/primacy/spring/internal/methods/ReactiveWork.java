@@ -39,20 +39,21 @@ final class ReactiveWork {
 
   /** Guards the result of the method that this thread runs. */
   static Object guarded(LeaderMethods methods, Method method, Object result) {
-    Leadership ofCall = methods.call().leadership();
+    Leadership callLeadership = methods.requireCurrentCall().leadership();
     // The method itself has already run, so the client must not be invited to retry.
     Flux<Object> standby =
-        Flux.error(() -> NotLeadingException.during(ofCall.election(), ofCall.token()));
+        Flux.error(
+            () -> NotLeadingException.during(callLeadership.election(), callLeadership.token()));
     Flux<Object> guarded = onLeader(methods, method, Flux.from((Publisher<?>) result), standby);
     return result instanceof Mono ? guarded.singleOrEmpty() : guarded;
   }
 
   /** Returns a publisher that calls the method for each subscription on the leader. */
   static Object deferred(LeaderMethods methods, Method method, Callable<@Nullable Object> body) {
-    boolean likeVoid =
+    boolean maySkip =
         ResolvableType.forMethodReturnType(method).getGeneric().resolve() == Void.class
             && !ControllerDetector.isInController();
-    Flux<Object> standby = Mono.fromRunnable(() -> methods.refuse(method, likeVoid)).flux();
+    Flux<Object> standby = Mono.fromRunnable(() -> methods.refuse(method, maySkip)).flux();
     Flux<Object> work = Mono.fromCallable(body).flatMapMany(result -> (Publisher<?>) result);
     Flux<Object> guarded = onLeader(methods, method, work, standby);
     return method.getReturnType() == Mono.class ? guarded.singleOrEmpty() : guarded;
@@ -87,13 +88,13 @@ final class ReactiveWork {
     CompletableFuture<Boolean> subscription = new CompletableFuture<>();
     Sinks.Empty<Object> cancelled = Sinks.empty();
     subscription.exceptionally(cancellation -> cancelled.tryEmitEmpty().isSuccess());
-    methods.call().include(method, subscription);
+    methods.requireCurrentCall().include(method, subscription);
     CompletableFuture<Boolean> result = new CompletableFuture<>();
     JobCall job = JobCall.take();
     if (job != null) {
       job.include(result);
     }
-    Mono<Object> verdict =
+    Mono<Object> finalCheck =
         Mono.defer(
             () ->
                 leadership.isHeld() && !subscription.isCancelled()
@@ -101,7 +102,7 @@ final class ReactiveWork {
                     : Mono.error(
                         NotLeadingException.during(leadership.election(), leadership.token())));
     return work.takeUntilOther(cancelled.asMono())
-        .concatWith(verdict)
+        .concatWith(finalCheck)
         .doOnComplete(() -> result.complete(true))
         .doOnError(result::completeExceptionally)
         .doOnCancel(() -> result.cancel(false))

@@ -61,7 +61,7 @@ public final class RunningWork {
     private final Object name;
     private final boolean early;
     private final @Nullable Call outer = INNERMOST.get();
-    private volatile @Nullable String interruptedBecause;
+    private volatile @Nullable String interruptReason;
 
     private Call(Object name, boolean early) {
       this.name = name;
@@ -74,20 +74,20 @@ public final class RunningWork {
 
     /** Returns how another election classifies a nested call that this call makes. */
     Source asSource() {
-      return gate.stage().ofNestedCall();
+      return gate.stage().sourceOfNestedCall();
     }
 
     boolean wasInterrupted() {
-      return interruptedBecause != null;
+      return interruptReason != null;
     }
 
     /** Treats asynchronous work as part of this call until it completes. */
     void include(Method method, Future<?> work) {
       UnfinishedWork futures = early ? earlyFutures : lateFutures;
       futures.add(method, work);
-      String why = interruptedBecause;
-      if (why != null) {
-        futures.cancel(why); // The cancellation happened before this work was added.
+      String reason = interruptReason;
+      if (reason != null) {
+        futures.cancel(reason); // The cancellation happened before this work was added.
       }
     }
 
@@ -191,8 +191,8 @@ public final class RunningWork {
     }
     // An interrupted call counts as OWN, which never waits at the gate. Otherwise the call would
     // wait for its own end.
-    Supplier<Source> actual = caller == null ? source : () -> Source.OWN;
-    return gate.admit(name, actual, stage -> addTicket(stage != Admission.DRAINING));
+    Supplier<Source> effectiveSource = caller == null ? source : () -> Source.OWN;
+    return gate.admit(name, effectiveSource, stage -> addTicket(stage != Admission.DRAINING));
   }
 
   private synchronized Ticket addTicket(boolean early) {
@@ -241,10 +241,11 @@ public final class RunningWork {
   /**
    * Interrupts the calls, cancels the futures, and stops waiting for queued calls.
    *
-   * @param why completes the sentence "Interrupted it, because"
-   * @param again whether to include calls that were already interrupted, and may be cleaning up
+   * @param reason completes the sentence "Interrupted it, because"
+   * @param includeInterrupted whether to include calls that were already interrupted, and may be
+   *     cleaning up
    */
-  void interrupt(String why, boolean again) {
+  void interrupt(String reason, boolean includeInterrupted) {
     // This comes first, so that an exception caused by the interrupt is not recorded as a failure
     // of the job.
     abandonJobs();
@@ -252,11 +253,13 @@ public final class RunningWork {
     synchronized (this) {
       running.forEach(
           (thread, call) -> {
-            if (again || !call.wasInterrupted()) {
-              call.interruptedBecause = why;
+            if (includeInterrupted || !call.wasInterrupted()) {
+              call.interruptReason = reason;
               thread.interrupt();
               warnings.add(
-                  () -> warn("Interrupted " + thread.getName() + ", which runs " + call.name, why));
+                  () ->
+                      warn(
+                          "Interrupted " + thread.getName() + ", which runs " + call.name, reason));
             }
           });
       int waiting = queued.size();
@@ -269,16 +272,16 @@ public final class RunningWork {
                             waiting,
                             "request or queued @Async call",
                             "requests or queued @Async calls"),
-                    why));
+                    reason));
       }
       queued.clear();
     }
     warnings.forEach(Runnable::run);
-    earlyFutures.cancel(why);
-    lateFutures.cancel(why);
+    earlyFutures.cancel(reason);
+    lateFutures.cancel(reason);
   }
 
-  private void warn(String what, String why) {
-    log.write(() -> LOG.log(Level.WARNING, "{0}, because {1}", what, why));
+  private void warn(String action, String reason) {
+    log.write(() -> LOG.log(Level.WARNING, "{0}, because {1}", action, reason));
   }
 }

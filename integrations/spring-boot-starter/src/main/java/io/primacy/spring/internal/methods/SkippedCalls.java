@@ -61,13 +61,13 @@ final class SkippedCalls {
 
   private static boolean isCalledAtStart(Method method) {
     Class<?> type = method.getDeclaringClass();
-    boolean runs =
+    boolean isRunner =
         method.getName().equals("run")
             && (ApplicationRunner.class.isAssignableFrom(type)
                 || CommandLineRunner.class.isAssignableFrom(type));
     EventListener listener =
         AnnotatedElementUtils.findMergedAnnotation(method, EventListener.class);
-    return runs
+    return isRunner
         || Stream.concat(
                 Arrays.stream(method.getParameterTypes()),
                 listener == null ? Stream.empty() : Arrays.stream(listener.classes()))

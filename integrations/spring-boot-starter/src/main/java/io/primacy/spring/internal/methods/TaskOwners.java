@@ -99,14 +99,14 @@ public final class TaskOwners
    * annotations.
    */
   private Set<Runnable> knownTasks() {
-    return scheduling()
+    return schedulingProcessors()
         .flatMap(processor -> processor.getScheduledTasks().stream())
         .map(task -> task.getTask().getRunnable())
         .collect(Collectors.toSet());
   }
 
   /* Looks the post-processor up by type, because Spring 7 renamed its bean. */
-  private Stream<ScheduledAnnotationBeanPostProcessor> scheduling() {
+  private Stream<ScheduledAnnotationBeanPostProcessor> schedulingProcessors() {
     return Arrays.stream(
             beans.getBeanNamesForType(ScheduledAnnotationBeanPostProcessor.class, false, false))
         .map(beans::getSingleton)
@@ -127,12 +127,13 @@ public final class TaskOwners
   public void postProcessBeforeDestruction(Object bean, String name) {
     Object proxy = proxies.remove(bean);
     if (proxy != null) {
-      scheduling().forEach(processor -> processor.postProcessBeforeDestruction(proxy, name));
+      schedulingProcessors()
+          .forEach(processor -> processor.postProcessBeforeDestruction(proxy, name));
     }
   }
 
   public boolean isSchedulingEnabled() {
-    return scheduling().findAny().isPresent();
+    return schedulingProcessors().findAny().isPresent();
   }
 
   public boolean hasTask(LeaderOnlyMethod method) {
@@ -165,16 +166,18 @@ public final class TaskOwners
         .filter(task -> !annotated.contains(task))
         .collect(Collectors.groupingBy(TaskOwners::withoutProxySuffix))
         .forEach(
-            (text, same) -> {
+            (taskName, sameTasks) -> {
               List<LeaderOnlyMethod> methods =
                   guarded.stream()
-                      .filter(found -> created.contains(found.bean()) && isCalled(found, text))
+                      .filter(
+                          found ->
+                              created.contains(found.bean()) && matchesTaskName(found, taskName))
                       .sorted(Comparator.comparingInt(found -> created.indexOf(found.bean())))
                       .toList();
               if (!methods.isEmpty() && canTellApart(methods)) {
-                int each = same.size() / methods.size();
-                for (int i = 0; i < each * methods.size(); i++) {
-                  owners.put(same.get(i), methods.get(i / each));
+                int tasksPerMethod = sameTasks.size() / methods.size();
+                for (int i = 0; i < tasksPerMethod * methods.size(); i++) {
+                  owners.put(sameTasks.get(i), methods.get(i / tasksPerMethod));
                 }
               }
             });
@@ -184,10 +187,10 @@ public final class TaskOwners
     return task.toString().replaceFirst("\\$\\$[^.]*(?=[.][^.]*$)", "");
   }
 
-  private boolean isCalled(LeaderOnlyMethod found, String text) {
+  private boolean matchesTaskName(LeaderOnlyMethod found, String taskName) {
     return found.method().getParameterCount() == 0
         && declaringType(found)
-            .filter(type -> text.equals(type.getName() + "." + found.method().getName()))
+            .filter(type -> taskName.equals(type.getName() + "." + found.method().getName()))
             .isPresent();
   }
 

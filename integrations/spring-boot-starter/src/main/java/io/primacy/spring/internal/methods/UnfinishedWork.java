@@ -60,15 +60,15 @@ final class UnfinishedWork {
    * Cancels and forgets all work. There is nothing to wait for, because a cancelled future does not
    * report when its task stops.
    */
-  void cancel(String why) {
+  void cancel(String reason) {
     for (Entry entry : List.copyOf(entries)) {
       if (entries.remove(entry) && !entry.work.isDone()) {
-        cancel(entry.method, entry.work, why);
+        cancel(entry.method, entry.work, reason);
       }
     }
   }
 
-  private void cancel(Method method, Future<?> work, String why) {
+  private void cancel(Method method, Future<?> work, String reason) {
     log.write(
         () ->
             LOG.log(
@@ -76,7 +76,7 @@ final class UnfinishedWork {
                 "Cancelled the work of {0}, because {1} A task that ignores"
                     + " cancellation, as that of a CompletableFuture does, keeps running.",
                 method,
-                why));
+                reason));
     try {
       work.cancel(true);
     } catch (RuntimeException e) {
