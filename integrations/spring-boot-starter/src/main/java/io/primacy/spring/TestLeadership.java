@@ -80,7 +80,7 @@ public final class TestLeadership {
           "The application did not "
               + action
               + " within "
-              + LeadingInTest.LIMIT.toSeconds()
+              + LeadingInTest.TIMEOUT.toSeconds()
               + " s.");
     }
   }

@@ -22,7 +22,7 @@ public final class LeadingInTest implements NodeExtension {
 
   private static final Logger LOG = System.getLogger("io.primacy.spring.LeadingInTest");
 
-  public static final Duration LIMIT = Duration.ofSeconds(20);
+  public static final Duration TIMEOUT = Duration.ofSeconds(20);
 
   /* All guarded by this. */
   private final Set<String> leading = new HashSet<>();
@@ -40,7 +40,7 @@ public final class LeadingInTest implements NodeExtension {
       @Override
       public void granted(Leadership leadership) throws Exception {
         contender.granted(leadership);
-        began(election);
+        markLeading(election);
       }
 
       @Override
@@ -48,18 +48,18 @@ public final class LeadingInTest implements NodeExtension {
         try {
           contender.revoked(leadership, reason);
         } finally {
-          ended(election);
+          markNotLeading(election);
         }
       }
     };
   }
 
-  private synchronized void began(String election) {
+  private synchronized void markLeading(String election) {
     leading.add(election);
     notifyAll();
   }
 
-  private synchronized void ended(String election) {
+  private synchronized void markNotLeading(String election) {
     leading.remove(election);
     notifyAll();
   }
@@ -86,14 +86,14 @@ public final class LeadingInTest implements NodeExtension {
           "The test begins without the leadership, so methods with @LeaderOnly do not run: this"
               + " instance did not lead within {0} s. Check its database and its health checks, or"
               + " add @PrimacyTest to the test class.",
-          LIMIT.toSeconds());
+          TIMEOUT.toSeconds());
     }
   }
 
   private synchronized boolean await(BooleanSupplier condition) {
-    long end = System.nanoTime() + LIMIT.toNanos();
+    long deadline = System.nanoTime() + TIMEOUT.toNanos();
     while (!condition.getAsBoolean()) {
-      long millis = (end - System.nanoTime()) / 1_000_000;
+      long millis = (deadline - System.nanoTime()) / 1_000_000;
       if (millis <= 0) {
         return false;
       }
