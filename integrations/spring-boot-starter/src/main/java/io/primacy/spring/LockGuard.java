@@ -81,8 +81,8 @@ public final class LockGuard {
     Guard guard = new Guard(holder.getConnection(), lock);
     TransactionSynchronizationManager.registerSynchronization(guard);
     TransactionEnd.forCurrentTransaction()
-        .onEnd(status -> FenceScope.outside(() -> guard.end(status)));
-    FenceScope.outside(guard::begin);
+        .onEnd(status -> FenceScope.runOutside(() -> guard.end(status)));
+    FenceScope.runOutside(guard::begin);
   }
 
   /** Guards one transaction with one lock, and checks the lock again before the commit. */

@@ -37,7 +37,7 @@ final class DataSourceProxy implements MethodInterceptor {
   }
 
   private final DataSource target;
-  private volatile boolean hasStarted;
+  private volatile boolean hasConnected;
 
   private DataSourceProxy(DataSource target) {
     this.target = target;
@@ -74,13 +74,13 @@ final class DataSourceProxy implements MethodInterceptor {
               "the method " + method.getName() + " is final or private");
         },
         ReflectionUtils.USER_DECLARED_METHODS.and(DataSourceProxy::bypassesProxy));
-    int safe = Modifier.STATIC | Modifier.FINAL | Modifier.PRIVATE | Modifier.PROTECTED;
+    int safeModifiers = Modifier.STATIC | Modifier.FINAL | Modifier.PRIVATE | Modifier.PROTECTED;
     ReflectionUtils.doWithFields(
         type,
         field -> {
           throw new IllegalArgumentException("the field " + field.getName() + " is not private");
         },
-        field -> (field.getModifiers() & safe) == 0);
+        field -> (field.getModifiers() & safeModifiers) == 0);
   }
 
   private static boolean bypassesProxy(Method method) {
@@ -121,9 +121,9 @@ final class DataSourceProxy implements MethodInterceptor {
     if (!(result instanceof Connection connection) || !method.getReturnType().isInterface()) {
       return result;
     }
-    if (!hasStarted) {
+    if (!hasConnected) {
       copyFieldsTo(((ProxyMethodInvocation) call).getProxy());
-      hasStarted = true;
+      hasConnected = true;
     }
     return FenceScope.wrap(connection);
   }

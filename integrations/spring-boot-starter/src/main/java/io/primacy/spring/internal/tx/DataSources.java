@@ -12,7 +12,7 @@ import org.springframework.util.ClassUtils;
 final class DataSources {
 
   /* Pools and drivers, whose connections do not depend on what the application's thread is doing. */
-  private static final List<String> PLAIN =
+  private static final List<String> NON_ROUTING_PREFIXES =
       List.of(
           "com.zaxxer.hikari.",
           "org.apache.tomcat.",
@@ -40,7 +40,7 @@ final class DataSources {
     Class<?> type = ClassUtils.getUserClass(source);
     String owner =
         ClassUtils.getMethod(type, "getConnection", new Class<?>[0]).getDeclaringClass().getName();
-    return PLAIN.stream().noneMatch(owner::startsWith);
+    return NON_ROUTING_PREFIXES.stream().noneMatch(owner::startsWith);
   }
 
   /**

@@ -82,7 +82,7 @@ public final class FenceScope implements FencedConnection.Caller {
    * Runs a task outside any scope. This is for Primacy's own statements, which are not the work of
    * this thread's fenced method.
    */
-  public static void outside(Runnable task) {
+  public static void runOutside(Runnable task) {
     FenceScope scope = CURRENT.get();
     CURRENT.set(null);
     try {
@@ -97,20 +97,20 @@ public final class FenceScope implements FencedConnection.Caller {
     try {
       return method.call();
     } catch (Exception e) {
-      throw explained(e);
+      throw translate(e);
     } finally {
       CURRENT.set(outer);
     }
   }
 
-  private Exception explained(Exception failure) {
+  private Exception translate(Exception failure) {
     if (fence != null && hasLostConnection) {
       return fence.stop.afterLostConnection(leadership, failure, mayHaveCommitted);
     }
     // Unwraps the fence's refusal, because JPA and MyBatis wrap whatever a connection throws. The
     // application's own exceptions are left as they are.
     Throwable cause = failure;
-    for (int i = 0; i < MAX_CAUSES && cause != null && isOfDataAccess(failure); i++) {
+    for (int i = 0; i < MAX_CAUSES && cause != null && isDataAccessFailure(failure); i++) {
       if (cause instanceof NotLeadingException refusal && refusal.equals(lastRefusal)) {
         return refusal;
       }
@@ -119,7 +119,7 @@ public final class FenceScope implements FencedConnection.Caller {
     return failure;
   }
 
-  private static boolean isOfDataAccess(Exception failure) {
+  private static boolean isDataAccessFailure(Exception failure) {
     return failure instanceof DataAccessException || failure instanceof TransactionException;
   }
 
@@ -157,15 +157,17 @@ public final class FenceScope implements FencedConnection.Caller {
   @Override
   public SQLException refusal(FenceEntry entry, Exception reason) {
     NotLeadingException refusal =
-        reason instanceof NotLeadingException ofLease ? ofLease : stopped(entry, reason);
+        reason instanceof NotLeadingException leaseEnded
+            ? leaseEnded
+            : reportRejection(entry, reason);
     lastRefusal = refusal;
     throw refusal;
   }
 
-  private NotLeadingException stopped(FenceEntry entry, Exception reason) {
+  private NotLeadingException reportRejection(FenceEntry entry, Exception reason) {
     return fence != null && fence.entry.equals(entry)
-        ? fence.stop.stopped(leadership, reason)
-        : requireNonNull(outer).stopped(entry, reason);
+        ? fence.stop.reportRejection(leadership, reason)
+        : requireNonNull(outer).reportRejection(entry, reason);
   }
 
   @Override

@@ -23,7 +23,7 @@ final class FenceStop {
 
   private static final Logger LOG = System.getLogger("io.primacy.spring.FenceStop");
 
-  private static final long LOOKUP_SECONDS = 5;
+  private static final long LOOKUP_TIMEOUT_SECONDS = 5;
 
   private final LeaderElection election;
   private final JdbcFence fence;
@@ -35,12 +35,12 @@ final class FenceStop {
   }
 
   /** Logs the rejection once per leadership, and returns the exception for the caller. */
-  NotLeadingException stopped(Leadership leadership, Exception cause) {
+  NotLeadingException reportRejection(Leadership leadership, Exception cause) {
     if (cause instanceof StaleTokenException stale
         && stale.highest().value() < stale.token().value()) {
       // The database has lost this leader's token, which the fence has already logged. No other
       // node has taken over.
-      return ended(leadership, cause);
+      return leadershipEnded(leadership, cause);
     }
     NotLeadingException stop = NotLeadingException.fenced(election.name(), leadership.token());
     if (reportedToken.getAndSet(leadership.token().value()) != leadership.token().value()) {
@@ -66,24 +66,26 @@ final class FenceStop {
       return failure;
     }
     election.reportRefusedWrite();
-    return mayHaveCommitted ? inDoubt(leadership, failure) : stopped(leadership, failure);
+    return mayHaveCommitted
+        ? reportInDoubt(leadership, failure)
+        : reportRejection(leadership, failure);
   }
 
   /*
    * Reports an unknown outcome: the commit may have arrived before the next leader entered the
    * fence, and only its response was lost.
    */
-  private NotLeadingException inDoubt(Leadership leadership, Exception cause) {
+  private NotLeadingException reportInDoubt(Leadership leadership, Exception cause) {
     LOG.log(
         Level.WARNING,
         "Another node has replaced this one as the leader of ''{0}'', and a connection was lost"
             + " during a commit. That commit may have succeeded: check your data before you repeat"
             + " the work.",
         election.name());
-    return ended(leadership, cause);
+    return leadershipEnded(leadership, cause);
   }
 
-  private NotLeadingException ended(Leadership leadership, Exception cause) {
+  private NotLeadingException leadershipEnded(Leadership leadership, Exception cause) {
     NotLeadingException ended = NotLeadingException.during(election.name(), leadership.token());
     ended.initCause(cause);
     return ended;
@@ -95,10 +97,13 @@ final class FenceStop {
    */
   private Optional<FencingToken> highestToken() {
     CompletableFuture<Optional<FencingToken>> result = new CompletableFuture<>();
-    Thread lookup = StarterThreads.daemon("fence-lookup", () -> result.complete(floor()));
+    Thread lookup =
+        StarterThreads.daemon("fence-lookup", () -> result.complete(readHighestToken()));
     lookup.start();
     try {
-      return result.completeOnTimeout(Optional.empty(), LOOKUP_SECONDS, TimeUnit.SECONDS).join();
+      return result
+          .completeOnTimeout(Optional.empty(), LOOKUP_TIMEOUT_SECONDS, TimeUnit.SECONDS)
+          .join();
     } finally {
       if (lookup.isAlive()) {
         lookup.interrupt();
@@ -106,7 +111,7 @@ final class FenceStop {
     }
   }
 
-  private Optional<FencingToken> floor() {
+  private Optional<FencingToken> readHighestToken() {
     try {
       return fence.floor();
     } catch (SQLException | RuntimeException e) {

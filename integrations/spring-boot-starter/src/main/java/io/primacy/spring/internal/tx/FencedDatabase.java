@@ -57,7 +57,7 @@ public record FencedDatabase(
     DataSource source =
         scopedSourceOf(manager)
             .or(() -> sourceOf(manager))
-            .orElseThrow(() -> unsuitable(feature, manager));
+            .orElseThrow(() -> unsupportedManager(feature, manager));
     if (source instanceof ScopedObject) {
       LOG.log(
           Level.WARNING,
@@ -130,7 +130,7 @@ public record FencedDatabase(
                         .orElse(null)));
   }
 
-  static StartupException unsuitable(Feature feature, PlatformTransactionManager manager) {
+  static StartupException unsupportedManager(Feature feature, PlatformTransactionManager manager) {
     return new StartupException(
         feature.name()
             + " cannot guard the transactions of "

@@ -42,33 +42,35 @@ public final class FencedTransactions implements NodeExtension {
   private record Warning(Method method, String text) {}
 
   private final Elections elections;
-  private final Set<String> fenced;
+  private final Set<String> fencedElections;
   private final FencedDatabase database;
   private final ManagedTransactions transactions;
-  private final Map<String, FenceScope.Fence> entered = new ConcurrentHashMap<>(); // By election.
+  private final Map<String, FenceScope.Fence> enteredFences =
+      new ConcurrentHashMap<>(); // By election.
   private final Set<Warning> warned = ConcurrentHashMap.newKeySet();
 
   /**
    * Creates the fence's table, and registers a listener with every transaction manager.
    *
-   * @param fenced the elections with fenced methods
+   * @param fencedElections the elections with fenced methods
    * @param beans contains the transaction managers; fenced methods use the default one
    * @throws IllegalStateException if the default manager's transactions cannot be guarded
    */
-  public FencedTransactions(Elections elections, Set<String> fenced, ListableBeanFactory beans) {
+  public FencedTransactions(
+      Elections elections, Set<String> fencedElections, ListableBeanFactory beans) {
     this.elections = elections;
-    this.fenced = fenced;
+    this.fencedElections = fencedElections;
     this.database = FencedDatabase.prepare(FEATURE, elections, beans);
     this.transactions = new ManagedTransactions(database);
-    beans.getBeansOfType(PlatformTransactionManager.class).forEach(this::observe);
+    beans.getBeansOfType(PlatformTransactionManager.class).forEach(this::addListenerTo);
     if (database.hasFence()) {
       beans.getBean(DataSourceFences.class).warnOfUnwrapped(transactions.hasFencedConnections());
     }
   }
 
-  private void observe(String bean, PlatformTransactionManager manager) {
+  private void addListenerTo(String bean, PlatformTransactionManager manager) {
     if (!(manager instanceof ConfigurableTransactionManager observable)) {
-      throw FencedDatabase.unsuitable(FEATURE, manager);
+      throw FencedDatabase.unsupportedManager(FEATURE, manager);
     }
     observable.addListener(
         manager == database.manager() ? transactions : new Refusal(bean, manager));
@@ -77,7 +79,7 @@ public final class FencedTransactions implements NodeExtension {
   /** Enters the fence, which locks out earlier leaders, before the new leader's work begins. */
   @Override
   public Contender wrap(String election, Contender contender) {
-    if (!fenced.contains(election) || !database.hasFence()) {
+    if (!fencedElections.contains(election) || !database.hasFence()) {
       return contender;
     }
     // The name of the fence comes from the store, so it is not known before the first leadership.
@@ -107,7 +109,7 @@ public final class FencedTransactions implements NodeExtension {
         new FencedContender.Code() {
           @Override
           public void granted(Leadership leadership, FenceEntry entry) throws Exception {
-            entered.put(election, new FenceScope.Fence(entry, stop));
+            enteredFences.put(election, new FenceScope.Fence(entry, stop));
             contender.granted(leadership);
           }
 
@@ -121,7 +123,7 @@ public final class FencedTransactions implements NodeExtension {
   /** Runs a method, guarding its transactions and the one that is already active, if any. */
   public @Nullable Object call(
       Method method, Leadership leadership, Callable<@Nullable Object> body) throws Exception {
-    FenceScope.Fence fence = entered.get(leadership.election());
+    FenceScope.Fence fence = enteredFences.get(leadership.election());
     if (database.hasFence()
         && !requireNonNull(fence, "No fence was entered.")
             .entry()

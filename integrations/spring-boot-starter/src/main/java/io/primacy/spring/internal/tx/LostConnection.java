@@ -25,7 +25,7 @@ final class LostConnection {
 
   private static final Logger LOG = System.getLogger("io.primacy.spring.LostConnection");
 
-  private static final int CHECK_SECONDS = 2;
+  private static final int VALIDATION_TIMEOUT_SECONDS = 2;
 
   /* The methods that Spring calls to roll back and to reset the connection for its pool. */
   private static final Set<String> SKIPPED_METHODS =
@@ -42,7 +42,7 @@ final class LostConnection {
       if (connection.isClosed()) {
         return true;
       }
-      if (connection.isValid(CHECK_SECONDS)) {
+      if (connection.isValid(VALIDATION_TIMEOUT_SECONDS)) {
         return false;
       }
       connection.abort(Runnable::run);
@@ -70,9 +70,10 @@ final class LostConnection {
    */
   private static void endJpaTransaction(@Nullable Object holder) {
     try {
-      Object entities =
+      Object entityManager =
           call(holder, "org.springframework.orm.jpa.EntityManagerHolder", "getEntityManager");
-      Object transaction = call(entities, "jakarta.persistence.EntityManager", "getTransaction");
+      Object transaction =
+          call(entityManager, "jakarta.persistence.EntityManager", "getTransaction");
       call(transaction, "jakarta.persistence.EntityTransaction", "rollback");
     } catch (ReflectiveOperationException | RuntimeException e) {
       LOG.log(Level.DEBUG, "The rollback of a lost connection failed, as expected", e);

@@ -96,9 +96,9 @@ final class ManagedTransactions implements TransactionExecutionListener {
   private void guard(FenceScope scope, boolean readOnly) throws SQLException {
     ConnectionHolder holder = holder();
     Connection connection = holder.getConnection();
-    boolean mustWait = mayRoute && (isLazy || connection instanceof FencedConnection);
+    boolean deferGuard = mayRoute && (isLazy || connection instanceof FencedConnection);
     FencedConnection fenced =
-        mustWait && !(connection instanceof FencedConnection)
+        deferGuard && !(connection instanceof FencedConnection)
             ? null
             : DataSources.unwrap(connection, FencedConnection.class);
     if (fenced == null) {
@@ -108,7 +108,7 @@ final class ManagedTransactions implements TransactionExecutionListener {
       throw notInDatabase();
     }
     fenced.enlist(scope, readOnly);
-    if (!mustWait) {
+    if (!deferGuard) {
       fenced.guard();
     }
   }
@@ -146,13 +146,13 @@ final class ManagedTransactions implements TransactionExecutionListener {
     }
     try {
       guard(scope, transaction.isReadOnly());
-    } catch (NotLeadingException stopped) {
+    } catch (NotLeadingException refusal) {
       // Both the exception and the rollback would resume a suspended transaction, so roll back and
       // throw only if no transaction is suspended.
       if (transaction instanceof DefaultTransactionStatus status
           && status.getSuspendedResources() == null) {
         manager.rollback(status);
-        throw stopped;
+        throw refusal;
       }
       abort(transaction);
     } catch (SQLException | RuntimeException e) {
