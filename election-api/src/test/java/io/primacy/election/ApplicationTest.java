@@ -37,7 +37,7 @@ class ApplicationTest {
   }
 
   @Test
-  void anUnknownSchemaProvesNothing() {
+  void onlyNamesAreComparedIfASchemaIsUnknown() {
     assertDiffer(false, PORTAL, named("portal"));
     assertDiffer(true, PORTAL, named("shop"));
   }

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 class ConfigurationProblemsTest extends LakeConfigurations {
 
   @Test
-  void nothingAtAllLacksANodeAndAProvider() {
+  void anEmptyConfigurationReportsTheMissingNodeAndProvider() {
     assertEquals(
         List.of(
             "primacy.election.node is missing (the name of this node, stable across restarts).",
@@ -20,7 +20,7 @@ class ConfigurationProblemsTest extends LakeConfigurations {
   }
 
   @Test
-  void aMissingProviderIsOneSentenceEvenBesideSettingsOfSomeProvider() {
+  void aMissingProviderCausesOneErrorEvenWithProviderSettings() {
     assertEquals(
         List.of(
             "primacy.election.provider is missing (the coordination service, for example zookeeper)."),
@@ -33,7 +33,7 @@ class ConfigurationProblemsTest extends LakeConfigurations {
   }
 
   @Test
-  void aMisspeltProviderIsOneSentenceEvenBesideItsSettings() {
+  void aMisspeltProviderCausesOneErrorEvenWithItsSettings() {
     assertEquals(
         List.of(
             "No election provider named 'lakee'. Found: lake. Closest: lake."
@@ -42,14 +42,14 @@ class ConfigurationProblemsTest extends LakeConfigurations {
   }
 
   @Test
-  void anEmptyProviderIsSaidToBeEmpty() {
+  void anEmptyProviderIsReportedAsEmpty() {
     assertEquals(
         List.of("primacy.election.provider = '': write a text that is not empty."),
         problems(with("election.provider", " ")));
   }
 
   @Test
-  void aNameOfTheWrongFormIsShownWithTheFormItTakes() {
+  void aMalformedNameIsReportedWithTheExpectedFormat() {
     assertEquals(
         List.of(
             "primacy.election.namespace = '/prod': write " + Names.FORM + ".",
@@ -58,7 +58,7 @@ class ConfigurationProblemsTest extends LakeConfigurations {
   }
 
   @Test
-  void eachValueOfTheWrongFormIsShownWithWhatToWrite() {
+  void eachMalformedValueIsReportedWithTheExpectedFormat() {
     String duration = ": write a number followed by ms, s, m or h, for example 500ms.";
     assertEquals(
         List.of(
@@ -84,7 +84,7 @@ class ConfigurationProblemsTest extends LakeConfigurations {
   }
 
   @Test
-  void wrongTimesAreNotComparedWithOthers() {
+  void invalidDurationsCauseNoFollowUpErrors() {
     assertEquals(
         List.of(
             "primacy.election.timing.renew-every = '1x': write a number followed by ms, s, m or h,"
@@ -98,7 +98,7 @@ class ConfigurationProblemsTest extends LakeConfigurations {
   }
 
   @Test
-  void timesThatDoNotFitAreShownTogether() {
+  void conflictingDurationsAreReportedTogether() {
     assertEquals(
         List.of(
             "primacy.election.timing.lease = 10s is too short: renew-every (4s) plus two call-timeouts"
@@ -107,7 +107,7 @@ class ConfigurationProblemsTest extends LakeConfigurations {
   }
 
   @Test
-  void aLeaseOutOfBoundsIsOneSentenceWhateverFollowsFromIt() {
+  void aLeaseOutOfBoundsCausesNoFollowUpErrors() {
     for (String lease : List.of("0s", "99ms", "11m", "999999999999h")) {
       List<String> found = problems(with("election.timing.lease", lease));
       assertEquals(1, found.size(), found.toString());

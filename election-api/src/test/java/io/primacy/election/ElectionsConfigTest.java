@@ -28,13 +28,13 @@ class ElectionsConfigTest extends LakeConfigurations {
   }
 
   @Test
-  void theTimesFollowFromTheLease() {
+  void timingDefaultsAreDerivedFromTheLease() {
     assertEquals(
         Timing.ofLease(Duration.ofSeconds(2)), parse(with("election.timing.lease", "2s")).timing());
   }
 
   @Test
-  void everyTimeCanBeSaid() {
+  void everyTimingSettingCanBeConfigured() {
     assertEquals(
         new Timing(
             Duration.ofSeconds(9),
@@ -133,7 +133,7 @@ class ElectionsConfigTest extends LakeConfigurations {
   }
 
   @Test
-  void settingsOfOtherProvidersMayStandThere() {
+  void settingsOfOtherProvidersAreAllowed() {
     assertEquals(
         "lake",
         parse(with("election.atomix.members", "a,b", "election.zookeeper.connect", "x"))
@@ -233,7 +233,7 @@ class ElectionsConfigTest extends LakeConfigurations {
   }
 
   @Test
-  void timesAreGivenAsKeysOrByTheProgramNotBoth() {
+  void timingCanBeSetByKeysOrInCodeButNotBoth() {
     ConfigurationException failure =
         assertThrows(
             ConfigurationException.class,

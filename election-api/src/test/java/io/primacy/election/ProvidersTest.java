@@ -259,7 +259,7 @@ class ProvidersTest {
   }
 
   @Test
-  void aThreadWithoutAClassLoaderLooksWhereTheLibraryIs() {
+  void aThreadWithoutAClassLoaderUsesTheLibrarysLoader() {
     Thread thread = Thread.currentThread();
     ClassLoader before = thread.getContextClassLoader();
     thread.setContextClassLoader(null);
@@ -271,7 +271,7 @@ class ProvidersTest {
   }
 
   @Test
-  void eachOfSeveralLoadersIsAskedByItself() throws IOException {
+  void eachClassLoaderIsSearchedSeparately() throws IOException {
     path.compiled(classes, "a", "Sea").compiled(classes, "b", "Sea").compiled(classes, "c", "Cove");
     Path a = directory.resolve("a");
     Path b = directory.resolve("b");
@@ -293,7 +293,7 @@ class ProvidersTest {
   }
 
   @Test
-  void oneThatIsBrokenInALoaderIsListed() throws IOException {
+  void aBrokenProviderInOneOfSeveralLoadersIsListedAsBroken() throws IOException {
     path.compiled(classes, "a", "Pond").compiled(classes, "b", "Sea");
     Providers providers = inFolders(directory.resolve("a"), directory.resolve("b"));
     assertEquals(

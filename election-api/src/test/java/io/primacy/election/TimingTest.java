@@ -20,7 +20,7 @@ class TimingTest {
   }
 
   @Test
-  void theUsualTimesFollowFromTheLease() {
+  void timingDefaultsAreDerivedFromTheLease() {
     assertEquals(
         new Timing(
             Duration.ofSeconds(10),
@@ -34,7 +34,7 @@ class TimingTest {
   }
 
   @Test
-  void theShortestAndTheLongestLeaseAreLeases() {
+  void theMinimumAndMaximumLeaseAreAccepted() {
     assertEquals(
         "lease 100ms, renew-every 25ms, call-timeout 25ms, clock-drift 0.01, margin 1ms, stagger"
             + " 2500000ns, drain-limit 100ms",
@@ -62,7 +62,7 @@ class TimingTest {
   }
 
   @Test
-  void aLeaseIsWholeMillisecondsSinceRecordsHoldNoLess() {
+  void aLeaseMustBeWholeMilliseconds() {
     assertEquals(
         List.of("primacy.election.timing.lease = 100999999ns: write whole milliseconds."),
         assertThrows(
@@ -93,7 +93,7 @@ class TimingTest {
   }
 
   @Test
-  void aDriftThatIsNoFractionIsRefused() {
+  void aDriftThatIsNotAFractionIsRefused() {
     for (double drift : new double[] {-0.01, Double.NaN, Double.POSITIVE_INFINITY}) {
       Duration second = Duration.ofSeconds(1);
       assertEquals(

@@ -108,7 +108,7 @@ class ValuesTest {
   }
 
   @Test
-  void aCandidacyDoesNotChangeWithWhatItWasMadeFrom() {
+  void aCandidacyCopiesItsInput() {
     Map<String, String> given = new HashMap<>(Map.of("zone", "a"));
     Candidacy candidacy = Candidacy.plain().withAttributes(given);
     given.put("zone", "b");
@@ -118,7 +118,7 @@ class ValuesTest {
   }
 
   @Test
-  void aViewDoesNotChangeWithWhatItWasMadeFrom() {
+  void aViewCopiesItsInput() {
     Map<String, String> attributes = new HashMap<>(Map.of("zone", "a"));
     List<ElectionView.Candidate> candidates = new ArrayList<>();
     candidates.add(new ElectionView.Candidate("n1", 1, 0, true, 1, attributes));

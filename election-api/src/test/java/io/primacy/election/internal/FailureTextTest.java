@@ -37,7 +37,7 @@ class FailureTextTest {
         "jdbc:oracle:thin:first.last/\"cut off hunter2",
         "duplicate key\n  Detail: Key (iban)=(hunter2)"
       })
-  void secretsStayOut(String message) {
+  void secretsAreRemovedFromTheText(String message) {
     String text = FailureText.of(new IllegalStateException("no start", new IOException(message)));
 
     assertThat(text).contains("no start", "IOException").doesNotContain("hunter2");

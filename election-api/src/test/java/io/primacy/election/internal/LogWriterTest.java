@@ -59,7 +59,7 @@ class LogWriterTest {
   }
 
   @Test
-  void itOutlastsABrokenLoggerAndALackOfThreads() {
+  void theWriterSurvivesABrokenLoggerAndALackOfThreads() {
     try (ThreadShortage shortage = new ThreadShortage()) {
       writer.write(
           () -> {

@@ -20,7 +20,7 @@ final class ReleaseTest {
   }
 
   @Test
-  void aProcessLogsItOnce() {
+  void aProcessLogsTheReleaseOnce() {
     try (LogCapture log = LogCapture.of(Level.ALL, Release.LOGGER)) {
       Release.setLogsOnOpen(true);
       Release.logOnFirstOpen();

@@ -109,7 +109,7 @@ class CallbackThreadsTest {
   }
 
   @Test
-  void tasksThatDoNotReturnDelayLaterOnesByABlinkOnly() throws InterruptedException {
+  void blockedTasksDelayLaterTasksOnlyBriefly() throws InterruptedException {
     threads.close();
     await("only the threads of the next pool are counted").until(() -> alive() == 0);
     ManualClock clock = new ManualClock();
@@ -165,7 +165,7 @@ class CallbackThreadsTest {
   }
 
   @Test
-  void anInterruptOfOneTaskIsNoneOfTheNext() {
+  void anInterruptOfOneTaskDoesNotReachTheNext() {
     AtomicInteger interrupted = new AtomicInteger();
     CountDownLatch done = new CountDownLatch(200);
     for (int i = 0; i < 200; i++) {

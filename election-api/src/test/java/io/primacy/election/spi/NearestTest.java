@@ -11,7 +11,7 @@ class NearestTest {
   private static final List<String> NAMES = List.of("zookeeper", "atomix", "raft", "craft");
 
   @Test
-  void fewEditsFindTheName() {
+  void aNameWithinAFewEditsIsSuggested() {
     assertEquals(Optional.of("zookeeper"), Nearest.to("zokeeper", NAMES));
     assertEquals(Optional.of("zookeeper"), Nearest.to("ZooKeeper", NAMES));
     assertEquals(Optional.of("atomix"), Nearest.to("atomics", NAMES));
@@ -19,20 +19,20 @@ class NearestTest {
   }
 
   @Test
-  void moreThanAThirdFindNothing() {
+  void nothingIsSuggestedIfNoNameIsClose() {
     assertEquals(Optional.empty(), Nearest.to("etcd", NAMES));
     assertEquals(Optional.empty(), Nearest.to("", NAMES));
     assertEquals(Optional.empty(), Nearest.to("raft", List.of()));
   }
 
   @Test
-  void theFewestEditsWinAndThenTheAlphabet() {
+  void theClosestNameWinsAndTiesAreBrokenAlphabetically() {
     assertEquals(Optional.of("craft"), Nearest.to("crafts", NAMES));
     assertEquals(Optional.of("bat"), Nearest.to("at", List.of("cat", "bat")));
   }
 
   @Test
-  void aNameOfOneLetterMayBeAnother() {
+  void aOneLetterNameAllowsOneEdit() {
     assertEquals(Optional.of("a"), Nearest.to("b", List.of("a")));
   }
 }

@@ -37,12 +37,12 @@ class PodTokenTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"", "{}", "{\"node\": 5}", "{\"node\": {\"name\": \"a b\\u0007\"}}"})
-  void anotherTokenNamesNone(String claims) throws IOException {
+  void anyOtherTokenNamesNoMachine(String claims) throws IOException {
     assertEquals(Optional.empty(), machine(claims));
   }
 
   @Test
-  void aTokenThatIsNoJwtNamesNone() throws IOException {
+  void aTokenThatIsNotAJwtNamesNoMachine() throws IOException {
     Path file = Files.writeString(directory.resolve("token"), "a.?.c");
 
     assertEquals(Optional.empty(), PodToken.machine(file));

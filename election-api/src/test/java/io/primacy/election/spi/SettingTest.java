@@ -142,7 +142,7 @@ class SettingTest {
   }
 
   @Test
-  void aConditionSaysItselfWhatToWrite() {
+  void aFailedConditionSuppliesTheErrorMessage() {
     Setting<Integer> even =
         Setting.integer("even", "a number")
             .checked(
@@ -172,7 +172,7 @@ class SettingTest {
   }
 
   @Test
-  void aSecretIsNotInWhatItsParserThrows() {
+  void aParseErrorDoesNotContainTheSecret() {
     Setting<String> key =
         Setting.<String>of(
                 "key",
@@ -199,7 +199,7 @@ class SettingTest {
   }
 
   @Test
-  void refiningKeepsTheRest() {
+  void refiningASettingKeepsItsOtherProperties() {
     Setting<Duration> refined = WAIT.secret().withDefault(Duration.ZERO).checked(d -> {});
     assertTrue(refined.isSecret());
     assertEquals("wait", refined.name());

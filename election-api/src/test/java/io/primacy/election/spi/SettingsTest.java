@@ -76,7 +76,7 @@ class SettingsTest {
   }
 
   @Test
-  void aConditionThatEndsWithAFullStopEndsWithOne() {
+  void aMessageThatEndsWithAFullStopGetsNoSecondOne() {
     Setting<String> strict =
         CONNECT.checked(
             value -> {
@@ -96,7 +96,7 @@ class SettingsTest {
   }
 
   @Test
-  void secretsAndWhatIsPassedThroughAreNotPrinted() {
+  void secretsAndPassThroughSettingsAreNotPrinted() {
     Settings settings = check(Map.of("connect", "x", "password", "hunter2", "client.key", "s3"));
     assertEquals("connect = x\nport = 2181\npassword = ***\nclient.key = ***", settings.toString());
   }

@@ -16,7 +16,7 @@ final class ShortFileTest {
   @TempDir Path directory;
 
   @Test
-  void itIsReadCompletelyOrNotAtAll() throws IOException {
+  void aFileIsReadCompletelyOrNotAtAll() throws IOException {
     Path file = Files.write(directory.resolve("keys"), new byte[] {1, 2, 3});
 
     assertArrayEquals(new byte[] {1, 2, 3}, ShortFile.read(file, 3));

@@ -110,7 +110,7 @@ class ThreadLoopTest {
   }
 
   @Test
-  void aDelayBeyondAllClocksIsForever() throws InterruptedException {
+  void aDelayThatWouldOverflowTheClockNeverExpires() throws InterruptedException {
     loop.schedule(Duration.ofSeconds(Long.MAX_VALUE), () -> ran.add("rung"));
     settle();
     assertEquals(0, ran.size());

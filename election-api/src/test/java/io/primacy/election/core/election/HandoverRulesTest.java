@@ -90,7 +90,7 @@ class HandoverRulesTest {
   }
 
   @Test
-  void aRuleThatIgnoresSomethingIsNoticed() {
+  void theCheckDetectsRulesThatIgnoreAnInput() {
     UnaryOperator<World> signOfLife =
         world -> new World(world.handover(), world.state(), REQUESTED + 1);
     UnaryOperator<World> pause =

@@ -79,7 +79,7 @@ class LockRulesTest {
   }
 
   @Test
-  void aRequestWhoseWaitIsOverHasOnlyClaimsThatAreFirst() {
+  void anExpiredRequestClaimsKeysOnlyIfItIsFirstInLine() {
     Holder alive = new Holder("n2", 20, 5000);
     Holder dead = new Holder("n3", 30, 5000);
     List<ClaimRequest> requests =

@@ -26,7 +26,7 @@ class InterruptionHistoryTest {
   }
 
   @Test
-  void anInterruptionThatNoLeaseSurvivesTeachesNothing() {
+  void anInterruptionThatNoLeaseSurvivesIsIgnored() {
     InterruptionHistory history =
         InterruptionHistory.NONE
             .afterRenewal(10_000, 7_500, LONGEST_LEASE)
@@ -36,7 +36,7 @@ class InterruptionHistoryTest {
 
   /** A short interruption between two renewals remains unseen. */
   @Test
-  void rareRenewalsObserveLessThanFrequentOnes() {
+  void rareRenewalsAddLessObservedTimeThanFrequentOnes() {
     assertEquals(Duration.ofSeconds(1), observedInTenSeconds(2_500));
     assertEquals(Duration.ofSeconds(10), observedInTenSeconds(250));
     assertEquals(Duration.ofSeconds(10), observedInTenSeconds(50));
@@ -67,7 +67,7 @@ class InterruptionHistoryTest {
   }
 
   @Test
-  void whatIsNoHistoryCountsAsNone() {
+  void malformedTextIsParsedAsAnEmptyHistory() {
     for (String text : new String[] {"", "1:2:3:4", "1:2:3:4:-5", "1:2:3:4:1000000000", "none"}) {
       assertEquals(InterruptionHistory.NONE, InterruptionHistory.parse(text), text);
     }

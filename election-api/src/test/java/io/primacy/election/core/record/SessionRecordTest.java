@@ -43,7 +43,7 @@ class SessionRecordTest {
   }
 
   @Test
-  void aSessionStaysWritableWhateverALaterVersionSaysOfIt() throws UnreadableRecordException {
+  void aSessionStaysWritableWhateverALaterVersionAdded() throws UnreadableRecordException {
     String own =
         "primacy/1\nsession incarnation=3 floor=2 run=5eed sequence=17 lease=9ms state=open\n";
     for (String text : List.of("é".repeat(30_000), "x".repeat(65_400))) {
@@ -84,8 +84,7 @@ class SessionRecordTest {
 
   /** An earlier version preserves what it does not know when it opens a session of its own. */
   @Test
-  void whatAnEarlierVersionPreservedOfAnotherProcessIsNotItsApplication()
-      throws UnreadableRecordException {
+  void anApplicationLeftInTheRecordByAnotherRunIsIgnored() throws UnreadableRecordException {
     Application portal = new Application("portal", Set.of("north"));
     SessionRecord session =
         new SessionRecord(3, 2, "5eed", 17, 9, true).writtenBy("4711@a", Optional.of(portal));

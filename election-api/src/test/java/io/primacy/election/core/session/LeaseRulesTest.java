@@ -28,7 +28,7 @@ class LeaseRulesTest {
   }
 
   @Test
-  void aLeaderFollowsTheInterruptions() {
+  void aLeadersLeaseGrowsWithTheLongestInterruption() {
     String why = "renewals were interrupted for at most ";
     assertChoice(1_000, 250, why + "40 ms", adaptive.choose(state(true, 40, 2, 1)));
     assertChoice(4_200, 250, why + "1400 ms", adaptive.choose(state(true, 1_400, 2, 1)));
@@ -36,7 +36,7 @@ class LeaseRulesTest {
   }
 
   @Test
-  void anotherNodeHasTheLongestLease() {
+  void aNodeThatDoesNotLeadUsesTheLongestLease() {
     assertChoice(10_000, 2_500, "this node does not lead", adaptive.choose(state(false, 40, 2, 1)));
   }
 

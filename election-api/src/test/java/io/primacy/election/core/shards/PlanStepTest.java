@@ -79,7 +79,7 @@ class PlanStepTest {
 
   /** In every small group: the plan changes more with time, and exactly at the announced times. */
   @Test
-  void thePlannerActsWhenItSaysSo() {
+  void thePlannerActsAtTheTimeThatItAnnounces() {
     assertEquals(List.of(), wrongSteps(ShardRules.RULES));
     assertNotEquals(List.of(), wrongSteps(new ForgetsTheNextStep()));
   }

@@ -36,7 +36,7 @@ final class OwnAddressTest {
           10.0.0.7 10.0.0.1 | 10.0.0.2   |          |          | 10.0.0.1  | 10.0.0.1
           10.0.9.1 10.0.0.1 | 10.0.0.2   |          | 10.0.0.1 | 10.0.0.1  | 10.0.0.1
           """)
-  void aVoterIsWhereTheOthersCanReachIt(
+  void aVoterChoosesAddressesThatTheOthersCanReach(
       String own, String other, String bind, String previous, String listening, String advertised)
       throws Exception {
     assertThat(find(own, other, bind, previous))
@@ -44,7 +44,7 @@ final class OwnAddressTest {
   }
 
   @Test
-  void aVoterWaitsUntilItsNameLeadsToItsMachine() {
+  void aVoterWaitsUntilItsNameResolvesToItsMachine() {
     assertThatThrownBy(() -> find("", "10.0.0.2", null, null))
         .hasMessageContaining("own has no address");
     assertThatThrownBy(() -> find("10.0.0.7", "10.0.0.2", null, "10.0.0.1"))

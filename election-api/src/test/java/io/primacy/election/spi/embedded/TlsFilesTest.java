@@ -38,7 +38,7 @@ final class TlsFilesTest {
   }
 
   @Test
-  void aFileThatIsNoKeyStoreIsNotReadCompletely(@TempDir Path directory) throws IOException {
+  void aFileThatIsNotAKeyStoreIsNotReadCompletely(@TempDir Path directory) throws IOException {
     Path image = directory.resolve("disk.img");
     try (RandomAccessFile file = new RandomAccessFile(image.toFile(), "rw")) {
       file.setLength(100_000_000);

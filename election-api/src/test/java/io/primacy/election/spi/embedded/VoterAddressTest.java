@@ -38,7 +38,7 @@ class VoterAddressTest {
         "db1:0",
         "db1"
       })
-  void everythingElseIsRefused(String written) {
+  void aMalformedAddressIsRefused(String written) {
     IllegalArgumentException refused =
         assertThrows(IllegalArgumentException.class, () -> VoterAddress.parse("n1=" + written));
     assertThat(refused.getMessage()).startsWith("write host:port, not ");
