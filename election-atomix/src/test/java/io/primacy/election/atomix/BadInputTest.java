@@ -40,7 +40,7 @@ final class BadInputTest extends RefusedVoters<TestVoters> {
   }
 
   @Test
-  void aNodeThatIsNoMemberIsRefused() throws IOException {
+  void aNodeThatIsNotAMemberIsRefused() throws IOException {
     requireRefusal(
         "n9", settings("segment-size", "131072"), "n9 is not in primacy.election.atomix.members");
   }
@@ -56,7 +56,7 @@ final class BadInputTest extends RefusedVoters<TestVoters> {
   }
 
   @Test
-  void aVoterThatOthersReachWithoutTls() throws IOException {
+  void anExposedVoterWithoutTlsIsRefused() throws IOException {
     requireRefusal(
         "n1",
         settings("bind", "192.0.2.1"), // Not an address of any machine.
@@ -66,7 +66,7 @@ final class BadInputTest extends RefusedVoters<TestVoters> {
   }
 
   @Test
-  void aLogWithADamagedEntry() throws Exception {
+  void aLogWithADamagedEntryIsRefusedAndLeftUnchanged() throws Exception {
     try (TestVoters voters = written()) {
       Path log = voters.directory("n1").resolve("log/election-1.log");
       byte[] before = damage(log, 100);
@@ -77,7 +77,7 @@ final class BadInputTest extends RefusedVoters<TestVoters> {
   }
 
   @Test
-  void aLogThatIsCutOff() throws Exception {
+  void aTruncatedLogIsRefused() throws Exception {
     try (TestVoters voters = written()) {
       Path log = voters.directory("n1").resolve("log/election-1.log");
       try (FileChannel file = FileChannel.open(log, StandardOpenOption.WRITE)) {
@@ -89,7 +89,7 @@ final class BadInputTest extends RefusedVoters<TestVoters> {
   }
 
   @Test
-  void aLogWithoutItsTerm() throws Exception {
+  void aLogWithoutItsTermIsRefused() throws Exception {
     try (TestVoters voters = written()) {
       Files.delete(voters.directory("n1").resolve("log/election.meta"));
 
@@ -107,7 +107,7 @@ final class BadInputTest extends RefusedVoters<TestVoters> {
   }
 
   @Test
-  void aLogThatLacksItsBeginning() throws Exception {
+  void aLogThatLacksItsBeginningIsRefused() throws Exception {
     try (TestVoters voters = written()) {
       Path log = voters.directory("n1").resolve("log/election-1.log");
       try (FileChannel file = FileChannel.open(log, StandardOpenOption.WRITE)) {

@@ -151,7 +151,7 @@ final class ConnectionsTest {
   }
 
   @Test
-  void aPortIsFreeWhenItIsSaidToBe() throws Exception {
+  void thePortIsFreeOnceCloseCompletes() throws Exception {
     Address own = address();
     for (int i = 0; i < 100; i++) {
       NettyTransport connections = new NettyTransport("ports", own, Optional.empty(), loop);
@@ -166,7 +166,7 @@ final class ConnectionsTest {
   }
 
   @Test
-  void nothingIsLeftWhereItCanNotListen() throws Exception {
+  void aFailureToListenLeavesNothingBehind() throws Exception {
     try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
         TestVoters voters = TestVoters.of("n1", "n2", "w")) {
       String at = "127.0.0.1:" + taken.getLocalPort();

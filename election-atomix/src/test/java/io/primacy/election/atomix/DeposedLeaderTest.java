@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 final class DeposedLeaderTest {
 
   @Test
-  void itStepsDownForAConfiguration() throws Exception {
+  void theLeaderStepsDownOnAConfigurationOfALaterTerm() throws Exception {
     requireStepDown(
         raft -> {
           Configuration known = raft.getCluster().getConfiguration();
@@ -34,7 +34,7 @@ final class DeposedLeaderTest {
   }
 
   @Test
-  void itStepsDownForASnapshot() throws Exception {
+  void theLeaderStepsDownOnASnapshotOfALaterTerm() throws Exception {
     requireStepDown(
         raft ->
             raft.getRaftRole()

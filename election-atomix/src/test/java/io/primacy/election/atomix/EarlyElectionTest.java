@@ -24,7 +24,7 @@ final class EarlyElectionTest {
   private static final Duration NEVER = Duration.ofHours(1);
 
   @Test
-  void theSilenceThatWasWaitedForBeforeDoesNotEndTheNextLeader() throws Exception {
+  void aStaleTimeoutDoesNotMakeAVoterForgetTheNextLeader() throws Exception {
     try (TestVoters voters = TestVoters.started("n1", "n2", "w")) {
       voters.awaitLeader();
       voters.stop("n2");

@@ -20,7 +20,7 @@ final class ElectionStaggerTest {
   private static final long NOW = -5; // The monotonic clock may be negative.
 
   @Test
-  void oneBeginsAtOnceAndTheNextWaitsForIt() {
+  void theFirstVoterStartsAnElectionAtOnceAndTheSecondWaits() {
     assertEquals(Duration.ZERO, stagger(N1).delayAfterDeathOf(W, TIMEOUT));
     assertEquals(Duration.ofMillis(200), stagger(N2).delayAfterDeathOf(W, TIMEOUT));
   }
@@ -32,7 +32,7 @@ final class ElectionStaggerTest {
   }
 
   @Test
-  void noneBeginsMoreOftenThanSilenceCouldMakeIt() {
+  void aVoterStartsAtMostOneElectionPerTimeout() {
     ElectionStagger stagger = stagger(N1);
 
     assertTrue(stagger.tryAcquire(NOW, TIMEOUT));
@@ -56,7 +56,7 @@ final class ElectionStaggerTest {
   }
 
   @Test
-  void onlyTheElectionAtTheStartHoldsNothingBack() {
+  void onlyTheStartupElectionDoesNotDelayTheNextElection() {
     MemberId self = MemberId.from("n1");
     Duration timeout = Duration.ofSeconds(1);
     ElectionStagger stagger = new ElectionStagger(self, List.of(self), 0);

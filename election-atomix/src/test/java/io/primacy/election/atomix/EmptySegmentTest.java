@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 final class EmptySegmentTest {
 
   @Test
-  void itDoesNotVoteForAVoterThatIsBehind() throws Exception {
+  void theRestartedVoterDoesNotVoteForAVoterThatIsBehind() throws Exception {
     try (TestVoters voters = TestVoters.started("n1", "n2", "w")) {
       long first = TestVoters.commit(voters.voter("n1"), "a", 0, "one");
       voters.ids().forEach(id -> TestVoters.readAtLast(voters.voter(id), "a"));

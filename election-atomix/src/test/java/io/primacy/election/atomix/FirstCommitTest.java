@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 final class FirstCommitTest {
 
   @Test
-  void theVotersServeOnceTheirDisksDo() throws Exception {
+  void theVotersServeOnceTheirDisksRespond() throws Exception {
     try (TestVoters voters = TestVoters.of("n1", "n2", "w").with("failure-timeout", "1s")) {
       try (SlowDisk disks = new SlowDisk()) {
         voters.ids().forEach(id -> disks.delay(voters.start(id)));

@@ -71,7 +71,7 @@ final class FullDiskTest {
   @Test
   @Tag("soak")
   @NeedsLinux(value = "mounts a small file system", root = true)
-  void itRestartsWhenARealFileSystemHasSpaceAgain() throws Exception {
+  void aVoterRestartsWhenARealFileSystemHasSpaceAgain() throws Exception {
     try (ProcessVoters voters = new ProcessVoters()) {
       for (String id : voters.ids()) {
         voters.awaitServing(id);

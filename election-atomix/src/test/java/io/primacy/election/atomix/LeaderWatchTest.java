@@ -73,7 +73,7 @@ final class LeaderWatchTest {
   }
 
   @Test
-  void aConnectionThatBreaksBeginsNothingAndIsMadeAnew() throws Exception {
+  void aBrokenConnectionIsReopenedWithoutAnElection() throws Exception {
     try (TestVoters voters = startVoters()) {
       String leader = beDeafToSilence(voters);
       long term = voters.raft(leader).getTerm();

@@ -51,7 +51,7 @@ final class LogReadersTest {
   }
 
   @Test
-  void aReaderThatForgotShowsTheNewOne() {
+  void aResetReaderReturnsTheNewEntry() {
     new LogReaders(log).discardReadAhead();
 
     assertEquals(2, termOfTheThird());

@@ -80,7 +80,7 @@ final class ReadFromEventTest {
   }
 
   @Test
-  void theLatestEventAnswers() {
+  void theLatestEventAnswersTheRead() {
     change("x", 10, 11);
     assertReadsWithoutQuery(11);
   }
@@ -99,14 +99,14 @@ final class ReadFromEventTest {
   }
 
   @Test
-  void notAfterALaterWrite() {
+  void anEventIsNotUsedAfterALaterWrite() {
     records.write("x", 10, value(11));
     commit(11);
     assertReadAsksAVoter();
   }
 
   @Test
-  void notWithAVersionThatAWriteHasReturned() {
+  void anEventIsNotUsedIfAWriteHasReturnedItsVersion() {
     records.write("x", 10, value(11));
     change("x", 10, 11);
     commit(11);
@@ -114,33 +114,33 @@ final class ReadFromEventTest {
   }
 
   @Test
-  void notAfterALaterAnswerAboutAnotherRecord() {
+  void anEventIsNotUsedAfterALaterResponseAboutAnotherRecord() {
     records.read("y");
     answerQuery(12);
     assertReadAsksAVoter();
   }
 
   @Test
-  void notAfterADeletion() {
+  void anEventIsNotUsedAfterADeletion() {
     publish(10, 11, new AtomicMapEvent<>(AtomicMapEvent.Type.REMOVE, "x", null, entry(10)));
     assertReadAsksAVoter();
   }
 
   @Test
-  void notAfterALostEvent() {
+  void anEventIsNotUsedAfterALostEvent() {
     change("y", 11, 12);
     assertReadAsksAVoter();
   }
 
   @Test
-  void notIfALaggingVoterRepeatsAnOldEvent() {
+  void anOldEventThatALaggingVoterRepeatsIsNotUsed() {
     change("x", 10, 11);
     change("x", 1, 10);
     assertReadAsksAVoter();
   }
 
   @Test
-  void notAfterAChangeThatNobodyWatched() {
+  void anEventIsNotUsedAfterAnUnwatchedChange() {
     watch.close();
     change("x", 10, 11);
     records.watch("x", version -> {});
@@ -148,13 +148,13 @@ final class ReadFromEventTest {
   }
 
   @Test
-  void notInANewSessionThatDoesNotListenYet() {
+  void anEventIsNotUsedInANewSessionThatDoesNotListenYet() {
     replaceSession(20);
     assertReadAsksAVoter();
   }
 
   @Test
-  void notInANewSessionThatListens() {
+  void anEventIsNotUsedInANewSessionThatListens() {
     replaceSession(20);
     commit(21);
     change("y", 20, 22);

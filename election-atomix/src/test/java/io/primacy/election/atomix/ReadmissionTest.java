@@ -179,8 +179,8 @@ final class ReadmissionTest {
 
   @ParameterizedTest
   @ValueSource(ints = {0, 200})
-  void newVotersWaitForNoPauseAfterTheLastOneHasStarted(int answerMillis, @TempDir Path directory)
-      throws Exception {
+  void newVotersAreAdmittedWithoutDelayOnceTheLastHasStarted(
+      int answerMillis, @TempDir Path directory) throws Exception {
     List<VoterAddress> all =
         Stream.of("a", "b", "c")
             .map(id -> new VoterAddress(id, "127.0.0.1", FreePorts.one()))

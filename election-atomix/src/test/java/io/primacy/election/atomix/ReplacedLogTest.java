@@ -61,7 +61,7 @@ final class ReplacedLogTest {
   /* With an empty log, it would vote for any candidate. */
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
-  void itKeepsItsOldLogUntilTheNewOneHasAnEntry(boolean hasNewSegment) throws IOException {
+  void theOldLogIsKeptUntilTheNewOneHasAnEntry(boolean hasNewSegment) throws IOException {
     writer().reset(SNAPSHOT);
     voters.stop("n1");
     if (!hasNewSegment) {
@@ -73,7 +73,7 @@ final class ReplacedLogTest {
   }
 
   @Test
-  void itKeepsTheNewLogIfItDiesBeforeTheOldOneIsDeleted(@TempDir Path copy) throws IOException {
+  void theNewLogIsKeptIfTheVoterDiesBeforeDeletingTheOldOne(@TempDir Path copy) throws IOException {
     writer().reset(SNAPSHOT);
     TestVoters.copy(log, copy.resolve("log"));
     append();
@@ -177,7 +177,7 @@ final class ReplacedLogTest {
   }
 
   @Test
-  void itsOwnSnapshotOfTheSameEntryDoesNotDeleteTheLeaders() {
+  void aLocalSnapshotOfTheSameEntryDoesNotDeleteTheLeadersSnapshot() {
     snapshot().complete();
 
     assertThat(log.resolve("election-" + SNAPSHOT + ".snapshot")).exists();

@@ -37,7 +37,7 @@ final class ReturningVotersTest extends ReturningVoters<TestVoters> {
 
   /** Operators and StatefulSets stop the next voter as soon as this one is ready. */
   @Test
-  void itUsesTheStoreOnlyWhenItHasCaughtUpAndTheLeaderDoesNotKeepItWaiting() throws Exception {
+  void aReturningVoterCatchesUpPromptlyBeforeItUsesTheStore() throws Exception {
     try (TestVoters voters = TestVoters.started("n1", "n2", "w")) {
       voters.awaitLeader();
       voters.stop("w");

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 final class StartElectionTest {
 
   @Test
-  void theLongestLogStandsAndThenTheFirstName() {
+  void theVoterWithTheLongestLogStandsAndTiesAreBrokenByName() {
     assertThat(candidate(leaderless("w", 9), leaderless("n1", 8), leaderless("n2", 9)))
         .contains("n2");
   }

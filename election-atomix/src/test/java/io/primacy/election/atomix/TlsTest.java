@@ -130,7 +130,7 @@ final class TlsTest {
 
   /* The second is what commands open beside the node. */
   @Test
-  void aVoterThatOthersReachWithoutKeysSaysSoAndACommandBesideItToo() throws Exception {
+  void anExposedVoterWithoutTlsAndALocalCommandBothWarn() throws Exception {
     try (TestVoters voters = TestVoters.of("n1").with("bind", "0.0.0.0").with("insecure", "true")) {
       List<String> warnings = warnings(voters.start("n1"));
       Map<String, String> settings = voters.settings("n1");
@@ -158,7 +158,7 @@ final class TlsTest {
   }
 
   @Test
-  void oneStoreWithoutTheOtherIsRefused() {
+  void theKeyStoreAndTrustStoreMustBeSetTogether() {
     BackendException refused =
         assertThrows(
             BackendException.class,

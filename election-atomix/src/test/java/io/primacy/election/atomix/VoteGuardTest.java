@@ -15,7 +15,7 @@ final class VoteGuardTest {
   private final VoteGuard voteGuard = new VoteGuard(4);
 
   @Test
-  void oneCandidateInATerm() {
+  void onlyOneCandidateGetsTheVoteInATerm() {
     assertTrue(voteGuard.tryReserve(5, A));
     assertTrue(voteGuard.tryReserve(5, A));
     assertFalse(voteGuard.tryReserve(5, B));
@@ -24,7 +24,7 @@ final class VoteGuardTest {
   }
 
   @Test
-  void nobodyInATermThatAnEarlierRunMayHaveVotedIn() {
+  void noVoteIsGrantedInATermThatAnEarlierRunMayHaveVotedIn() {
     assertFalse(voteGuard.tryReserve(4, A));
     voteGuard.forbidTermsUpTo(8);
     assertFalse(voteGuard.tryReserve(8, A));
@@ -32,14 +32,14 @@ final class VoteGuardTest {
   }
 
   @Test
-  void nobodyElseInATermThatHasALeader() {
+  void onlyTheLeaderGetsTheVoteInATermThatHasOne() {
     voteGuard.recordLeader(7, A);
     assertFalse(voteGuard.tryReserve(7, B));
     assertTrue(voteGuard.tryReserve(7, A));
   }
 
   @Test
-  void anotherWhenTheFirstWasNotVotedFor() {
+  void aReleasedVoteCanGoToAnotherCandidate() {
     assertTrue(voteGuard.tryReserve(5, A));
     voteGuard.release(5, A);
     assertTrue(voteGuard.tryReserve(5, B));
