@@ -40,12 +40,12 @@ final class PredecessorsTest {
   }
 
   @Test
-  void aCopyElsewhereHasOneEvenIfItHasTheSameName() {
+  void aCopyElsewhereHasAPredecessorEvenWithTheSameName() {
     assertEquals(Set.of("name there"), names(state("own", false), note("own", "there")));
   }
 
   @Test
-  void aPromotedStandbyHasOneEvenAtTheSameAddress() {
+  void aPromotedStandbyHasAPredecessorEvenAtTheSameAddress() {
     assertEquals(Set.of("name here"), names(state("old", true), note("old", "here")));
   }
 

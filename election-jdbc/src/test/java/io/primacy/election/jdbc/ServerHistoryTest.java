@@ -88,7 +88,7 @@ final class ServerHistoryTest {
   }
 
   @Test
-  void theRecoveryHearsOfALossOnce() {
+  void theRecoveryIsNotifiedOfALossOnce() {
     node.whenRecoveryIsNeeded(() -> executed.add("needed"));
     assertEquals(List.of(), executed);
 
