@@ -219,7 +219,7 @@ final class KubeconfigFormsTest {
         "exec: {$EXEC, command: bin/login, env: [{name: MORE, value: ', \"expirationTimestamp\": \"2001-01-01T00:00:00+01:00\"'}]}",
         "exec: {$EXEC, command: bin/login, env: [{name: MORE, value: null}]}"
       })
-  void user(String user) throws Exception {
+  void eachFormOfUserWorksAsWithKubectl(String user) throws Exception {
     write(FILE.replace("token: $TOKEN", user));
 
     assertBothRead("shop");
@@ -255,7 +255,8 @@ final class KubeconfigFormsTest {
           shop    | - name: test      | - {name: a, context: &c {cluster: c, namespace: shop}}\\n- {name: test, context: {<<: [*c, {user: u}]}}\\n- name: b
           shop    | - name: u         | - {name: a, user: &u {token: $TOKEN}}\\n- {name: u, user: *u}\\n- name: b
           """)
-  void file(String namespace, String text, String other) throws Exception {
+  void eachFormOfFileWorksAsWithKubectl(String namespace, String text, String other)
+      throws Exception {
     assertThat(FILE).contains(text);
     write(FILE.replace(text, other.replace("\\n", "\n")));
 
@@ -264,7 +265,7 @@ final class KubeconfigFormsTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"UTF-8", "UTF-16LE", "UTF-16BE"})
-  void writtenOnWindows(String encoding) throws Exception {
+  void aFileWrittenOnWindowsIsRead(String encoding) throws Exception {
     String text = (char) 0xfeff + filled(FILE).replace("\n", "\r\n");
     Files.writeString(directory.resolve("form"), text, Charset.forName(encoding));
 
@@ -272,7 +273,7 @@ final class KubeconfigFormsTest {
   }
 
   @Test
-  void jsonWithTabs() throws Exception {
+  void jsonWithTabsIsRead() throws Exception {
     String json = KubeYaml.parse(filled(FILE).getBytes(UTF_8)).toPrettyString();
     write(json.replace("  ", "\t"));
 
@@ -291,7 +292,7 @@ final class KubeconfigFormsTest {
           socks5://ann:secret@$PROXY                     | ann:secret@$SERVER
           http://$PROXY", tls-server-name: "api.example  | @$SERVER
           """)
-  void proxy(String url, String request) throws Exception {
+  void theConfiguredProxyIsUsed(String url, String request) throws Exception {
     write(FILE.replace("ca.crt", "ca.crt, proxy-url: \"" + url + "\""));
     ForwardProxy used = url.startsWith("https") ? tlsProxy : proxy;
     assertEquals("shop", kubectl());

@@ -129,7 +129,7 @@ final class KubernetesBackendTest {
   }
 
   @Test
-  void aQuotaIsNoConflict() {
+  void anExceededQuotaIsNotReportedAsAConflict() {
     kubernetes.refuse("POST", 409, "Conflict", "Operation cannot be fulfilled on resourcequotas");
 
     assertFalse(cause(write(store, 0, "one")).isRefusal());

@@ -126,7 +126,7 @@ final class PodTest {
   }
 
   @Test
-  void theRoleOfAReaderAllowsToReadAndToWatchOnly() throws Exception {
+  void theReaderRoleAllowsOnlyReadingAndWatching() throws Exception {
     try (ElectionBackend node = open()) {
       commit(node, 0, "one");
     }

@@ -98,14 +98,14 @@ final class RefusalsTest {
   }
 
   @Test
-  void aNamespaceThatIsBeingDeletedIsNoMissingRight() throws Exception {
+  void aTerminatingNamespaceIsNotReportedAsAMissingPermission() throws Exception {
     server.shell("kubectl create namespace old; kubectl delete namespace old --wait=false");
 
     assertCreationIsRefused("old", "being terminated", "Use another namespace");
   }
 
   @Test
-  void aQuotaIsNoMissingRight() throws Exception {
+  void anExceededQuotaIsNotReportedAsAMissingPermission() throws Exception {
     // The last command does the work of the controller for quotas.
     server.shell(
         """
@@ -147,7 +147,7 @@ final class RefusalsTest {
   }
 
   @Test
-  void anUnknownCertificateIsNoWrongAddress() throws Exception {
+  void anUntrustedCertificateIsReportedWithTheSettingToCheck() throws Exception {
     Files.writeString(
         directory.resolve("distrustful"),
         server.kubeconfig(server.address()).replaceFirst(", certificate-authority: \".*?\"", ""));

@@ -109,7 +109,7 @@ final class AccessTest {
   }
 
   @Test
-  void aPodWithAnAddressOfVersion6IsSupported() throws IOException {
+  void aPodWithAnIpv6AddressIsSupported() throws IOException {
     createAccount();
     variables.put("KUBERNETES_SERVICE_HOST", "fd00::1");
 
@@ -159,7 +159,7 @@ final class AccessTest {
           localhost   | ''                    | false
           127.0.0.2   | ''                    | false
           """)
-  void noProxyMeansWhatItMeansToKubectl(String host, String noProxy, boolean hasProxy) {
+  void theNoProxyVariableIsInterpretedAsByKubectl(String host, String noProxy, boolean hasProxy) {
     variables.putAll(Map.of("HTTPS_PROXY", "http://proxy:3128", "NO_PROXY", noProxy));
     Route route = Route.to(URI.create("https://" + host + ":6443"));
 
@@ -248,7 +248,7 @@ final class AccessTest {
   }
 
   @Test
-  void aProgramForTheLoginRunsAgainOnlyAfterItsTokenWasRejected() throws IOException {
+  void aLoginProgramRunsAgainOnlyAfterItsTokenWasRejected() throws IOException {
     write("ca.crt", "authority");
     Path file = write("config", FILE);
 
@@ -274,8 +274,7 @@ final class AccessTest {
           echo run          | yes; echo run                  | printed more than 1 MiB
           command: sh       | "installHint": Ask Ann\\n      command: /no/such | Install it: Ask Ann.
           """)
-  void aProgramForTheLoginThatFailsIsNamed(String text, String wrong, String expected)
-      throws IOException {
+  void aFailingLoginProgramIsNamed(String text, String wrong, String expected) throws IOException {
     write("ca.crt", "authority");
     Path file =
         write("config", FILE.replace(text, wrong == null ? "" : wrong.replace("\\n", "\n")));
@@ -323,7 +322,7 @@ final class AccessTest {
   }
 
   @Test
-  void aListOfMissingFilesIsNoMissingContext() {
+  void missingFilesAreNotReportedAsAMissingContext() {
     variables.put("KUBECONFIG", "missing" + File.pathSeparator + "absent");
 
     assertEquals(

@@ -41,7 +41,7 @@ final class LeaseObjectTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"", "0", "-5", "x", "9223372036854775808"})
-  void aVersionThatIsNoPositiveNumberIsRefused(String version) throws IOException {
+  void aVersionThatIsNotAPositiveNumberIsRefused(String version) throws IOException {
     JsonNode object =
         Json.MAPPER.readTree("{\"metadata\":{\"resourceVersion\":\"" + version + "\"}}");
 

@@ -14,7 +14,7 @@ final class VersionHistoryTest {
   private final VersionHistory history = new VersionHistory();
 
   @Test
-  void aReadThatAWriteOvertakesIsNoRestoredBackup() {
+  void aReadOvertakenByAWriteIsNotMistakenForARestore() {
     history.onCommitted("ledger", new Seen(7, 0), 0);
     long least = history.minResourceVersion("ledger");
     history.onCommitted("ledger", new Seen(8, 0), 7);
@@ -26,7 +26,7 @@ final class VersionHistoryTest {
   }
 
   @Test
-  void aListThatLagsIsNoRestoredBackup() {
+  void aLaggingListIsNotMistakenForARestore() {
     history.onCommitted("ledger", new Seen(8, 0), 0);
 
     history.onListed(7);
