@@ -71,12 +71,12 @@ final class LoginTest {
         "jdbc:mariadb:aurora://HOST/app?TLS",
         "jdbc:mariadb://address=(host=127.0.0.1)(port=PORT)(type=primary)/app?TLS"
       })
-  void eachFormOfUrl(String form) throws SQLException {
+  void eachFormOfUrlConnects(String form) throws SQLException {
     assertConnects(pool(form));
   }
 
   @Test
-  void theDataSourceOfTheDriver() throws SQLException {
+  void theDataSourceOfTheDriverConnectsOnlyWithTheRightPassword() throws SQLException {
     MysqlDataSource source = new MysqlDataSource();
     source.setUrl("jdbc:mysql://127.0.0.1:" + server.port() + "/app");
     source.setUser("shop");

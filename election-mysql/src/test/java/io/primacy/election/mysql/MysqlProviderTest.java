@@ -156,7 +156,7 @@ final class MysqlProviderTest {
   }
 
   @Test
-  void queriesWithoutAPauseAreRefused() {
+  void aPollIntervalOfZeroIsRefused() {
     List<String> problems = new ArrayList<>();
     Settings.check(
         "election.mysql.",

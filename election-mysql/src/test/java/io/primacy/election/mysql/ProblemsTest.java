@@ -103,7 +103,7 @@ final class ProblemsTest {
 
   /* A user without rights on all databases is not told whether this one exists. */
   @Test
-  void aDatabaseWithoutRightsMayBeMisspelt() {
+  void deniedAccessToADatabaseSuggestsCheckingItsName() {
     SQLException error =
         new SQLException("Access denied for user 'shop'@'%' to database 'ap'", "42000", 1044);
     assertEquals(

@@ -72,7 +72,7 @@ final class ReservedVersionsTest {
   }
 
   @Test
-  void soDoesOneThatAnOlderReleaseHasCreated() throws Exception {
+  void aDeletedRecordOfAnOlderReleaseContinuesWithAHigherVersion() throws Exception {
     sql("INSERT INTO primacy_record (path, value) VALUES ('test/elections/theirs', '')");
     long version = stored("theirs");
 
@@ -88,7 +88,7 @@ final class ReservedVersionsTest {
         "UPDATE primacy_record SET value = REPLACE(value, 'since=', 'since=9') WHERE path = 'reserved'",
         "UPDATE primacy_record SET value = '?' WHERE path = 'reserved'"
       })
-  void otherwiseARecordDrawsAnOriginAboveTheReserve(String change) throws Exception {
+  void aRecordDrawsAnOriginAboveTheReserveIfThatIsUnusable(String change) throws Exception {
     sql(change);
 
     assertThat(create("next")).isGreaterThan(raised + 4 * Origins.PER_ORIGIN);
