@@ -128,7 +128,7 @@ class AdviceTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"switchover", "failover", "fail-over", "promote"})
-  void theWordsOfOtherToolsLeadToHandover(String word) {
+  void commandNamesOfOtherToolsSuggestHandover(String word) {
     assertThat(Commands.run(word, "ledger", "--reason", "test").err())
         .contains("Closest: handover.");
   }

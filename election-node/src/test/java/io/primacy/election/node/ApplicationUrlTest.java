@@ -23,7 +23,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class ApplicationUrlTest {
 
   @Test
-  void mysqlWithItsDefaultTls() throws Exception {
+  void aMysqlUrlWorksWithItsDefaultTls() throws Exception {
     // MySQL generates a certificate by default, whereas MariaDB before 11.4 has no TLS.
     String[] options =
         MysqlServer.isMysql()

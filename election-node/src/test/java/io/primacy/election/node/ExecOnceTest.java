@@ -107,7 +107,8 @@ class ExecOnceTest {
   @ParameterizedTest
   @Tag("soak")
   @ValueSource(booleans = {false, true})
-  void aRunStaysForItsSessionUntilTheStoreReturnsOrASignalArrives(boolean signal) throws Exception {
+  void aRunWaitsToCloseItsSessionUntilTheStoreReturnsOrASignalArrives(boolean signal)
+      throws Exception {
     try (PostgresServer own = PostgresServer.start()) {
       url = own.url();
       Process run =

@@ -156,13 +156,14 @@ class ExecScriptsTest {
 
   @Test
   void aHandoverToASingleRunThatSucceedsAtOnceIsDone() throws Exception {
-    theResultOfASingleRunDecides("handover ledger n2", 0, "active");
+    theCommandReportsTheResultOfTheSuccessorsSingleRun("handover ledger n2", 0, "active");
   }
 
   @Tag("soak")
   @ParameterizedTest
   @CsvSource({"step-down ledger, 0, active", "handover ledger n2, 1, failed"})
-  void theResultOfASingleRunDecides(String command, int code, String work) throws Exception {
+  void theCommandReportsTheResultOfTheSuccessorsSingleRun(String command, int code, String work)
+      throws Exception {
     exec("n1", "exec > >(archive); service");
     awaitFile("up");
     settings += ", exec.ready.output = never"; // So it is not active while it runs.

@@ -103,7 +103,7 @@ class MainTest {
   }
 
   @Test
-  void aConfigurationThatIsNotThereEndsWithItsCode() {
+  void aMissingConfigurationFileExitsWithCode78() {
     Path missing = directory.resolve("nope.conf");
     String sentence =
         "Configuration file '" + missing + "' does not exist. Name an existing one with --config.";
@@ -186,7 +186,7 @@ class MainTest {
   }
 
   @Test
-  void helpTellsTheExitCodes() {
+  void helpListsTheExitCodes() {
     Answer answer = run("--help");
     assertEquals(0, answer.code());
     for (int code : new int[] {0, 1, 2, 3, 69, 70, 73, 76, 78}) {

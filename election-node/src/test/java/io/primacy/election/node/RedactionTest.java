@@ -40,7 +40,7 @@ class RedactionTest {
         "other://?auth=shop:MARK",
         "other://shop:MARKLONG@127.0.0.1"
       })
-  void aRefusedOrMisplacedUrl(String form) {
+  void aRefusedOrMisplacedUrlIsReportedWithoutItsPassword(String form) {
     String url = form.replace("MARK", MARK).replace("LONG", "x".repeat(300));
     for (String line :
         List.of(
@@ -63,7 +63,7 @@ class RedactionTest {
   @ParameterizedTest
   @Tag("slow")
   @ValueSource(strings = {"--password ", "--password=", "-p", "-p ", "--sett password="})
-  void anOptionOfAnotherTool(String option) {
+  void anOptionOfAnotherToolIsRefusedWithoutShowingThePassword(String option) {
     assertRefusedWithoutPassword(("doctor " + option + MARK).split(" "));
   }
 
@@ -74,7 +74,7 @@ class RedactionTest {
   }
 
   @Test
-  void eventsErrorsAndSettings() {
+  void eventsErrorsAndSettingsHideThePassword() {
     assertThat(
             List.of(
                 NodeEvents.waiting("Bad " + URL),
@@ -106,7 +106,7 @@ class RedactionTest {
 
   @Test
   @Tag("slow")
-  void theLogsOfPrimacyAndOfADriver() throws Exception {
+  void theLogsOfPrimacyAndOfADriverHideThePassword() throws Exception {
     Process process =
         JavaCommand.of(Logging.class)
             .options("-Dprimacy.log.libraries=WARN")

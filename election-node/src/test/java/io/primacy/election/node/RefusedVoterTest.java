@@ -26,24 +26,24 @@ class RefusedVoterTest {
   @TempDir Path directory;
 
   @Test
-  void aNameThatIsNoMember() throws IOException {
+  void aNodeThatIsNotAMemberIsRefused() throws IOException {
     refused("n9", THREE, logs(), "The node n9 is not in primacy.election.raft.members = [n1=");
   }
 
   @Test
-  void aNameThatIsAMemberTwice() throws IOException {
+  void aDuplicateMemberIsRefused() throws IOException {
     String twice = "n1=127.0.0.1:19000,n1=127.0.0.1:19010,w=127.0.0.1:19020";
     refused("n1", twice, logs(), "primacy.election.raft.members = '" + twice + "'", "each id");
   }
 
   @Test
-  void twoVotersWithoutAWitness() throws IOException {
+  void twoVotersWithoutAWitnessAreRefused() throws IOException {
     String two = "n1=127.0.0.1:19000,n2=127.0.0.1:19010";
     refused("n1", two, logs(), "the loss of either stops everything", "allow-two-voters = true");
   }
 
   @Test
-  void aDirectoryThatIsInUse() throws IOException {
+  void aDirectoryThatIsInUseIsRefused() throws IOException {
     Files.createDirectories(logs());
     try (FileChannel lock =
         FileChannel.open(
@@ -54,21 +54,21 @@ class RefusedVoterTest {
   }
 
   @Test
-  void aDirectoryThatCannotBeWritten() throws IOException {
+  void aDirectoryThatCannotBeWrittenIsRefused() throws IOException {
     Path file = Files.writeString(directory.resolve("file"), "in the way");
     refused("n1", THREE, file.resolve("below"), "The log cannot be written to", "log-dir");
     assertEquals("in the way", Files.readString(file));
   }
 
   @Test
-  void theDirectoryOfAnotherCluster() throws IOException {
+  void theDirectoryOfAnotherClusterIsRefused() throws IOException {
     Files.createDirectories(logs());
     Files.writeString(logs().resolve("identity"), "cluster other\nid n1\nmembers [n1, n2, w]\n");
     refused("n1", THREE, logs(), "contains the log of cluster other, id n1", "Nothing was changed");
   }
 
   @Test
-  void aLogThatIsDamaged() throws IOException {
+  void aDamagedLogIsRefused() throws IOException {
     Files.createDirectories(logs().resolve("log"));
     Files.writeString(logs().resolve("identity"), IDENTITY);
     Files.write(logs().resolve("log").resolve("entries.raft"), new byte[] {1, 2, 3});
@@ -76,7 +76,7 @@ class RefusedVoterTest {
   }
 
   @Test
-  void aWitnessThatDoesNotVote() throws IOException {
+  void aWitnessThatIsNotAVoterOrListsElectionsIsRefused() throws IOException {
     Path config = Files.writeString(directory.resolve("w.conf"), election("x", THREE, ""));
     Answer answer = Commands.run("witness", "--config", config.toString());
     assertEquals(78, answer.code());
@@ -96,7 +96,7 @@ class RefusedVoterTest {
   }
 
   @Test
-  void aWitnessOfAStoreWithServersOfItsOwn() throws IOException {
+  void aWitnessForAnExternalStoreIsRefused() throws IOException {
     Path config =
         Files.writeString(
             directory.resolve("w.conf"),

@@ -33,7 +33,8 @@ class UnverifiedServerTest {
 
   @Test
   void statusWarnsOnce() throws Exception {
-    aServerWithoutTls("status --wait=1m --json --url jdbc:mariadb://SERVER", 1);
+    aServerWithoutTlsCausesAWarningUnlessQuietOrATlsModeIsSet(
+        "status --wait=1m --json --url jdbc:mariadb://SERVER", 1);
   }
 
   @Tag("soak")
@@ -44,14 +45,15 @@ class UnverifiedServerTest {
     "status --wait=1m --url mysql://SERVER&sslMode=PREFERRED, 0",
     "status --wait=1m --url mysql://SERVER&useSSL=false, 0"
   })
-  void aServerWithoutTls(String command, int warnings) throws Exception {
+  void aServerWithoutTlsCausesAWarningUnlessQuietOrATlsModeIsSet(String command, int warnings)
+      throws Exception {
     server = MysqlServer.start();
     assertWarnings(command, warnings);
   }
 
   @Test
   @Tag("soak")
-  void aServerWithItsOwnCertificateAndEitherDriver() throws Exception {
+  void aSelfSignedCertificateCausesOneWarningWithEitherDriver() throws Exception {
     server =
         MysqlServer.isMysql()
             ? MysqlServer.start("--tls-version=TLSv1.2,TLSv1.3", "--auto-generate-certs=ON")
@@ -79,7 +81,8 @@ class UnverifiedServerTest {
   @Test
   @Tag("soak")
   void execAndTheOldStoreOfAMoveWarnOnce() throws Exception {
-    aServerWithoutTls("exec job --once -n old --url mysql://SERVER -- true", 1);
+    aServerWithoutTlsCausesAWarningUnlessQuietOrATlsModeIsSet(
+        "exec job --once -n old --url mysql://SERVER -- true", 1);
     assertWarnings(
         "move --yes --wait=1m -n new --url mysql://SERVER&useSSL=false --from mysql://SERVER --from-namespace old",
         1);

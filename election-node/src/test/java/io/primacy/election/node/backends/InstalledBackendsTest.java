@@ -162,7 +162,7 @@ class InstalledBackendsTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"lake-1.jar", "acme-store.jar"})
-  void ofTwoVersionsTheFirstIsLoadedAndBothAreNamed(String old) throws IOException {
+  void theFirstOfTwoVersionsIsLoadedAndBothAreNamed(String old) throws IOException {
     Path folder = first.resolve("lake");
     vendor(folder, "1");
     Files.move(folder.resolve("lake.jar"), folder.resolve(old));

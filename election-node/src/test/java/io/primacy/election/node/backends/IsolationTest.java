@@ -48,7 +48,7 @@ class IsolationTest {
   }
 
   @Test
-  void allOfThemWorkInOneProcess() {
+  void allBackendsWorkInOneProcess() {
     assertEquals(
         NOBODY_THERE.keySet().stream().sorted().toList(),
         providers.available().stream().map(ElectionProvider::name).toList());
@@ -84,7 +84,7 @@ class IsolationTest {
   }
 
   @Test
-  void aBackendSharesTheSpiTheHelpersAndWhereToLogTo() throws ClassNotFoundException {
+  void aBackendSharesTheSpiTheHelpersAndLogging() throws ClassNotFoundException {
     for (String shared :
         List.of(
             ElectionProvider.class.getName(),

@@ -154,7 +154,7 @@ class CommonMistakesTest {
   }
 
   @Test
-  void whatIsNormalHasNoWarning() throws IOException {
+  void ordinaryValuesCauseNoWarning() throws IOException {
     for (String normal :
         List.of(
             "password = secret # a comment",

@@ -67,7 +67,7 @@ class ConfigChangeTest {
   }
 
   @Test
-  void allThatNeedsARestartIsNamedWithBothValuesAndNothingElseIsDone() throws IOException {
+  void changesThatNeedARestartAreRefusedWithTheirOldAndNewValues() throws IOException {
     ConfigurationException refused =
         refused(
             FILE.replace("node = n1", "node = n2, namespace = other")
@@ -87,7 +87,7 @@ class ConfigChangeTest {
   }
 
   @Test
-  void whatMayBeASecretIsNotShown() throws IOException {
+  void possibleSecretsAreNotShown() throws IOException {
     ConfigurationException refused =
         refused(
             FILE.replace("hunter2", "swordfish")

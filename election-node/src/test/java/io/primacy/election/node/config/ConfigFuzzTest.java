@@ -33,7 +33,7 @@ class ConfigFuzzTest {
   @TempDir Path directory;
 
   @Test
-  void aFileIsAConfigurationOrTheListOfWhatIsWrong() throws Exception {
+  void anyFileYieldsAConfigurationOrAListOfProblems() throws Exception {
     List<byte[]> samples = new ArrayList<>();
     for (String name : List.of("node", "raft-node", "health", "witness")) {
       String text = Files.readString(EXAMPLES.resolve(name + ".conf"));

@@ -36,7 +36,7 @@ class HealthConfigTest {
   @TempDir Path directory;
 
   @Test
-  void theExampleInTheDocumentationIsGood() {
+  void theDocumentedExampleIsValid() {
     NodeConfig config = NodeConfig.read(Path.of("..", "docs", "examples", "health.conf"));
 
     assertEquals(
@@ -46,7 +46,7 @@ class HealthConfigTest {
   }
 
   @Test
-  void checksAreReadWithWhatIsUsualOfTheirType() throws IOException {
+  void checksAreReadWithTheDefaultsOfTheirType() throws IOException {
     NodeConfig config =
         read(
             """
@@ -122,7 +122,7 @@ class HealthConfigTest {
   }
 
   @Test
-  void aTimeServerIsReadWithWhatIsUsual() throws IOException {
+  void aTimeServerIsReadWithDefaults() throws IOException {
     CheckConfig time =
         read("health.checks { time { type = ntp, server = \"ntp1:123\" } }").checks().get(0);
 
@@ -207,7 +207,7 @@ class HealthConfigTest {
   }
 
   @Test
-  void aBoostNeedsLeadersThatGiveWay() throws IOException {
+  void aBoostRequiresFailback() throws IOException {
     String servers = "servers { pg1 { url = \"jdbc:postgresql://h1/db\", near = true } }";
     assertEquals(
         List.of(
@@ -264,7 +264,7 @@ class HealthConfigTest {
   }
 
   @Test
-  void aDatabaseHasServers() throws IOException {
+  void aDatabaseWithoutServersIsRefused() throws IOException {
     assertEquals(
         List.of(
             "node.conf:4: primacy.database.servers: write an object, for example { pg1 { url ="

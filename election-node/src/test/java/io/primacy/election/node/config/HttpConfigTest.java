@@ -25,13 +25,13 @@ class HttpConfigTest {
   @TempDir Path directory;
 
   @Test
-  void nothingListensUnlessItIsToldTo() throws IOException {
+  void httpIsDisabledByDefault() throws IOException {
     assertEquals(Optional.empty(), node("").http());
     assertEquals(Optional.empty(), WitnessConfig.read(file(STORE + "}")).http());
   }
 
   @Test
-  void itListensAtLoopbackUnlessItIsToldOtherwise() throws IOException {
+  void theServerListensOnLoopbackByDefault() throws IOException {
     assertEquals(
         Optional.of(new HttpConfig("127.0.0.1", 8440)), node("http { port = 8440 }").http());
     assertEquals(

@@ -26,7 +26,7 @@ class LifecycleSectionTest {
   }
 
   @Test
-  void allOfItIsRead() throws IOException {
+  void everySettingOfTheSectionIsRead() throws IOException {
     assertEquals(
         new LifecycleSettings(Duration.ofMinutes(2), Duration.ofMillis(500), WhenStuck.HALT),
         read("lifecycle { start-limit = 2m, stop-limit = 500ms, when-stuck = halt }").lifecycle());

@@ -76,7 +76,7 @@ class NodeConfigTest {
   }
 
   @Test
-  void theExampleInTheDocumentationIsGood() {
+  void theDocumentedExampleIsValid() {
     NodeConfig config = NodeConfig.read(Path.of("..", "docs", "examples", "node.conf"));
 
     assertEquals("postgres", config.elections().provider().name());
@@ -86,7 +86,7 @@ class NodeConfigTest {
   }
 
   @Test
-  void attributesOfTheNodesOwnAreRefused() throws IOException {
+  void reservedAttributesAreRefused() throws IOException {
     assertEquals(
         List.of(
             "node.conf:9: primacy.elections[0].attributes.health: Attribute 'health' is written by"
@@ -159,7 +159,7 @@ class NodeConfigTest {
   }
 
   @Test
-  void aFileWithoutItsPartsSaysWhichAreMissing() throws IOException {
+  void missingSectionsAreNamed() throws IOException {
     List<String> problems = problems("");
     assertThat(problems)
         .contains(
@@ -171,7 +171,7 @@ class NodeConfigTest {
   }
 
   @Test
-  void aPartOfAnotherShapeIsRefused() throws IOException {
+  void aSectionOfTheWrongShapeIsRefused() throws IOException {
     List<String> problems = problems("primacy { election = 5, elections = [] }");
     assertThat(problems)
         .contains("node.conf:1: primacy.election: write an object, primacy.election { ... }.");

@@ -20,7 +20,7 @@ class WatchdogConfigTest {
   @TempDir Path directory;
 
   @Test
-  void whatIsLeftOutFollowsFromTheLease() throws IOException {
+  void defaultsAreDerivedFromTheLease() throws IOException {
     assertEquals(
         new WatchdogConfig(
             Duration.ofMillis(1500),
@@ -31,7 +31,7 @@ class WatchdogConfigTest {
   }
 
   @Test
-  void everythingCanBeSaid() throws IOException {
+  void everySettingCanBeConfigured() throws IOException {
     WatchdogConfig config =
         read(
             """

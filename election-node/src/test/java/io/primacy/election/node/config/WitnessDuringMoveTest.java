@@ -21,7 +21,7 @@ class WitnessDuringMoveTest {
   @TempDir private Path directory;
 
   @Test
-  void itUsesOnlyTheStoreInWhichItVotes() throws IOException {
+  void aWitnessUsesOnlyTheStoreInWhichItVotes() throws IOException {
     ElectionsConfig away = read(ZOOKEEPER, RAFT);
     ElectionsConfig in = read(RAFT, ZOOKEEPER);
 
@@ -32,7 +32,7 @@ class WitnessDuringMoveTest {
   }
 
   @Test
-  void otherwiseTheErrorNamesTheSharedFile() {
+  void aWitnessOfBothStoresOrNeitherGetsAnErrorThatNamesTheSharedFile() {
     assertThatThrownBy(() -> read(RAFT.replace(":1", ":3"), RAFT))
         .hasMessageStartingWith("shared.conf:2: ")
         .hasMessageContaining("member of both");

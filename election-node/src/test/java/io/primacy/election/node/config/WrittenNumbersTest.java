@@ -122,7 +122,7 @@ class WrittenNumbersTest {
   }
 
   @Test
-  void quotesEndTheDoubt() throws IOException {
+  void quotedNumbersAreReadVerbatimWithoutAWarning() throws IOException {
     NodeConfigReader reader =
         reader(FILE.replaceAll("= (007|2024.10|1.10)", "= \"$1\"").replace("[1.10]", "[\"1.10\"]"));
     NodeConfig config = reader.read(false);

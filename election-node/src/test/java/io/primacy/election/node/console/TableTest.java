@@ -8,7 +8,7 @@ import picocli.CommandLine.Help.Ansi;
 class TableTest {
 
   @Test
-  void aSentenceThatIsLongIsContinuedBelow() {
+  void aLongSentenceIsWrapped() {
     String first =
         "n1 leads ledger because nobody did and it was next in line, 5 s ago, and nobody";
     String second = "overrules a leader that renews its session in time, whatever its rank is.";
@@ -16,7 +16,7 @@ class TableTest {
   }
 
   @Test
-  void whatFitsStaysAsItIs() {
+  void textThatFitsIsUnchanged() {
     assertEquals("x".repeat(80), Table.wrapped("x".repeat(80), 2));
     assertEquals("x".repeat(80) + "\n  x", Table.wrapped("x".repeat(81), 2));
   }

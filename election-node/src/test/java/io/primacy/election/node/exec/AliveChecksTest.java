@@ -55,7 +55,7 @@ class AliveChecksTest {
   }
 
   @Test
-  void aMissingScriptIsNoVerdictOnTheProgram() throws IOException {
+  void aMissingScriptCountsAsACheckThatDidNotRun() throws IOException {
     HealthCheck check = check("type = script, command = [\"" + directory.resolve("gone") + "\"]");
 
     assertThatThrownBy(() -> check.check(LIMIT)).isInstanceOf(AliveChecks.NotRunException.class);

@@ -72,7 +72,7 @@ class MarkedProcessesTest {
   }
 
   @Test
-  void everybodyCanStartAProcessOfRoot() throws IOException {
+  void oneRootProcessInTheProgramDoesNotMakeOtherRootProcessesCount() throws IOException {
     process("self", NODE, NO_LIMIT, "");
     String mark = MarkedProcesses.newMark(proc);
     MarkedProcesses marked = new MarkedProcesses(proc, mark);

@@ -450,7 +450,7 @@ class ProgramRunnerTest {
 
   @Test
   @Tag("slow")
-  void aProgramThatSucceededIsNoFailedCheckAndIsAnnouncedToStartAgain() throws Exception {
+  void aProgramThatSucceededPassesTheCheckAndItsRestartIsAnnounced() throws Exception {
     ProgramRunner runner = runner("exit 0");
     BlockingQueue<Boolean> eligible = new LinkedBlockingQueue<>();
     runner.adjustedBy(() -> eligible.add(runner.adjust(Candidacy.plain()).eligible()));
@@ -484,7 +484,7 @@ class ProgramRunnerTest {
 
   @Test
   @Tag("slow")
-  void aSingleRunThatNeverBeganOrWasCutShortIsNoSuccess() throws Exception {
+  void aSingleRunThatNeverBeganOrWasCutShortFails() throws Exception {
     CountDownLatch exit = new CountDownLatch(1);
     ProgramRunner runner = once(WORK, exit);
     assertEquals(143, runner.closed());

@@ -81,7 +81,7 @@ class EndpointServerTest {
   }
 
   @Test
-  void optionsIsTheStatusAndWhatMayBeAsked() throws Exception {
+  void optionsReturnsTheStatusAndTheAllowedMethods() throws Exception {
     for (String path : List.of("/yes", "/no", "/nowhere")) {
       Web.Reply options = web.ask("OPTIONS", path);
       assertEquals(web.ask("GET", path).status(), options.status(), path);
@@ -182,7 +182,7 @@ class EndpointServerTest {
   }
 
   @Test
-  void aPortThatIsTakenIsOneClearError() throws IOException {
+  void aPortInUseCausesOneClearError() throws IOException {
     try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
       int port = taken.getLocalPort();
       assertEquals(
@@ -196,7 +196,7 @@ class EndpointServerTest {
   }
 
   @Test
-  void anAddressThatIsNotThisMachinesIsOneClearError() {
+  void aNonLocalAddressCausesOneClearError() {
     assertEquals(
         "primacy.http.bind = 'no.such.host.invalid': no such host is known. Write an address of"
             + " this machine, or 127.0.0.1.",
@@ -206,7 +206,7 @@ class EndpointServerTest {
   }
 
   @Test
-  void nothingIsLeftWhenItIsClosed() throws Exception {
+  void closingTheServerLeavesNothingBehind() throws Exception {
     server.close();
     server.close();
 

@@ -18,7 +18,7 @@ class LoopMonitorTest {
   private final LoopMonitor pulse = new LoopMonitor(() -> now, LEASE);
 
   @Test
-  void aLoopThatSaysNothingForALeaseAfterItsLeaseHasStopped() {
+  void aLoopCountsAsStalledOnceItsSessionIsOverdueForALease() {
     assertTrue(pulse.checkLoopIsRunning(RENEWED));
     assertTrue(pulse.checkLoopIsRunning(OVERDUE));
     now += LEASE.toNanos() - 1;
@@ -28,7 +28,7 @@ class LoopMonitorTest {
   }
 
   @Test
-  void aLoopThatWakesUpBeatsAgain() {
+  void aStalledLoopCountsAsAliveAgainAfterARenewal() {
     pulse.checkLoopIsRunning(OVERDUE);
     now += LEASE.toNanos();
     assertFalse(pulse.checkLoopIsRunning(OVERDUE));
@@ -44,7 +44,7 @@ class LoopMonitorTest {
   }
 
   @Test
-  void aSessionThatWaitsIsNoLoopThatStopped() {
+  void aSessionThatIsStillOpeningDoesNotCountAsAStall() {
     SessionView waits =
         new SessionView(SessionView.State.OPENING, 1, Duration.ZERO, Renewals.NONE, "");
     pulse.checkLoopIsRunning(waits);

@@ -48,7 +48,7 @@ class NodeEndpointsTest {
   private final Contender nobody = Contender.withoutWork();
 
   @Test
-  void beforeItHasASessionItIsOnlyAliveAndHealthy() {
+  void aNodeWithoutASessionYetIsOnlyAliveAndHealthy() {
     turn("ledger", LifecycleState.Phase.STANDBY, 0);
 
     assertEquals(Set.of("healthy", "live", "status", "metrics"), yes());
@@ -74,7 +74,7 @@ class NodeEndpointsTest {
   }
 
   @Test
-  void electedAndNotYetActiveIsNoLeaderToABalancer() {
+  void anElectedNodeIsNotReportedAsLeaderWhileItActivates() {
     lead();
     turn("ledger", LifecycleState.Phase.ACTIVATING, token());
 
@@ -82,7 +82,7 @@ class NodeEndpointsTest {
   }
 
   @Test
-  void electedAndActiveIs() {
+  void anElectedAndActiveNodeIsReportedAsLeader() {
     lead();
     turn("ledger", LifecycleState.Phase.ACTIVE, token());
 
@@ -96,7 +96,7 @@ class NodeEndpointsTest {
   }
 
   @Test
-  void activeForAnEarlierLeadershipIsNotEnough() {
+  void aNodeActiveForAnEarlierLeadershipIsNotReportedAsLeader() {
     lead();
     turn("ledger", LifecycleState.Phase.ACTIVE, token() - 1);
 
@@ -104,7 +104,7 @@ class NodeEndpointsTest {
   }
 
   @Test
-  void theLeaseCountsAndNotTheLastState() {
+  void anActiveNodeWhoseLeaseExpiredIsNotReportedAsLeader() {
     lead();
     turn("ledger", LifecycleState.Phase.ACTIVE, token());
     store.disconnect("n1");

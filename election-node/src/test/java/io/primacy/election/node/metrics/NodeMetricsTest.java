@@ -111,7 +111,7 @@ class NodeMetricsTest {
   }
 
   @Test
-  void theSessionTellsHowCloseItCame() {
+  void sessionMetricsShowRenewalsAndTheRemainingLease() {
     lead();
     time.advance(SimulatedStore.LEASE.multipliedBy(3));
 
@@ -134,7 +134,7 @@ class NodeMetricsTest {
   }
 
   @Test
-  void theSessionTellsWhichLeaseSuitsItsInterruptions() {
+  void sessionMetricsShowWhichLeaseSuitsTheInterruptions() {
     lead();
     store.disconnect("n1");
     time.advance(SimulatedStore.LEASE.dividedBy(2));
@@ -173,7 +173,7 @@ class NodeMetricsTest {
   }
 
   @Test
-  void whatIsRefusedIsCountedOnceAndStillRefused() throws Exception {
+  void aRefusedActionIsCountedOnceAndStillThrows() throws Exception {
     lead();
     Leadership leadership = led.get(0);
     assertEquals("done", leadership.whileHeld(() -> "done"));
@@ -194,7 +194,7 @@ class NodeMetricsTest {
   }
 
   @Test
-  void checksAreMeasuredAsTheyAreNow() {
+  void healthCheckGaugesShowTheCurrentResults() {
     assertEquals(
         Set.of("disk", "database"), read().values("primacy_health_check_healthy", "check"));
     assertEquals(1, read().value("primacy_health_check_healthy{check=\"disk\"}"));
@@ -221,7 +221,7 @@ class NodeMetricsTest {
   }
 
   @Test
-  void everySampleSaysWhichNodeItIsOf() {
+  void everySampleIsLabelledWithItsNode() {
     assertEquals(
         List.of(),
         metrics

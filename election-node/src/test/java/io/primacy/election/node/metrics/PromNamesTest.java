@@ -20,7 +20,7 @@ class PromNamesTest {
               """));
 
   @Test
-  void rightNamesAreRight() {
+  void correctNamesAreAccepted() {
     assertEquals(
         List.of(), alert("max by (election) (primacy_leader) == 0", "{{ $labels.election }}"));
     assertEquals(List.of(), alert("primacy_leader{node=\"n1\"} > 1 and primacy_leader", ""));
@@ -34,7 +34,7 @@ class PromNamesTest {
   }
 
   @Test
-  void aMetricThatIsMisspeltIsNoticedWhereverItStands() {
+  void aMisspeltMetricIsDetectedInAnyPosition() {
     assertEquals(List.of("no metric primacy_leadr"), alert("primacy_leadr == 0", ""));
     assertEquals(
         List.of("no metric primacy_leeder"),
@@ -58,7 +58,7 @@ class PromNamesTest {
   }
 
   @Test
-  void aTextThatShowsALabelThatIsNotThereIsNoticed() {
+  void aTextThatUsesAnUnknownLabelIsDetected() {
     assertEquals(
         List.of("no label node is left to be shown"),
         alert("max by (election) (primacy_leader)", "{{ $labels.node }}"));

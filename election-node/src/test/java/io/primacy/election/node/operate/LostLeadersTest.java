@@ -34,7 +34,8 @@ class LostLeadersTest {
     "0 claim a; 10 claim a; 20 claim a, 91, false",
     "0 claim a; 10 claim a; 20 claim a; 30 handover b, 40, false"
   })
-  void twoShortLeadershipsMustEndInAClaim(String changes, int now, boolean isLost) {
+  void aLeaderCountsAsLostOnlyIfTwoShortLeadershipsEndedInAClaim(
+      String changes, int now, boolean isLost) {
     List<Transition> history = new ArrayList<>();
     Optional<String> from = Optional.empty();
     for (String change : changes.split("; ", -1)) {

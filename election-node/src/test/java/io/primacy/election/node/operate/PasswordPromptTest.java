@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Timeout;
 class PasswordPromptTest {
 
   @Test
-  void postgres() throws Exception {
+  void postgresPromptsOnlyIfAPasswordCouldHelp() throws Exception {
     try (PostgresServer server = PostgresServer.start();
         Connection connection = DriverManager.getConnection(server.url());
         Statement sql = connection.createStatement()) {
@@ -47,7 +47,7 @@ class PasswordPromptTest {
   }
 
   @Test
-  void mysql() throws Exception {
+  void mysqlPromptsOnlyIfAPasswordCouldHelp() throws Exception {
     try (MysqlServer server = MysqlServer.start();
         Connection connection = DriverManager.getConnection(server.administratorUrl());
         Statement sql = connection.createStatement()) {

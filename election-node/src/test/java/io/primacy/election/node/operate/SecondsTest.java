@@ -25,7 +25,7 @@ class SecondsTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"", "soon", "1.5", "99999999999", "99999999999h"})
-  void anythingElseIsRefused(String text) {
+  void anInvalidDurationIsRefused(String text) {
     assertThatThrownBy(() -> new Seconds().convert(text)).hasMessageContaining(Seconds.FORM);
   }
 }

@@ -163,7 +163,7 @@ class StatusReportTest {
   }
 
   @Test
-  void aPersonReadsLeaderCandidatesAndChanges() {
+  void theTextShowsTheLeaderCandidatesAndChanges() {
     assertEquals(
         """
         namespace demo on zookeeper, read at 2025-03-01 13:00:00 +01:00
@@ -193,7 +193,7 @@ class StatusReportTest {
   }
 
   @Test
-  void aProgramReadsTheSame() {
+  void theJsonContainsTheSameFactsAsTheText() {
     var elections = Json.parse(Json.line(report().json())).orElseThrow().path("elections");
 
     var ledger = elections.path(0);
@@ -607,7 +607,7 @@ class StatusReportTest {
 
   /* After kill -9, the record still names the dead node. */
   @Test
-  void aDeadLeaderIsNoLeader() {
+  void anElectionWithADeadLeaderIsReportedAsLeaderless() {
     StatusReport report =
         new StatusReport(
             config,

@@ -58,7 +58,7 @@ class StoreUrlTest {
         "raft://a:1?secret",
         "postgres://app:secret%@db1/app"
       })
-  void anotherTextIsRefusedWithoutQuotingIt(String text) {
+  void anInvalidUrlIsRefusedWithoutBeingQuoted(String text) {
     CommandException refused = assertThrows(CommandException.class, () -> StoreUrl.parse(text));
     assertEquals(2, refused.exitCode());
     assertThat(refused.getMessage()).doesNotContain("secret");
@@ -180,7 +180,7 @@ class StoreUrlTest {
 
   @ParameterizedTest
   @CsvSource({"5, 5", "5s, 5", "2m, 120", "1h, 3600"})
-  void aLengthOfTimeMayHaveAUnit(String text, int seconds) {
+  void aDurationMayHaveAUnit(String text, int seconds) {
     assertEquals(seconds, new Seconds().convert(text));
   }
 }

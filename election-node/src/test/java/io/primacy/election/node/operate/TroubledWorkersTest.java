@@ -134,7 +134,7 @@ class TroubledWorkersTest {
   }
 
   @Test
-  void aReportDuringAHandoverIsNoFailure() {
+  void aFailureReportedDuringAHandoverIsIgnored() {
     workers.settle(List.of("n1"));
     workers.whileStopping = owned -> owned.fail(new InterruptedException());
     workers.settle(List.of("n2"));
@@ -178,7 +178,7 @@ class TroubledWorkersTest {
   }
 
   @Test
-  void itTakesAllShardsIfTheOthersStayAway() {
+  void theFirstNodeBackTakesAllShardsIfTheOthersStayAway() {
     returnAloneAfterAnOutage();
     workers.pass(20);
     assertThat(workers.owned()).containsExactly(SHARDS, 0, 0);
@@ -209,7 +209,7 @@ class TroubledWorkersTest {
   }
 
   @Test
-  void aNodeWithAnotherNumberGetsOnlySafeAdvice() {
+  void aDifferentShardCountIsLoggedWithAdviceToStopAllNodesFirst() {
     workers.settle(List.of("n1", "n2"));
     workers.group = ShardGroup.numbered(GROUP, SHARDS + 1);
     workers.start("n3");

@@ -55,7 +55,8 @@ class WitnessConfigCommandsTest {
 
   @ParameterizedTest
   @CsvSource({"raft, log-dir", "atomix, data-dir"})
-  void aVoterThatHasHadASessionIsNoWitness(String store, String logSetting) throws Exception {
+  void aVoterThatHasHadASessionIsNotTreatedAsAWitness(String store, String logSetting)
+      throws Exception {
     Path file = voter(store, logSetting);
     try (Elections application = Elections.open(WitnessConfig.read(file).elections())) {
       Duration limit = Duration.ofSeconds(LIMIT);

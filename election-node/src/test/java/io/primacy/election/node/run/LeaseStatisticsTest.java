@@ -59,7 +59,7 @@ class LeaseStatisticsTest {
   }
 
   @Test
-  void aLeaseThatBecomesShorterIsNoInterruption() throws IOException {
+  void aShortenedLeaseDoesNotCountAsAnInterruption() throws IOException {
     Path file = directory.resolve("n1.statistics");
     VirtualTime time = VirtualTime.seeded(7);
     SimulatedStore store = SimulatedStore.in(time);

@@ -224,7 +224,7 @@ class NodeProcessTest {
   }
 
   @Test
-  void componentsThatMayTakeLongerToStopThanTheyAreLedWithAreRefused() throws IOException {
+  void componentsWhoseStopMayOutlastTheDrainLimitAreRefused() throws IOException {
     write(FILE.replace("elections =", "lifecycle { stop-limit = 4s }\n  elections ="));
     ElectionService node = node(components("journal", "listener", "scheduler"));
     new ConfigReload(config, node, events::add).run();
@@ -239,7 +239,7 @@ class NodeProcessTest {
   }
 
   @Test
-  void aReloadThatIsWrongSomewhereChangesNothing() throws IOException {
+  void aReloadWithAnyErrorChangesNothing() throws IOException {
     ElectionService node = node(parts -> {});
     NodeProcess.start(node, events::add);
     ConfigReload reload = new ConfigReload(config, node, events::add);

@@ -34,7 +34,7 @@ class OwnCheckTest {
   }
 
   @Test
-  void theApplicationDecidesWithTheNode() {
+  void aFailingCheckOfTheApplicationEndsTheLeadership() {
     Elections elections = store.elections("n1");
     ElectionService.Builder builder =
         ElectionService.builder(elections).environment(time).candidate("ledger", Candidacy.plain());

@@ -147,7 +147,7 @@ class OwnDatabaseTest {
   }
 
   @Test
-  void thePageShowsWhatIsRunHere() throws IOException {
+  void theDocumentedExampleMatchesTheTestedCode() throws IOException {
     Matcher block = JAVA.matcher(Files.readString(PAGE));
     assertTrue(block.find(), "health-checks.md shows no database of an application's own");
     String shown = block.group(1).indent(4);

@@ -47,7 +47,7 @@ class RealDatabaseTest {
       new Schedule(Duration.ofMillis(200), Duration.ofMillis(200), 3, 2);
 
   @Test
-  void theLeaderIsWhereTheDatabaseTakesWritesAndNowhereElse() throws Exception {
+  void onlyTheNodeBesideTheWritableDatabaseLeads() throws Exception {
     SimulatedStore store = SimulatedStore.in(Environment.system());
     try (PostgresServer first = PostgresServer.start();
         PostgresServer second = first.standby();

@@ -61,7 +61,7 @@ class SupervisorConnectionTest {
   }
 
   @Test
-  void itSaysItsRunAndThenBeatsAsLongAsTheLoopDoes() throws Exception {
+  void aNodeSendsItsRunIdAndThenHeartbeatsWhileItsLoopRuns() throws Exception {
     SupervisorConnection.connect(elections(), Duration.ofMillis(1), orphaned::countDown);
     try (SocketChannel channel = server.accept();
         BufferedReader lines = lines(channel)) {
@@ -85,7 +85,7 @@ class SupervisorConnectionTest {
   }
 
   @Test
-  void aSupervisorThatIsGoneBeforeItBeganIsNoticedToo() throws Exception {
+  void aSupervisorThatIsGoneBeforeTheNodeConnectsIsNoticed() throws Exception {
     server.close();
     SupervisorConnection.connect(elections(), Duration.ofMillis(1), orphaned::countDown);
     assertTrue(orphaned.await(120, TimeUnit.SECONDS));

@@ -21,13 +21,13 @@ class HeartbeatMonitorTest {
   private final HeartbeatMonitor monitor = new HeartbeatMonitor(CONFIG, begin);
 
   @Test
-  void theFirstSignMayTakeAsLongAsAStart() {
+  void theStartLimitAppliesUntilTheFirstHeartbeat() {
     assertEquals(0, lookUntil(0, 4900));
     assertEquals(5000, lookUntil(4900, 6000));
   }
 
   @Test
-  void afterTheFirstSignTheStallLimitHolds() {
+  void theStallLimitAppliesAfterTheFirstHeartbeat() {
     monitor.onHeartbeat(at(100));
     assertEquals(0, lookUntil(0, 1000));
     monitor.onHeartbeat(at(1000));

@@ -46,13 +46,13 @@ class HeartbeatServerTest {
   }
 
   @Test
-  void onlyANumberIsARunAndTheFirstCounts() throws Exception {
+  void theFirstWellFormedRunIdIsUsed() throws Exception {
     say("run no number\nhello\nrun 1\nrun 2\n" + "x".repeat(1000) + "\nrun");
     assertEquals(Optional.of("1"), listening.awaitRunId());
   }
 
   @Test
-  void nobodyElseMayEnter() throws Exception {
+  void onlyTheOwnerCanAccessTheSocketDirectory() throws Exception {
     assertEquals(
         "rwx------",
         PosixFilePermissions.toString(

@@ -14,7 +14,7 @@ class RestartPlanTest {
           new Restarts(Duration.ofMillis(500), Duration.ofSeconds(3), 5, Duration.ofMinutes(1)));
 
   @Test
-  void pausesDoubleUpToTheLongestAndThenItIsEnough() {
+  void delaysDoubleUpToTheMaximumUntilTheRestartLimitIsReached() {
     assertEquals(Optional.of(Duration.ofMillis(500)), next(0, 1));
     assertEquals(Optional.of(Duration.ofSeconds(1)), next(2, 3));
     assertEquals(Optional.of(Duration.ofSeconds(2)), next(4, 5));
@@ -33,7 +33,7 @@ class RestartPlanTest {
   }
 
   @Test
-  void oldFailbacksDoNotCount() {
+  void oldRestartsDoNotCountTowardsTheLimit() {
     for (int i = 0; i < 5; i++) {
       next(i, i);
     }
