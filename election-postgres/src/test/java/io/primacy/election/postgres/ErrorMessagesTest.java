@@ -55,7 +55,7 @@ final class ErrorMessagesTest {
   }
 
   @Test
-  void wrongPassword() throws Exception {
+  void aWrongPasswordIsReportedWithItsRemedy() throws Exception {
     sql(server, "CREATE ROLE guarded LOGIN PASSWORD 'right'");
     Path access = Path.of(sql(server, "SHOW hba_file"));
     Files.writeString(access, "host all guarded all scram-sha-256\n" + Files.readString(access));
@@ -81,7 +81,7 @@ final class ErrorMessagesTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"order", "user", "left"})
-  void aSchemaCanBeNamedLikeAWordOfSql(String schema) throws Exception {
+  void aSchemaNameCanBeAnSqlKeyword(String schema) throws Exception {
     String[] settings = {"schema", schema};
     try (ElectionBackend backend = Nodes.connected("n1", Nodes.url(server), settings);
         ElectionBackend other = Nodes.connected("n2", Nodes.url(server), settings)) {
@@ -95,7 +95,7 @@ final class ErrorMessagesTest {
   }
 
   @Test
-  void aStandbyIsNoPrimary() throws Exception {
+  void aUrlWithOnlyAStandbyGetsAdviceToNameThePrimary() throws Exception {
     try (PostgresServer standby = server.standby()) {
       assertMessage(
           "Check that the primary is running and that the database URL names it.",
@@ -120,7 +120,7 @@ final class ErrorMessagesTest {
   }
 
   @Test
-  void aPrimaryThatOnlyReads() throws Exception {
+  void aReadOnlyPrimaryIsReported() throws Exception {
     sql(server, "CREATE ROLE careful LOGIN");
     sql(server, "ALTER ROLE careful SET default_transaction_read_only = on");
     assertMessage(
@@ -131,7 +131,7 @@ final class ErrorMessagesTest {
   }
 
   @Test
-  void anAddressThatTheServerRefuses() throws Exception {
+  void aRejectedClientAddressIsReportedWithItsRemedy() throws Exception {
     sql(server, "CREATE ROLE remote LOGIN");
     Path access = Path.of(sql(server, "SHOW hba_file"));
     Files.writeString(
@@ -144,7 +144,7 @@ final class ErrorMessagesTest {
   }
 
   @Test
-  void aFullDisk() throws Exception {
+  void aFullDiskIsReportedAndReadsStillWork() throws Exception {
     sql(
         server,
         """
@@ -176,7 +176,7 @@ final class ErrorMessagesTest {
   }
 
   @Test
-  void tablesOfALaterVersion() throws Exception {
+  void tablesOfALaterVersionAreRefused() throws Exception {
     try (ElectionBackend backend = Nodes.connected("n1", Nodes.url(server), "schema", "later")) {
       committed(write(backend, "ledger", 0, "1"));
     }
@@ -309,7 +309,7 @@ final class ErrorMessagesTest {
   }
 
   @Test
-  void aConnectionPooler() throws Exception {
+  void aConnectionPoolerIsRefused() throws Exception {
     try (ServerSocket pooler = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
       Thread accepting = new Thread(() -> accept(pooler), "pooler");
       accepting.start();

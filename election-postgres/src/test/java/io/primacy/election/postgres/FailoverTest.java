@@ -126,7 +126,7 @@ final class FailoverTest {
   }
 
   @Test
-  void aStandbyIsPromotedAndTheOldPrimaryReturns() throws Exception {
+  void nodesStayWithAPromotedStandbyWhenTheOldPrimaryReturns() throws Exception {
     lease = LONG_LEASE;
     PostgresServer standby = standby();
     open(Nodes.url(primary, standby));
@@ -169,7 +169,7 @@ final class FailoverTest {
   }
 
   @Test
-  void aPrimaryIsFrozenAndKilled() throws Exception {
+  void nobodyLeadsUntilAFrozenOrKilledPrimaryIsBack() throws Exception {
     open(Nodes.url(primary));
     awaitLeader();
     resume = Nodes.freeze(primary);

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 final class LargeRecordTest {
 
   @Test
-  void onlyItsBeginningIsReadAndItCanBeReplaced() throws Exception {
+  void anOversizedRecordIsReadOnlyInPartAndCanBeReplaced() throws Exception {
     try (PostgresServer server = PostgresServer.start();
         ElectionBackend node = Nodes.connected("n1", Nodes.url(server))) {
       long before = committed(write(node, "ledger", 0, "before"));

@@ -23,7 +23,7 @@ final class MixedStandbysTest {
         "2 (near, far); false",
         "''; false"
       })
-  void bothKindsAreReportedUnlessEveryPromotionWaits(String setting, boolean isMixed) {
+  void mixedStandbysAreReportedUnlessEveryPromotionWaits(String setting, boolean isMixed) {
     assertThat(MixedStandbys.problem(setting, CONNECTED, Policy.WHEN_SAFE).isPresent())
         .isEqualTo(isMixed);
     assertThat(MixedStandbys.problem(setting, CONNECTED, Policy.MANUAL)).isEmpty();

@@ -71,7 +71,7 @@ final class PoolsTest {
   }
 
   @Test
-  void hikariWithTheRightAndAWrongPassword() throws Exception {
+  void aHikariLoginWorksOnlyWithTheRightPassword() throws Exception {
     try (HikariDataSource pool = hikari(url())) {
       assertConnects(pool);
       pool.setPassword("wrong");
@@ -98,7 +98,7 @@ final class PoolsTest {
         "jdbc:otel:postgresql://127.0.0.1:PORT/postgres",
         "jdbc:aws-wrapper:postgresql://127.0.0.1:PORT/postgres"
       })
-  void eachFormOfUrl(String form) throws Exception {
+  void eachFormOfUrlConnects(String form) throws Exception {
     String url =
         form.replace("PORT", "" + server.port()).replace("FACTORY", Tunnel.class.getName());
     try (HikariDataSource pool = hikari(url)) {
@@ -107,7 +107,7 @@ final class PoolsTest {
   }
 
   @Test
-  void tomcat() throws Exception {
+  void theLoginOfATomcatPoolWorks() throws Exception {
     var pool = new org.apache.tomcat.jdbc.pool.DataSource();
     pool.setUrl(url());
     pool.setUsername("shop");
@@ -119,7 +119,7 @@ final class PoolsTest {
   }
 
   @Test
-  void theDataSourceOfTheDriverAloneAndInsideTomcat() throws Exception {
+  void theDriversDataSourceWorksAloneAndInsideTomcat() throws Exception {
     PGSimpleDataSource driver = new PGSimpleDataSource();
     driver.setUrl(url());
     driver.setUser("shop");
@@ -132,7 +132,7 @@ final class PoolsTest {
   }
 
   @Test
-  void dbcp() throws Exception {
+  void theLoginOfADbcpPoolWorks() throws Exception {
     try (BasicDataSource pool = new BasicDataSource()) {
       pool.setUrl(url());
       pool.setUsername("shop");
@@ -143,7 +143,7 @@ final class PoolsTest {
   }
 
   @Test
-  void c3p0() throws Exception {
+  void theLoginOfAC3p0PoolWorks() throws Exception {
     ComboPooledDataSource pool = new ComboPooledDataSource();
     try {
       Properties options = new Properties();
@@ -159,7 +159,7 @@ final class PoolsTest {
   }
 
   @Test
-  void agroalWithAUrlAndWithTheClassOfADataSource() throws Exception {
+  void anAgroalLoginWorksWithAUrlOrADataSourceClass() throws Exception {
     try (AgroalDataSource pool = agroal(login -> login.jdbcUrl(url()))) {
       assertConnects(pool);
       assertConnects(new ApplicationDatabaseTest.Wrapper(pool));

@@ -65,7 +65,7 @@ final class ProblemsTest {
         "FIRST 1 (a, B2)   | \"b2\"",
         "1 (\"debezium streaming\", a) | \"Debezium Streaming\""
       })
-  void aClientThatIsNoStandbyIsReportedIfCommitsCanWaitForIt(String names, String expected) {
+  void aClientThatIsNotAStandbyIsReportedIfCommitsCanWaitForIt(String names, String expected) {
     String found =
         FalseStandbys.problem(names, List.of("Debezium Streaming", "b2")).orElse("nothing");
     assertThat(found).contains(expected == null ? "nothing" : "not standbys: " + expected + ". ");
@@ -119,7 +119,7 @@ final class ProblemsTest {
 
   @Test
   @Tag("service")
-  void subscribersAndBackupsAreNoStandbys() throws Exception {
+  void subscribersAndBackupsDoNotCountAsStandbys() throws Exception {
     try (PostgresServer server = PostgresServer.start()) {
       sql(server, "ALTER SYSTEM SET wal_level = logical");
       server.crash();

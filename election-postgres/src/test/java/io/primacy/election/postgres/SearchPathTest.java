@@ -48,7 +48,7 @@ final class SearchPathTest {
   }
 
   @Test
-  void theSqlForAnAdministratorKeepsThemToo() throws Exception {
+  void theSqlForAnAdministratorKeepsTheApplicationsTablesVisible() throws Exception {
     startApplication();
     sql(server, "REVOKE CREATE ON DATABASE postgres FROM " + role);
 
