@@ -15,7 +15,7 @@ final class AddressClaimTest {
       AddressClaim.afterProbe(Optional.empty(), HOST, Answer.ANOTHER_PROCESS, 0);
 
   @Test
-  void onlyALongSilenceEndsIt() {
+  void onlyALongSilenceEndsTheClaim() {
     assertThat(AddressClaim.afterProbe(seen, HOST, Answer.NOBODY, END - 1))
         .isPresent()
         .isEqualTo(seen);
@@ -23,18 +23,18 @@ final class AddressClaimTest {
   }
 
   @Test
-  void eachAnswerRenewsIt() {
+  void eachResponseRenewsTheClaim() {
     Optional<AddressClaim> renewed = AddressClaim.afterProbe(seen, HOST, Answer.ANOTHER_PROCESS, 1);
     assertThat(AddressClaim.afterProbe(renewed, HOST, Answer.NOBODY, END)).isPresent();
   }
 
   @Test
-  void itEndsWhenTheAddressLeadsToThisProcess() {
+  void theClaimEndsWhenTheAddressLeadsToThisProcess() {
     assertThat(AddressClaim.afterProbe(seen, HOST, Answer.THIS_PROCESS, 1)).isEmpty();
   }
 
   @Test
-  void itDoesNotApplyToANewAddress() {
+  void theClaimDoesNotApplyToANewAddress() {
     assertThat(AddressClaim.afterProbe(seen, "127.0.0.3", Answer.NOBODY, 1)).isEmpty();
   }
 }

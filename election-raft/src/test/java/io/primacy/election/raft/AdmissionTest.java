@@ -13,7 +13,7 @@ final class AdmissionTest {
   @TempDir Path log;
 
   @Test
-  void anEmptyCandidateWithALowerRandomTermIsNoFounder() {
+  void anEmptyCandidateWithALowerRandomTermIsNotAFounder() {
     Admission admission = Admission.load(log);
     admission.recordVote(CLUSTER.term() - 1000);
     admission.recordVote(CLUSTER.term() + 1);

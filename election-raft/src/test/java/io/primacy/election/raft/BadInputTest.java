@@ -57,13 +57,13 @@ final class BadInputTest extends RefusedVoters<TestVoters> {
   }
 
   @Test
-  void aClientWithoutVoters() {
+  void aClientWithoutVotersIsRefused() {
     requireRefusal(
         "n1", new HashMap<>(Map.of()), "needs the address of a voter", "election.raft.members");
   }
 
   @Test
-  void aLogWithADamagedEntry() throws Exception {
+  void aLogWithADamagedEntryIsRefusedAndLeftUnchanged() throws Exception {
     try (TestVoters voters = written()) {
       Path log = voters.directory("n1").resolve("log/entries.raft");
       byte[] before = damage(log, 60);
@@ -74,7 +74,7 @@ final class BadInputTest extends RefusedVoters<TestVoters> {
   }
 
   @Test
-  void aLogThatIsCutOff() throws Exception {
+  void aTruncatedLogIsRefused() throws Exception {
     try (TestVoters voters = written()) {
       Path log = voters.directory("n1").resolve("log/entries.raft");
       try (FileChannel file = FileChannel.open(log, StandardOpenOption.WRITE)) {
@@ -86,7 +86,7 @@ final class BadInputTest extends RefusedVoters<TestVoters> {
   }
 
   @Test
-  void aSnapshotThatIsDamaged() throws Exception {
+  void aDamagedSnapshotIsRefused() throws Exception {
     try (TestVoters voters = TestVoters.of("n1", "n2", "w").with("snapshot-after", "1024")) {
       voters.startAll();
       voters.awaitLeader();
@@ -100,7 +100,7 @@ final class BadInputTest extends RefusedVoters<TestVoters> {
   }
 
   @Test
-  void anEntryThatWasCutOffWhileItWasWritten() throws Exception {
+  void aPartlyWrittenLastEntryDoesNotPreventTheStart() throws Exception {
     try (TestVoters voters = written()) {
       Path log = voters.directory("n1").resolve("log/entries.raft");
       long end = end(log);

@@ -21,7 +21,7 @@ final class BarriersTest {
   }
 
   @Test
-  void unansweredOnesAreRepeatedLessOften() {
+  void unansweredBarriersAreRepeatedLessOften() {
     assertThat(sentIn(3)).isEqualTo(3);
     assertThat(sentIn(40)).isEqualTo(10);
   }

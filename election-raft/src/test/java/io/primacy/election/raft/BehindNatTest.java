@@ -23,7 +23,7 @@ final class BehindNatTest {
   private static final String INSIDE = "127.0.0.3";
 
   @Test
-  void itServesIfItsAddressLeadsBackToIt() throws IOException {
+  void aVoterServesIfItsAddressLeadsBackToIt() throws IOException {
     try (TestVoters voters = TestVoters.of("n1");
         ServerSocket router = routerOf(voters);
         RaftBackend voter = open(voters, "5m");
@@ -37,7 +37,7 @@ final class BehindNatTest {
   }
 
   @Test
-  void itServesIfItsAddressNeverAnswers() throws IOException {
+  void aVoterServesIfItsAddressNeverAnswers() throws IOException {
     try (TestVoters voters = TestVoters.of("n1");
         ServerSocket router = routerOf(voters);
         RaftBackend voter = open(voters, "200ms");
@@ -51,7 +51,7 @@ final class BehindNatTest {
   }
 
   @Test
-  void itServesIfItsAddressRefusesIt() throws IOException {
+  void aVoterServesIfItsAddressRefusesTheConnection() throws IOException {
     try (TestVoters voters = TestVoters.of("n1");
         RaftBackend voter = open(voters, "5m")) {
       requireServing(voter);

@@ -12,7 +12,8 @@ import org.junit.jupiter.api.io.TempDir;
 final class DepartedVoterTest {
 
   @Test
-  void itsVoteDoesNotElectAVoterThatIsBehind(@TempDir Path directory) throws Exception {
+  void theVoteOfADepartedVoterDoesNotElectAVoterThatIsBehind(@TempDir Path directory)
+      throws Exception {
     Address ahead = LoneVoter.address("b");
     Address slow = LoneVoter.address("c");
     try (LoneVoter voter = new LoneVoter(directory, "a", "b", "c")) {

@@ -47,7 +47,7 @@ final class DeposedLeaderTest {
   }
 
   @Test
-  void itDoesNotGiveADeposedLeaderAMajority() {
+  void aNewVoterDoesNotGiveADeposedLeaderAMajority() {
     reportTerm(leader, TERM);
     assertFalse(acknowledgesEntry(1));
 
@@ -56,7 +56,7 @@ final class DeposedLeaderTest {
   }
 
   @Test
-  void itFollowsOnceTheOthersHaveConfirmedTheTerm() {
+  void aNewVoterFollowsOnceTheOthersHaveConfirmedTheTerm() {
     reportTerm(leader, TERM);
     voter.see(2, leader, voter.self, third);
     assertThat(voter.sent(LeaderElected.class))
@@ -87,7 +87,7 @@ final class DeposedLeaderTest {
 
   /* It may have voted in that term before it lost its log. */
   @Test
-  void itDoesNotHelpToElectASecondLeaderInTheTerm() {
+  void aNewVoterDoesNotHelpToElectASecondLeaderInTheTerm() {
     reportTerm(leader, TERM);
     reportTerm(third, TERM - 1);
     assertTrue(acknowledgesEntry(1));

@@ -22,7 +22,7 @@ final class EndpointTest {
   private static final int ATTEMPTS = 130_000;
 
   @Test
-  void aConnectionThatReachesItselfReachesNobody() throws Exception {
+  void aSocketThatConnectsToItselfFailsAndFreesThePort() throws Exception {
     ClientEndpoint nobody = new ClientEndpoint("127.0.0.1", aPortThatIsGivenToClients());
     int refused = 0;
     boolean itself = false;

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 final class FastRestartTest {
 
   @Test
-  void theLibraryGivesUp() throws Exception {
+  void theLibraryRejectsAVoterThatRestartsUnnoticed() throws Exception {
     try (StockVoters voters = new StockVoters("a", "b", "c")) {
       voters.startAll();
       voters.awaitLeader();

@@ -48,7 +48,7 @@ final class FormatsTest {
   }
 
   @Test
-  void ofTwoProcessesWithTheSameNameTheEarlierFormatCounts() {
+  void theEarlierFormatCountsIfTwoProcessesShareAName() {
     Address announcing = ((ExtendedUUID) voter("a")).addContents(announcement(3));
 
     assertEquals(Map.of("a", 2), Formats.announced(List.of(announcing, voter("a"))));

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.io.TempDir;
 final class FormerCoordinatorTest {
 
   @Test
-  void itStopsRaisingTheTerm(@TempDir Path directory) throws Exception {
+  void theFormerCoordinatorStopsRaisingTheTerm(@TempDir Path directory) throws Exception {
     Address witness = LoneVoter.address("w");
     try (LoneVoter voter = new LoneVoter(directory, "a", "b", "w")) {
       voter.see(1, voter.self, witness);

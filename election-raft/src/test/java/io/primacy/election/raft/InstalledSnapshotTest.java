@@ -26,7 +26,7 @@ final class InstalledSnapshotTest {
   @TempDir Path directory;
 
   @Test
-  void theLibraryReadsNothing() throws Exception {
+  void theLibraryFindsNoEntriesInTheReopenedLog() throws Exception {
     FileBasedLog log = new FileBasedLog();
     log.init(directory.toString(), Map.of());
     install(log);
@@ -41,7 +41,7 @@ final class InstalledSnapshotTest {
   }
 
   @Test
-  void itGoesOnFromThere() throws Exception {
+  void theReopenedLogContinuesAfterTheSnapshot() throws Exception {
     DurableLog log = DurableLog.open(directory, Formats.NEWEST);
     install(log);
     log.closeFiles();
@@ -61,7 +61,7 @@ final class InstalledSnapshotTest {
   }
 
   @Test
-  void soDoEntriesThatFollowAtOnce() throws Exception {
+  void entriesAppendedRightAfterTheSnapshotSurviveReopening() throws Exception {
     DurableLog log = DurableLog.open(directory, Formats.NEWEST);
     install(log);
     log.append(INDEX + 1, entry());

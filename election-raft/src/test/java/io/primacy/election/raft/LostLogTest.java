@@ -49,7 +49,7 @@ final class LostLogTest {
   }
 
   @Test
-  void itCountsAgainOnceItHasAllThereIs() throws Exception {
+  void aVoterCountsAgainOnceItHasCaughtUp() throws Exception {
     try (TestVoters voters = TestVoters.started("n1", "n2", "w")) {
       voters.awaitLeader();
       long first = TestVoters.commit(voters.voter("n1"), "x", 0, "first");

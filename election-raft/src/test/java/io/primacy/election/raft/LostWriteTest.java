@@ -18,7 +18,7 @@ final class LostWriteTest {
   private static final Duration PATIENT = Duration.ofSeconds(20);
 
   @Test
-  void isDoneByTheNextLeaderWhileItsCallerWaits() throws Exception {
+  void theNextLeaderCommitsTheWriteWhileItsCallerWaits() throws Exception {
     try (TestVoters voters = TestVoters.of("a", "b", "c")) {
       voters.ids().forEach(id -> voters.start(id, PATIENT));
       String old = voters.awaitLeader();

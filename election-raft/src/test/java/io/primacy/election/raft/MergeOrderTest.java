@@ -35,7 +35,7 @@ final class MergeOrderTest {
   }
 
   @Test
-  void itStaysTheCoordinatorWhenALargerGroupJoins() {
+  void theWitnessStaysTheCoordinatorWhenALargerGroupJoins() {
     Map<Address, View> views = Map.of(w, view(w, b1), a1, view(a1, a2, b2, w));
 
     assertThat(MergeOrder.merge(List.of(List.of(a1, a2, b2), List.of(w, b1)), views, w))

@@ -26,7 +26,7 @@ final class NextFormatTest {
   private long version;
 
   @Test
-  void itIsWrittenOnlyWhenAllVotersReadIt() throws Exception {
+  void theNewFormatIsWrittenOnlyWhenAllVotersCanReadIt() throws Exception {
     try (TestVoters voters = TestVoters.started("a", "b", "w")) {
       write(voters);
       for (String id : List.of("a", "b")) {
@@ -50,7 +50,7 @@ final class NextFormatTest {
   }
 
   @Test
-  void anEarlierVersionThenStopsAndKeepsItsLog() throws Exception {
+  void anEarlierVersionStopsAtTheNewFormatAndKeepsItsLog() throws Exception {
     try (TestVoters voters = TestVoters.of("a", "b", "w")) {
       voters.ids().forEach(id -> voters.startReading(NEXT, id));
       write(voters);

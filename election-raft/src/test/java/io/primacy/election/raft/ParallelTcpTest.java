@@ -69,7 +69,7 @@ final class ParallelTcpTest {
   /* Another thread for each destination would not help: the library connects under one lock. */
   @Test
   @Tag("slow")
-  void theLibraryWaits() {
+  void theLibraryDelaysOtherMessagesWhileOneMachineDoesNotAnswer() {
     assertThrows(
         SocketTimeoutException.class, () -> requireOtherReached(new TCP(), FOR_A_WHILE_MILLIS));
   }

@@ -20,7 +20,7 @@ final class RaftSettingsTest {
       settings(Map.of("members", "n1=h1:7800,n2=h2:7800,w=h3:7800", "log-dir", "data"));
 
   @Test
-  void serversAreAllMembers() {
+  void theServerListContainsAllMembers() {
     assertEquals(Set.of("h1:7800", "h2:7800", "h3:7800"), new RaftProvider().servers(VOTER));
   }
 

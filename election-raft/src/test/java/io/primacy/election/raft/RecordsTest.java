@@ -46,7 +46,7 @@ final class RecordsTest {
   }
 
   @Test
-  void aWriteOverAnotherVersionIsRefusedWithWhatIsThere() {
+  void aWriteWithAnotherVersionIsRefusedWithTheCurrentRecord() {
     write(1, "a", 0, "x");
 
     WriteResult refused = write(2, "a", 0, "y");
@@ -67,7 +67,7 @@ final class RecordsTest {
   }
 
   @Test
-  void aCommandThatComesTwiceIsDoneOnceAndAnsweredAlike() {
+  void aDuplicateCommandIsAppliedOnceAndGetsTheSameResponse() {
     WriteResult first = write(1, "a", 0, "x");
     WriteResult again = write(1, "a", 0, "x");
 
@@ -76,7 +76,7 @@ final class RecordsTest {
   }
 
   @Test
-  void whatIsRememberedOfCommandsIsBounded() {
+  void theHistoryOfCommandsIsBounded() {
     for (int client = 0; client < 2000; client++) {
       Command command =
           Command.write(new RequestId(client, 1), "a" + client % 7, 99, TestVoters.bytes("x"));
@@ -145,7 +145,7 @@ final class RecordsTest {
   }
 
   @Test
-  void anEntryThatMakesNoSenseIsPassedOver() {
+  void aMalformedEntryIsSkipped() {
     List<WriteResult> seen = new ArrayList<>();
     LogApplier machine =
         new LogApplier(

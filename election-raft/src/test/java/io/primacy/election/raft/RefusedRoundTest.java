@@ -66,7 +66,7 @@ final class RefusedRoundTest {
   }
 
   @Test
-  void aVoteForTheRefusedRoundIsNoSignOfASlowDisk() {
+  void aVoteForTheRefusedRoundDoesNotIndicateASlowDisk() {
     long first = beginElection();
     refuse(first);
     awaitRound(2);

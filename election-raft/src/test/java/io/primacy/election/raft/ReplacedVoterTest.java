@@ -23,23 +23,23 @@ final class ReplacedVoterTest {
   private static final String DISPLACED = "leads to another process";
 
   @Test
-  void itIsRefusedAtItsOwnAddress() throws Exception {
+  void theOldVoterIsRefusedAtItsOwnAddress() throws Exception {
     requireHarmless("127.0.0.3", false);
   }
 
   @Test
-  void itIsRefusedIfItsNetworkComesUpLate() throws Exception {
+  void theOldVoterIsRefusedIfItsNetworkComesUpLate() throws Exception {
     requireHarmless("127.0.0.3", true);
   }
 
   /* With bind, a voter advertises whatever its name resolves to. */
   @Test
-  void itIsRefusedIfItAdvertisesTheAddressOfItsSuccessor() throws Exception {
+  void theOldVoterIsRefusedIfItAdvertisesTheAddressOfItsSuccessor() throws Exception {
     requireHarmless("127.0.0.1", false);
   }
 
   @Test
-  void itNeverConnectsWhileItsSuccessorRunsOrRestartsAtItsAddress() throws Exception {
+  void theOldVoterNeverConnectsWhileItsSuccessorRunsOrRestartsAtItsAddress() throws Exception {
     try (TestVoters voters = TestVoters.of("n1", "n2", "w").with("failure-timeout", "2s")) {
       Map<String, String> old = retireTheWitness(voters, "127.0.0.1");
       voters.start("w");
@@ -62,7 +62,7 @@ final class ReplacedVoterTest {
   }
 
   @Test
-  void itDisconnectsWhenItsSuccessorAppearsAtItsAddress() throws Exception {
+  void theOldVoterDisconnectsWhenItsSuccessorAppearsAtItsAddress() throws Exception {
     try (TestVoters voters = TestVoters.of("n1", "n2", "w").with("failure-timeout", "2s");
         RaftBackend replaced =
             (RaftBackend) TestVoters.open("w", retireTheWitness(voters, "127.0.0.1"))) {

@@ -150,7 +150,7 @@ final class SingleVoterTest {
   }
 
   @Test
-  void aSnapshotOfWhatIsThereTakesNothingAway() throws Exception {
+  void aSnapshotOfEntriesThatTheVoterHasDoesNotTruncateItsLog() throws Exception {
     try (JChannel channel = safe()) {
       RAFT raft = channel.getProtocolStack().findProtocol(RAFT.class);
       Sent sent = Sent.by(channel);

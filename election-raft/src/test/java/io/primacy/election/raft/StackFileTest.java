@@ -121,7 +121,7 @@ final class StackFileTest {
   }
 
   @Test
-  void aFileThatIsNoStack() throws Exception {
+  void aMalformedStackFileIsRefused() throws Exception {
     requireProblems("<config", "cannot be read");
   }
 

@@ -37,7 +37,7 @@ final class StorageLimitTest {
   }
 
   @Test
-  void newRecordsThatAreWrittenAtTheSameTimeDoNotExceedIt() throws Exception {
+  void concurrentNewRecordsDoNotExceedTheLimit() throws Exception {
     try (TestVoters voters = TestVoters.of("n1").with("storage-limit", "1048576")) {
       ElectionBackend voter = voters.start("n1");
       voters.awaitLeader();

@@ -45,7 +45,7 @@ final class StuckVoterTest {
   }
 
   @Test
-  void itsClientsChooseAnother() throws Exception {
+  void theClientsOfAStuckVoterSwitchToAnotherVoter() throws Exception {
     try (TestVoters voters = TestVoters.started("a", "b", "w")) {
       String leader = voters.awaitLeader();
       String stuck = voters.ids().stream().filter(id -> !id.equals(leader)).findAny().orElseThrow();

@@ -158,7 +158,7 @@ final class TlsTest {
   }
 
   @Test
-  void votersKnowUnderWhichCertificateSomebodyAsked() throws Exception {
+  void votersKnowTheCertificateOfARequestsAuthor() throws Exception {
     certificates.selfSigned("voter", "CN=n1,OU=primacy-voter");
     certificates.selfSigned("alice", "CN=alice,OU=primacy-writer");
     certificates.selfSigned("mallory", "CN=mallory,OU=primacy-writer");
@@ -188,7 +188,7 @@ final class TlsTest {
 
   @Test
   @Tag("soak")
-  void clientsWithoutARoleTakeNoPlaceOfOthers() throws Exception {
+  void clientsWithoutARoleDoNotCrowdOutOthers() throws Exception {
     certificates.selfSigned("voter", "CN=n1,OU=primacy-voter");
     certificates.selfSigned("unknown", "CN=x");
     certificates.trustStore("trusted", "voter", "unknown");
@@ -510,7 +510,7 @@ final class TlsTest {
   }
 
   @Test
-  void oneStoreWithoutTheOtherIsRefused() {
+  void theKeyStoreAndTrustStoreMustBeSetTogether() {
     BackendException refused =
         assertThrows(
             BackendException.class,

@@ -51,7 +51,7 @@ final class VerifyByPortTest {
   }
 
   @Test
-  void theLibraryWaits() throws Exception {
+  void theLibraryWaitsEvenIfTheSuspectsPortsAreClosed() throws Exception {
     suspectTo(new VERIFY_SUSPECT2());
 
     assertTrue(!passedOn.await(FOR_A_WHILE.toMillis(), TimeUnit.MILLISECONDS));
@@ -89,7 +89,7 @@ final class VerifyByPortTest {
 
   /* The library waits for all suspects together. */
   @Test
-  void eachOneHasTheWholeTimeToAnswer() throws Exception {
+  void eachSuspectGetsTheFullTimeoutToRespond() throws Exception {
     Duration timeout = Duration.ofSeconds(1);
     try (ServerSocket open = new ServerSocket(port, 2, at.getIpAddress())) {
       suspectTo(new VerifyByPort(), timeout, UUID.randomUUID());
