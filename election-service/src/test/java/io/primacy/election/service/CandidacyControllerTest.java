@@ -111,7 +111,7 @@ class CandidacyControllerTest {
   }
 
   @Test
-  void aLeaderThatIsAloneStopsAllTheSame() {
+  void anIneligibleLeaderStopsEvenWithoutAStandby() {
     first.campaign(Contender.withoutWork());
     time.advance(SOON);
     assertThat(n1.election("ledger").leadership()).isPresent();
@@ -123,7 +123,7 @@ class CandidacyControllerTest {
   }
 
   @Test
-  void theStoreIsLeftAloneUntilTheSumChanges() {
+  void nothingIsWrittenUntilTheCombinedCandidacyChanges() {
     first.checkFailed("disk", "full");
     first.checkFailed("script", "ended with 1");
     first.campaign(Contender.withoutWork());

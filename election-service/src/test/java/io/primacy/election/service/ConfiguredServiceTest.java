@@ -71,7 +71,7 @@ final class ConfiguredServiceTest {
   }
 
   @Test
-  void whatIsSetInBothPlacesIsAConflict() throws IOException {
+  void aSettingInBothCodeAndTheFileIsAConflict() throws IOException {
     ServiceConfig config = parse(NODE + LEDGER + SECTIONS);
     ElectionService.Builder builder =
         builder(config)
@@ -151,7 +151,7 @@ final class ConfiguredServiceTest {
   }
 
   @Test
-  void emptyPartsMeanNothing() {
+  void emptySectionsAreIgnored() {
     Map<String, ?> primacy =
         Map.of(
             "election.node",

@@ -22,7 +22,7 @@ class InterruptLogTest {
   private final FakeLeadership leadership = new FakeLeadership(5);
 
   @Test
-  void atTheStart() {
+  void anInterruptedStartIsLoggedWithItsLimit() {
     play.with(Rehearsal.SHORT, Rehearsal.LONG, WhenStuck.REPORT);
     Lifecycle lifecycle = play.lifecycle(play.journal.starts(FakeComponent.forEver()));
 
@@ -37,8 +37,8 @@ class InterruptLogTest {
     "PT3S, HALT, LEASE_EXPIRED, primacy.election.timing.margin (100 ms)",
     "PT3S, HALT, HANDED_OVER, primacy.election.timing.lease (10000 ms)"
   })
-  void atTheStop(Duration limit, WhenStuck whenStuck, EndReason reason, String setting)
-      throws Exception {
+  void anInterruptedStopIsLoggedWithItsLimit(
+      Duration limit, WhenStuck whenStuck, EndReason reason, String setting) throws Exception {
     play.with(Rehearsal.LONG, limit, whenStuck);
     Lifecycle lifecycle = play.lifecycle(play.journal.stops(FakeComponent.forEver()));
     lifecycle.granted(leadership);
@@ -49,7 +49,7 @@ class InterruptLogTest {
   }
 
   @Test
-  void itCostsAHaltNoFurtherLine() throws Exception {
+  void aHaltReportsTheInterruptWithoutAnExtraLine() throws Exception {
     play.with(Rehearsal.LONG, Rehearsal.SHORT, WhenStuck.HALT);
     Lifecycle lifecycle = play.lifecycle(play.journal.stops(FakeComponent.deafUntil(play.release)));
     lifecycle.granted(leadership);

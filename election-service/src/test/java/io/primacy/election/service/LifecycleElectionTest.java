@@ -75,7 +75,7 @@ class LifecycleElectionTest {
   }
 
   @Test
-  void whereTheStartFailsAnotherNodeLeadsAndTheFirstOneBacksOff() {
+  void afterAFailedStartAnotherNodeLeadsAndTheFirstBacksOff() {
     AtomicBoolean broken = new AtomicBoolean(true);
     journal.starts(
         activation -> {
@@ -112,7 +112,7 @@ class LifecycleElectionTest {
   }
 
   @Test
-  void aNodeWithoutASessionIsNoStandby() {
+  void aNodeWithoutASessionIsNotAStandby() {
     bothStand();
     assertTrue(time.runUntil(() -> is(second, LifecycleState.Phase.STANDBY), SOON));
 

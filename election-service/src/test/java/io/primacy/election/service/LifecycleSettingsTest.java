@@ -25,7 +25,7 @@ class LifecycleSettingsTest {
       Map.of("ledger", 3, "reports", 2, "empty", 0);
 
   @Test
-  void whatFitsIsAccepted() {
+  void stopLimitsThatFitIntoTheDrainLimitAreAccepted() {
     assertDoesNotThrow(() -> each(1666).requireTimeToStop(DRAIN_LIMIT, COMPONENTS));
   }
 
@@ -39,7 +39,7 @@ class LifecycleSettingsTest {
   }
 
   @Test
-  void aLimitThatWasLeftOutIsTheDrainLimitOfAllTogether() {
+  void aStopLimitEqualToTheDrainLimitIsAcceptedForSeveralComponents() {
     assertDoesNotThrow(() -> each(5000).requireTimeToStop(DRAIN_LIMIT, COMPONENTS));
   }
 

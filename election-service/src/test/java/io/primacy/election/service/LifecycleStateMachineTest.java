@@ -107,7 +107,7 @@ class LifecycleStateMachineTest {
   }
 
   @Test
-  void onlyTheLatestLeadershipIsHeard() {
+  void inputsOfEarlierLeadershipsAreIgnored() {
     LifecycleStateMachine second =
         LifecycleStateMachine.INITIAL.on(new LifecycleStateMachine.Input.Elected(2, ""));
     for (LifecycleStateMachine.Input late : ofLeadership(1)) {
@@ -118,7 +118,7 @@ class LifecycleStateMachineTest {
   }
 
   @Test
-  void inEveryReachablePhaseTheStateIsTrue() {
+  void everyReachableTransitionKeepsTheInvariants() {
     Set<Way> ways = walk();
     assertThat(ways.size()).isGreaterThan(1_000);
     for (Way way : ways) {

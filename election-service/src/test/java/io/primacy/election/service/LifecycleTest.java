@@ -182,7 +182,7 @@ class LifecycleTest {
   }
 
   @Test
-  void aStartThatFailsIsThrownAndWhatStartedIsStopped() throws Exception {
+  void aFailedStartThrowsAndStopsTheStartedComponents() throws Exception {
     play.listener.starts(
         activation -> {
           throw new IOException("port in use");

@@ -60,7 +60,7 @@ class LockMigrationTest {
 
   @Test
   @Tag("slow")
-  void thereAreNeverTwoLeadersForwardAndBack() {
+  void thereAreNeverTwoLeadersDuringMigrationOrRollback() {
     for (int seed = 1; seed <= RUNS; seed++) {
       Rollout rollout = new Rollout(seed);
       rollout.start(Release.OLD_LOCK);
@@ -91,7 +91,7 @@ class LockMigrationTest {
 
   @Test
   @Tag("slow")
-  void withoutTheReleaseBetweenThereAreTwoLeaders() {
+  void skippingTheIntermediateReleaseCausesTwoLeaders() {
     Rollout rollout = new Rollout(1);
     rollout.start(Release.OLD_LOCK);
     rollout.nodes[0].restart(Release.PRIMACY);

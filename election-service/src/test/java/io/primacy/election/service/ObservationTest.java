@@ -63,7 +63,7 @@ class ObservationTest {
   }
 
   @Test
-  void withoutASessionNothingThatTheStoreShowedCounts() {
+  void theViewIsIgnoredWithoutASession() {
     Optional<ElectionView> view = view(Optional.empty(), candidate(3, true));
     assertEquals(
         new Seen(Long.MAX_VALUE, Outlook.MAY_NOT_LEAD, "waits for the store"),

@@ -106,7 +106,7 @@ class StuckComponentTest {
   }
 
   @Test
-  void aDrainThatTakesTooLongEndsTheLeadershipAndIsNotShownAsOne() throws Exception {
+  void anOverdueDrainEndsTheLeadershipAndReportsUnfinishedWork() throws Exception {
     play.listener.stops(FakeComponent.deafUntil(play.release));
     Lifecycle lifecycle = play.lifecycle(play.listener);
     lifecycle.granted(leadership);
@@ -155,7 +155,7 @@ class StuckComponentTest {
   }
 
   @Test
-  void byPolicyTheProcessEndsWhenSomethingDoesNotStop() throws Exception {
+  void theHaltPolicyEndsTheProcessIfAComponentDoesNotStop() throws Exception {
     play.with(Rehearsal.LONG, Rehearsal.SHORT, WhenStuck.HALT);
     play.listener.stops(FakeComponent.deafUntil(play.release));
     Lifecycle lifecycle = play.lifecycle(play.journal, play.listener);
@@ -168,7 +168,7 @@ class StuckComponentTest {
   }
 
   @Test
-  void byPolicyTheProcessEndsBeforeTheDrainLimitOfAllComponentsTogether() throws Exception {
+  void theHaltPolicyEndsTheProcessBeforeTheSharedDrainLimit() throws Exception {
     Duration drainLimit = play.elections.config().timing().drainLimit();
     play.with(Rehearsal.LONG, drainLimit, WhenStuck.HALT);
     play.listener.stops(activation -> Thread.sleep(1000));
@@ -183,7 +183,7 @@ class StuckComponentTest {
   }
 
   @Test
-  void byPolicyTheProcessEndsWithItsLeaseWhileItStops() throws Exception {
+  void theHaltPolicyEndsTheProcessIfTheLeaseEndsDuringAStop() throws Exception {
     play.with(Rehearsal.LONG, Duration.ofSeconds(2), WhenStuck.HALT);
     play.listener.stops(
         activation -> {
@@ -199,7 +199,7 @@ class StuckComponentTest {
   }
 
   @Test
-  void byPolicyTheProcessEndsSoonAfterItLostTheLeadership() throws Exception {
+  void theHaltPolicyEndsTheProcessSoonAfterALostLeadership() throws Exception {
     play.with(Rehearsal.LONG, Duration.ofSeconds(2), WhenStuck.HALT);
     play.listener.stops(FakeComponent.deafUntil(play.release));
     Lifecycle lifecycle = play.lifecycle(play.listener);
@@ -242,7 +242,7 @@ class StuckComponentTest {
   }
 
   @Test
-  void byPolicyTheProcessEndsIfNoThreadCanBeCreatedToStopAComponent() throws Exception {
+  void theHaltPolicyEndsTheProcessIfNoThreadCanBeCreatedForAStop() throws Exception {
     play.with(Rehearsal.LONG, Rehearsal.LONG, WhenStuck.HALT);
     AtomicBoolean exhausted = new AtomicBoolean();
     Lifecycle lifecycle = withThreadsUntil(exhausted);

@@ -120,7 +120,7 @@ class StuckNodeTest {
   }
 
   @Test
-  void byPolicyTheProcessEndsWithItsCodeAndWithoutItsShutdownHooks() throws Exception {
+  void theHaltPolicyUsesItsExitCodeAndSkipsShutdownHooks() throws Exception {
     Process child =
         JavaCommand.of(StuckNode.class).toProcessBuilder().redirectErrorStream(true).start();
     try {

@@ -192,7 +192,7 @@ class CheckTest {
   }
 
   @Test
-  void aDiskHasRoomAndTakesAFile() throws Exception {
+  void aDiskIsHealthyOnlyIfItHasSpaceAndIsWritable() throws Exception {
     assertTrue(new DiskCheck(directory, 1).check(LIMIT).healthy());
     try (var left = Files.list(directory)) {
       assertEquals(List.of(), left.toList());
@@ -276,7 +276,7 @@ class CheckTest {
   }
 
   @Test
-  void aProcessThatStoodStillSaysSoOnce() {
+  void aStallOfTheProcessIsReportedOnce() {
     AtomicLong jump = new AtomicLong();
     TimeSource real = Environment.system().time();
     TimeSource jumping =

@@ -17,7 +17,7 @@ class DampedHealthTest {
 
   /* Every sequence of answers, against the rule said a second time, over the whole sequence. */
   @Test
-  void itChangesWhenEnoughAnswersInARowSaySoAndOnlyThen() {
+  void healthChangesOnlyAfterEnoughConsecutiveResults() {
     for (int fall = 1; fall <= 4; fall++) {
       for (int rise = 1; rise <= 4; rise++) {
         Schedule schedule = new Schedule(Duration.ofSeconds(1), Duration.ofSeconds(1), fall, rise);

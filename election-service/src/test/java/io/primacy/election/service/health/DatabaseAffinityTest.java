@@ -23,7 +23,7 @@ class DatabaseAffinityTest {
   }
 
   @Test
-  void aServerThatDidNotAnswerYetKeepsItShutUnlessAnotherIsWritable() {
+  void theGateStaysShutForAnUnknownServerUnlessAnotherIsWritable() {
     assertEquals(
         DatabaseAffinity.Decision.UNKNOWN,
         DatabaseAffinity.Decision.UNKNOWN.next(
@@ -34,7 +34,7 @@ class DatabaseAffinityTest {
   }
 
   @Test
-  void noWritableServerShutsIt() {
+  void theGateShutsIfNoServerIsWritable() {
     DatabaseAffinity.Decision affinity =
         new DatabaseAffinity.Decision(Gate.OPEN, true)
             .next(statuses(near(UNHEALTHY), far(UNHEALTHY)));
@@ -57,7 +57,7 @@ class DatabaseAffinityTest {
   }
 
   @Test
-  void twoPrimariesAtOnceShutItUntilOneHasFallen() {
+  void twoPrimariesShutTheGateUntilOneCountsAsUnhealthy() {
     DatabaseAffinity.Decision open = new DatabaseAffinity.Decision(Gate.OPEN, true);
     DatabaseAffinity.Decision several = open.next(statuses(near(HEALTHY), far(HEALTHY)));
     assertEquals(new DatabaseAffinity.Decision(Gate.SEVERAL_WRITABLE, false), several);
@@ -69,7 +69,7 @@ class DatabaseAffinityTest {
   }
 
   @Test
-  void aSwitchOverIsNoSplit() {
+  void aSwitchoverIsNotMistakenForTwoPrimaries() {
     ServerStatus demoted = new ServerStatus("pg1", true, HEALTHY, DatabaseConfig.Role.STANDBY, "");
     DatabaseAffinity.Decision during =
         new DatabaseAffinity.Decision(Gate.OPEN, true).next(statuses(demoted, far(HEALTHY)));

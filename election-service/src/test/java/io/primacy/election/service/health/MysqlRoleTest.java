@@ -47,7 +47,7 @@ class MysqlRoleTest {
   }
 
   @Test
-  void aServerThatAcceptsAndNeverAnswersIsLeftInTime() throws Exception {
+  void aServerThatAcceptsButNeverRespondsTimesOut() throws Exception {
     try (ServerSocket deaf = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
       for (String driver : List.of("mariadb", "mysql")) {
         String url = "jdbc:" + driver + "://127.0.0.1:" + deaf.getLocalPort() + "/x?user=u";

@@ -128,7 +128,7 @@ class NtpCheckTest {
   }
 
   @Test
-  void aServerThatIsNotThereAnswersNothing() {
+  void anUnreachableTimeServerIsUnhealthy() {
     server.close();
     assertFalse(check.check(SHORT).healthy());
   }

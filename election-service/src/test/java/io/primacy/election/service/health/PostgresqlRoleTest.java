@@ -31,7 +31,7 @@ class PostgresqlRoleTest {
   @AutoClose private static final PostgresServer primary = PostgresServer.start();
 
   @Test
-  void aPrimaryThatWasMadeReadOnlyIsNoneUntilItWritesAgain() throws Exception {
+  void aReadOnlyPrimaryDoesNotCountAsPrimaryUntilItIsWritableAgain() throws Exception {
     DatabaseConfig.RoleQuery server = server(primary.url());
     assertEquals(DatabaseConfig.Role.PRIMARY, server.role(LIMIT));
 
@@ -45,7 +45,7 @@ class PostgresqlRoleTest {
   }
 
   @Test
-  void aStandbyIsOneUntilItIsPromoted() throws Exception {
+  void aServerIsReportedAsAStandbyUntilItIsPromoted() throws Exception {
     try (PostgresServer standby = primary.standby()) {
       assertEquals(DatabaseConfig.Role.STANDBY, server(standby.url()).role(LIMIT));
 
@@ -73,7 +73,7 @@ class PostgresqlRoleTest {
   }
 
   @Test
-  void aServerThatAcceptsAndNeverAnswersIsLeftInTime() throws Exception {
+  void aServerThatAcceptsButNeverRespondsTimesOut() throws Exception {
     try (ServerSocket deaf = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
       String url = "jdbc:postgresql://127.0.0.1:" + deaf.getLocalPort() + "/x?user=u";
       long began = System.nanoTime();

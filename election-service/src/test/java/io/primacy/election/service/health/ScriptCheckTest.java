@@ -32,7 +32,7 @@ class ScriptCheckTest {
   @TempDir Path directory;
 
   @Test
-  void theExitCodeDecidesAndTheFirstLineTells() throws Exception {
+  void theExitCodeGivesTheResultAndTheFirstLineGivesTheReason() throws Exception {
     assertEquals(
         HealthCheck.Result.healthy("/bin/sh exited with code 0"), script("exit 0").check(LIMIT));
     assertEquals(
@@ -75,7 +75,7 @@ class ScriptCheckTest {
   }
 
   @Test
-  void aProgramThatIsLateIsKilledWithAllItStarted() throws Exception {
+  void aProgramThatTimesOutIsKilledWithItsDescendants() throws Exception {
     Path pids = directory.resolve("pids");
     String tree =
         "echo $$ >> PIDS; sh -c 'echo $$ >> PIDS; sleep 300 & echo $! >> PIDS; wait' & sleep 300 & "

@@ -55,7 +55,7 @@ class RenewalTimesTest {
   }
 
   @Test
-  void aNodeThatMissesARenewalWasDeadBefore() {
+  void aNodeWithAnOldTimestampCountsAsSilentOnceItMissesARenewal() {
     long renewedAt = now - 61_000;
     read(1, renewedAt);
     now += 4_999;

@@ -47,13 +47,13 @@ class VoterMonitoringTest {
   }
 
   @Test
-  void oneLateAnswerIsNoLoss() {
+  void oneLateResponseDoesNotCountAsALostVoter() {
     assertThat(gaugeAfter(State.UNREACHABLE, State.UP_TO_DATE)).isZero();
     assertThat(log.messages()).isEmpty();
   }
 
   @Test
-  void notKnowingIsNoAllClear() {
+  void anUnknownStateIsNotReportedAsARecovery() {
     assertThat(gaugeAfter(State.NOT_READY)).isOne();
     assertThat(gaugeAfter(State.UNKNOWN)).isNaN();
     assertThat(gaugeAfter()).as("if the store throws").isNaN();
