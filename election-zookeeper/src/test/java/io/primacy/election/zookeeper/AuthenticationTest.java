@@ -181,7 +181,7 @@ final class AuthenticationTest {
   }
 
   @Test
-  void aJaasFileWithoutASectionForZookeeperIsNoFailure() {
+  void aJaasFileWithoutAZookeeperSectionIsAccepted() {
     String property = "java.security.auth.login.config";
     System.setProperty(property, "kafka-jaas.conf"); // Sections stands for its content.
     try (var logged = Nodes.captureWarnings();

@@ -62,7 +62,7 @@ final class EnsembleRulesTest {
           new UNKNOWN                                                         | READ_NAMESPACE ASK_SERVER_LATER
           new UNKNOWN read-1 UNKNOWN                                          | WARN_UNKNOWN_ROLE ASK_SERVER_LATER
           """)
-  void aNodeThatStarts(String answers, String actions) {
+  void aStartingNodeChoosesServersAsInTheTable(String answers, String actions) {
     requireLastActions(answers, actions);
   }
 
@@ -84,7 +84,7 @@ final class EnsembleRulesTest {
           resumed watched-2 STANDALONE_UNCHECKED new MEMBER read-1 | INVALIDATE_VERSIONS ACCEPT
           resumed watched-2 STANDALONE_UNCHECKED new MEMBER read-2 | REFUSE_OTHER_NAMESPACE
           """)
-  void aNodeThatHasUsedAnEnsemble(String answers, String actions) {
+  void aNodeThatHasUsedAnEnsembleChoosesServersAsInTheTable(String answers, String actions) {
     requireLastActions("new MEMBER read-1 watched-1 " + answers, actions);
   }
 
@@ -100,7 +100,8 @@ final class EnsembleRulesTest {
           new STANDALONE_UNCHECKED STANDALONE_WITHOUT_ENSEMBLE read-1    | INVALIDATE_VERSIONS ACCEPT WARN_STANDALONE
           new STANDALONE_UNCHECKED STANDALONE_WITHOUT_ENSEMBLE read-none | REFUSE_OTHER_NAMESPACE
           """)
-  void aNodeThatHasStartedOnAStandaloneServer(String answers, String actions) {
+  void aNodeThatHasStartedOnAStandaloneServerChoosesServersAsInTheTable(
+      String answers, String actions) {
     requireLastActions(
         "new STANDALONE_UNCHECKED STANDALONE_WITHOUT_ENSEMBLE read-1 watched-1 " + answers,
         actions);

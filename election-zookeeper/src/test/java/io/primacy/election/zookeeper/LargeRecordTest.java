@@ -34,7 +34,7 @@ final class LargeRecordTest {
   @AutoClose private static final TestEnsemble ensemble = TestEnsemble.of(1);
 
   @Test
-  void itIsReportedAndReplacedWithoutLosingTheConnection() throws Exception {
+  void anOversizedRecordIsReportedAndReplacedWithoutLosingTheConnection() throws Exception {
     try (ZookeeperBackend before = Nodes.open(ensemble.connect());
         Operator operator = new Operator(ensemble.connect())) {
       committed(write(before, "ledger", 0, "before"));

@@ -35,7 +35,7 @@ final class ManyReadsTest {
   @AutoClose private static final TestEnsemble ensemble = TestEnsemble.of(1);
 
   @Test
-  void theyShareRequestsAndEachGetsItsOwnAnswer() throws Exception {
+  void readsShareRequestsAndEachGetsItsOwnResult() throws Exception {
     try (ZookeeperBackend writer = open("shared");
         ZookeeperBackend node = open("shared");
         Operator operator = new Operator(ensemble.connect())) {

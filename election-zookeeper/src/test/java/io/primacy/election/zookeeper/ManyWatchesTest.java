@@ -58,7 +58,7 @@ final class ManyWatchesTest {
   }
 
   @Test
-  void itWaitsForAtMostASecond() {
+  void aWatchWaitsForAtMostASecond() {
     watch("/new");
     read();
 
@@ -71,7 +71,7 @@ final class ManyWatchesTest {
 
   /** Another node can hand this election over as soon as this one has written to the record. */
   @Test
-  void itDoesNotWaitIfTheRecordExists() {
+  void aWatchDoesNotWaitIfTheRecordExists() {
     watch("/old");
 
     watches.onRecordFound("/old");

@@ -88,7 +88,7 @@ final class OwnEnsembleTest {
   }
 
   @Test
-  void itAlsoMovesIfTheStandaloneServerStopsBeforeTheEnsembleReturns() throws Exception {
+  void aNodeMovesEvenIfTheStandaloneServerStopsBeforeTheEnsembleReturns() throws Exception {
     first.leadTo(standalone);
     try (var backend = openBoth()) {
       settle(backend);
@@ -116,7 +116,7 @@ final class OwnEnsembleTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
-  void itAlsoRefusesAStandaloneCopyWhileNoMemberAnswers(boolean keepsSession) throws Exception {
+  void aNodeRefusesAStandaloneCopyEvenWhileNoMemberAnswers(boolean keepsSession) throws Exception {
     first.leadTo(ensemble);
     try (var backend = openBoth()) {
       settle(backend);

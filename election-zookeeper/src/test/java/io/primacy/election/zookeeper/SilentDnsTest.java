@@ -52,7 +52,7 @@ final class SilentDnsTest {
   }
 
   @Test
-  void withTlsItStillAcceptsACertificateForTheNameOfTheAddress() throws Exception {
+  void aTlsClientStillAcceptsACertificateForTheNameOfTheAddress() throws Exception {
     try (TcpProxy proxy = new TcpProxy(TLS_PORT);
         SeparateNode node =
             start(

@@ -59,7 +59,7 @@ final class ZookeeperSettingsTest {
   }
 
   @Test
-  void serversAreAllOfTheConnectString() {
+  void theServerListContainsEveryServerOfTheConnectString() {
     assertEquals(
         Set.of("zk1:2181", "zk2:2182"),
         new ZookeeperProvider().servers(context("zk1:2181,zk2:2182/some/root").settings()));
@@ -199,7 +199,7 @@ final class ZookeeperSettingsTest {
   }
 
   @Test
-  void aFileThatIsNoKeyStoreIsNotRead(@TempDir Path directory) throws IOException {
+  void aFileThatIsNotAKeyStoreIsNotRead(@TempDir Path directory) throws IOException {
     Path image = directory.resolve("disk.img");
     try (RandomAccessFile file = new RandomAccessFile(image.toFile(), "rw")) {
       file.setLength(100_000_000);
