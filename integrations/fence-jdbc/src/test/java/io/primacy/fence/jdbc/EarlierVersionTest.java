@@ -60,7 +60,7 @@ class EarlierVersionTest {
   }
 
   @Test
-  void itsSuspendedTransactionIsEnded() throws Exception {
+  void aSuspendedTransactionOfTheOldVersionIsEnded() throws Exception {
     try (Connection suspended = ledger.open()) {
       execute(suspended, GUARD);
       Ledger.write(suspended, token(41), "late");
@@ -71,7 +71,7 @@ class EarlierVersionTest {
   }
 
   @Test
-  void itsLeaderThatIsSuspendedWhileItEntersIsEnded() throws Exception {
+  void anOldVersionLeaderSuspendedWhileEnteringIsDisconnected() throws Exception {
     try (Connection locked = ledger.open()) {
       execute(locked, LOCK.formatted("60s"));
       ledger.fence().withPatience(Duration.ofMillis(100)).enter(token(43), "n3");
@@ -86,7 +86,7 @@ class EarlierVersionTest {
   }
 
   @Test
-  void itsLeaderEndsASuspendedTransaction() throws Exception {
+  void anOldVersionLeaderEndsASuspendedTransaction() throws Exception {
     try (Connection suspended = ledger.open();
         Connection entering = ledger.open()) {
       first.guard(suspended);
@@ -109,7 +109,7 @@ class EarlierVersionTest {
 
   /* Otherwise, it could neither find them nor enter. */
   @Test
-  void transactionsWaitForItsLeaderThatEnters() throws Exception {
+  void transactionsWaitWhileAnOldVersionLeaderEnters() throws Exception {
     try (Connection open = ledger.open();
         Connection entering = ledger.open()) {
       first.guard(open);

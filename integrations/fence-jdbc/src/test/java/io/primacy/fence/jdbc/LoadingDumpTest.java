@@ -45,7 +45,7 @@ class LoadingDumpTest {
         "update primacy_fence set token = 9",
         "alter table primacy_fence add unique (lock_id)"
       })
-  void noLeaderEntersBeforeTheKey(String stage) throws Exception {
+  void noLeaderEntersUntilTheTableHasItsKey(String stage) throws Exception {
     ledger.fence().enter(token(1), "n1");
     loadData();
     ledger.run(stage);

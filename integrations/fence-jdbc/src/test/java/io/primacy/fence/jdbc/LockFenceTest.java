@@ -215,7 +215,7 @@ class LockFenceTest {
   }
 
   @Test
-  void aFormerHolderIsShutOutAgainAfterAFailoverHasLostThat() throws Exception {
+  void aFormerHolderIsFencedAgainAfterAFailoverUndidItsFencing() throws Exception {
     fence2.enter(lock(n2, "b")); // This entry survives the failover.
     LockEntry frozen = fence1.enter(unaware(lock(n1, "a").holder()));
     ledger.run("drop table if exists replicated");
@@ -350,7 +350,7 @@ class LockFenceTest {
   }
 
   @Test
-  void aCommitThatIsStillOnItsWayCannotFollowTheNextHolder() throws Exception {
+  void aCommitInFlightCannotLandAfterTheNextHolderEnters() throws Exception {
     try (Connection real = ledger.open()) {
       Queue<Connection> next = new ArrayDeque<>();
       DataSource source = source(url());
@@ -369,7 +369,7 @@ class LockFenceTest {
   }
 
   @Test
-  void theSameIfTheApplicationCommits() throws Exception {
+  void anApplicationCommitInFlightCannotLandAfterTheNextHolderEnters() throws Exception {
     try (Connection real = ledger.open()) {
       Connection broken = brokenDuringItsCommit(real);
       HeldLock lock = lock(n1, "a");
@@ -436,7 +436,7 @@ class LockFenceTest {
   }
 
   @Test
-  void itEndsTheWorkThatAnotherNodeBeganToShutOutBeforeItDied() throws Exception {
+  void enteringCompletesTheFencingThatADeadNodeBegan() throws Exception {
     assumeFalse(isPostgres(), "only MySQL and MariaDB need a second step");
     try (Connection frozen = ledger.open()) {
       fence1.enter(unaware("n1", 10, 0)).guard(frozen);

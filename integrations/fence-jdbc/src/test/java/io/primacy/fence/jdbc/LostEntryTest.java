@@ -114,7 +114,7 @@ class LostEntryTest {
   }
 
   @Test
-  void aMissingTableOfTheApplicationIsNoLoss() throws Exception {
+  void aMissingApplicationTableDoesNotCountAsALostEntry() throws Exception {
     Leadership first = leadership();
     FenceEntry entry = ledger.fence().enter(first, node);
 
@@ -126,7 +126,7 @@ class LostEntryTest {
   }
 
   @Test
-  void aSnapshotFromBeforeTheFirstEntryIsNoLoss() throws Exception {
+  void aSnapshotFromBeforeTheFirstEntryDoesNotCountAsALostEntry() throws Exception {
     Leadership first = leadership();
     try (Connection early = ledger.open()) {
       early.setTransactionIsolation(Connection.TRANSACTION_REPEATABLE_READ);
@@ -143,7 +143,7 @@ class LostEntryTest {
 
   @ParameterizedTest
   @ValueSource(strings = {LOWER, DELETE})
-  void aReplicaThatLagsIsNoLoss(String lag) throws Exception {
+  void aLaggingReplicaDoesNotCountAsALostEntry(String lag) throws Exception {
     Leadership first = leadership();
     AtomicReference<DataSource> target =
         new AtomicReference<>(

@@ -358,7 +358,7 @@ class MysqlLostGuardTest {
   }
 
   @Test
-  void nobodyIsEndedThroughAProxyThatRenumbersConnections() throws Exception {
+  void noConnectionIsKilledThroughAProxyThatRenumbersConnections() throws Exception {
     FenceEntry first = enter(41);
     try (RenumberingProxy proxy = new RenumberingProxy(server.port());
         Connection frozen = ledger.open()) {

@@ -39,7 +39,7 @@ class RightsTest {
   }
 
   @Test
-  void theApplicationCreatesTheTables() throws Exception {
+  void theListedRightsSufficeIfTheApplicationCreatesTheTables() throws Exception {
     owner.run("drop table primacy_fence, primacy_fence_version, primacy_fence_slot");
     owner.run("drop function primacy_fence_revoke_slots");
     assertEquals(
@@ -55,7 +55,7 @@ class RightsTest {
   }
 
   @Test
-  void theOwnerCreatesTheTables() throws Exception {
+  void theListedRightsSufficeIfTheOwnerCreatesTheTables() throws Exception {
     assertEquals("42501", assertThrows(SQLException.class, this::migrate).getSQLState());
     owner.run("grant select on primacy_fence_version to application");
     owner.run("grant select, insert, update on primacy_fence to application");

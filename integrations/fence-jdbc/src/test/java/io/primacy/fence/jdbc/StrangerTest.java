@@ -50,7 +50,7 @@ class StrangerTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"pg_advisory_lock", "pg_advisory_lock_shared"})
-  void itsLockStopsNeitherTheLeaderNorTheNextOne(String function) throws Exception {
+  void aForeignLockStopsNeitherTheLeaderNorItsSuccessor(String function) throws Exception {
     FenceEntry first = ledger.fence().enter(token(41), "n1");
     try (Connection stranger = stranger(function);
         Connection open = Ledger.with(server, "idle_in_transaction_session_timeout=60s").open()) {
@@ -69,7 +69,7 @@ class StrangerTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"pg_advisory_lock", "pg_advisory_lock_shared"})
-  void suspendedTransactionsAreEndedBesideItsLock(String function) throws Exception {
+  void suspendedTransactionsAreEndedDespiteAForeignLock(String function) throws Exception {
     FenceEntry first = ledger.fence().enter(token(41), "n1");
     FenceEntry other = JdbcFence.of(server.dataSource(), "orders").enter(token(7), "n1");
     try (Connection stranger = stranger(function);
@@ -92,7 +92,7 @@ class StrangerTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"pg_advisory_lock", "pg_advisory_lock_shared"})
-  void aStreamOfTransactionsDoesNotBlockTheNextLeaderBesideItsLock(String function)
+  void aStreamOfTransactionsDoesNotBlockTheNextLeaderDespiteAForeignLock(String function)
       throws Exception {
     FenceEntry first = ledger.fence().enter(token(41), "n1");
     try (Connection stranger = stranger(function)) {
@@ -112,7 +112,7 @@ class StrangerTest {
 
   /* Each one ends before the lock timeout of the new leader, which begins anew for the next one. */
   @Test
-  void transactionsThatEndOneByOneDoNotExtendThePatienceBesideItsLock() throws Exception {
+  void transactionsThatEndOneByOneDoNotExtendTheWaitDespiteAForeignLock() throws Exception {
     FenceEntry first = ledger.fence().enter(token(41), "n1");
     try (Connection stranger = stranger("pg_advisory_lock_shared")) {
       assertTrue(stranger.isValid(0));
@@ -140,7 +140,7 @@ class StrangerTest {
   }
 
   @Test
-  void theTableIsCreatedBesideItsLock() throws Exception {
+  void theTableIsCreatedDespiteAForeignLock() throws Exception {
     ledger.run("drop table primacy_fence, primacy_fence_version");
     try (Connection stranger = connect("select pg_advisory_lock(8102094117470888448)");
         Connection connection = ledger.open()) {
