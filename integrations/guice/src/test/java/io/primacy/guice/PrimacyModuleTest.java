@@ -122,7 +122,7 @@ final class PrimacyModuleTest {
   }
 
   @Test
-  void whatAConstructorSetsUpTakesEffectAtTheStart() throws Exception {
+  void earlySetupCallsTakeEffectWhenTheServiceStarts() throws Exception {
     Injector injector = create();
     Elections elections = injector.getInstance(Elections.class);
     Locks locks = elections.locks("accounts");
