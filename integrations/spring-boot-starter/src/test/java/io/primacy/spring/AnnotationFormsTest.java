@@ -156,7 +156,7 @@ final class AnnotationFormsTest {
   static class WithNamed {}
 
   @Test
-  void whatCannotWorkPreventsTheStart() {
+  void anUnusableAnnotationPreventsTheStart() {
     assertThat(Instance.refusal(() -> Instance.start(store, "n1", WithHidden.class).close()))
         .contains("Remove the modifier private");
     assertThat(Instance.refusal(() -> Instance.start(store, "n1", WithNamed.class).close()))

@@ -67,7 +67,7 @@ final class OneOffJobTest {
   @Tag("slow")
   @ValueSource(
       strings = {"period=P3650D", "period=2147483647", "period=9223372036854775807", "delay=500"})
-  void theNextStartSkipsItAndSaysSo(String setting, CapturedOutput output) {
+  void theNextStartSkipsTheJobAndSaysSo(String setting, CapturedOutput output) {
     assertBothRun("n1", setting);
     assertThat(output).doesNotContain(SKIPPED, "has no effect");
 
@@ -81,14 +81,14 @@ final class OneOffJobTest {
   }
 
   @Test
-  void itRunsInAnElectionWhoseEarlierLeadersHadNoJobs() throws Exception {
+  void theJobRunsInAnElectionWhoseEarlierLeadersHadNoJobs() throws Exception {
     Instance.start(store, "n1", WithoutJobs.class).onceLeading().stop();
     assertBothRun("n2");
   }
 
   @Test
   @Tag("slow")
-  void itStillRunsIfTheFirstLeaderLeftDuringTheInitialDelay(CapturedOutput output) {
+  void theJobStillRunsIfTheFirstLeaderLeftDuringTheInitialDelay(CapturedOutput output) {
     try (Instance first = Instance.start(store, "n1", Bonus.class, "delay=PT1H")) {
       var history = first.bean(LeaderElection.class).jobs(Set.of("bonus"));
       await("its record")

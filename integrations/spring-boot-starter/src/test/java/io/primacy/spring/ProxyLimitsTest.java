@@ -547,7 +547,7 @@ final class ProxyLimitsTest {
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
   @SuppressWarnings("unchecked")
-  void guarded(boolean proxyTargetClass) throws Exception {
+  void proxiedMethodsRunOnlyOnTheLeader(boolean proxyTargetClass) throws Exception {
     TestPropertyValues.of("spring.aop.proxy-target-class=" + proxyTargetClass).applyTo(context);
     startStandby(
         InheritsProtected.class,

@@ -58,7 +58,7 @@ final class QuickStartTest {
   }
 
   @Test
-  void oneInstancePaysAndCommandsMoveThisToTheOther() throws Exception {
+  void oneInstancePaysAndCommandsMoveTheWorkToTheOther() throws Exception {
     String quickStart =
         Files.readString(Path.of("..", "..", "docs", "start", "spring-quick-start.md"));
     Path source = directory.resolve("Payments.java");

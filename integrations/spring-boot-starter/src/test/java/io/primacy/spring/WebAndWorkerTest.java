@@ -113,7 +113,7 @@ class WebAndWorkerTest {
   }
 
   @Test
-  void aListenerIsWork() throws Exception {
+  void anInstanceWithOnlyAListenerTakesOverFromAWebInstance() throws Exception {
     try (Instance web = start("web", "none", "a=b")) {
       web.awaitLeadership();
       try (Instance worker = start("worker", "listener", "a=b")) {

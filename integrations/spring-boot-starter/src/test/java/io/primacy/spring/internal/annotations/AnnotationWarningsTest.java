@@ -123,7 +123,7 @@ final class AnnotationWarningsTest {
   }
 
   @Test
-  void theyAreAlsoReportedWithoutSpringsScheduler(CapturedOutput output) {
+  void ineffectiveJobAttributesAreReportedWithoutSpringsScheduler(CapturedOutput output) {
     assertWarnings(WithOwnTimer.class, output, "WithOwnTimer.*makeUpMissed");
   }
 

@@ -50,7 +50,7 @@ class StoreChoiceTest {
     "mysql.url, jdbc:mysql://db2/elections, mysql",
     "provider, zookeeper, another",
   })
-  void settingsComeFirst(String setting, String value, String store) {
+  void explicitSettingsOverrideTheDetectedStore(String setting, String value, String store) {
     String other = store.equals("mysql") ? POSTGRES : MYSQL;
     String database = setting.equals("provider") ? POSTGRES : other;
     assertEquals(store, choice(database, Map.of(setting, value)));
@@ -109,7 +109,7 @@ class StoreChoiceTest {
     "false, true, false",
     "false, false, false"
   })
-  void aPodHasAnApiServerAndAToken(boolean server, boolean token, boolean expected) {
+  void aPodIsDetectedByItsApiServerAndToken(boolean server, boolean token, boolean expected) {
     MockEnvironment variables = new MockEnvironment();
     if (server) {
       variables.setProperty("KUBERNETES_SERVICE_HOST", "10.0.0.1");
@@ -125,7 +125,7 @@ class StoreChoiceTest {
   }
 
   @Test
-  void aPodWithSeveralDataSourcesMustNameThatOfTheElections() {
+  void aPodWithSeveralDataSourcesMustChooseOneForTheElections() {
     Map<String, DataSource> sources = Map.of("a", source(POSTGRES), "b", source(MYSQL));
     String message =
         assertThrows(

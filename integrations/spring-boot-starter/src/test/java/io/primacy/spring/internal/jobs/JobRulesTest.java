@@ -133,7 +133,7 @@ final class JobRulesTest {
   }
 
   @Test
-  void whatAnEarlierVersionCanHaveRunWaitsForAWholePeriod() {
+  void aJobThatAnEarlierVersionMayHaveRunWaitsForAWholePeriod() {
     Moment updated = moment("n5", 5, START, 0, 3 * DAY, true);
     for (Duration delay : List.of(Duration.ZERO, Duration.ofMinutes(5), Duration.ofDays(2))) {
       JobRules rules = every(Duration.ofDays(1), delay);
@@ -306,7 +306,7 @@ final class JobRulesTest {
   }
 
   @Test
-  void whatWasDueOrUnfinishedBeforeARecoveryIsReportedAndDoesNotRun() {
+  void runsDueOrUnfinishedBeforeARecoveryAreReportedAndSkipped() {
     JobRules daily = new JobRules(Every.of(Duration.ofDays(1), false, Duration.ZERO), true, true);
     JobRules nightly = new JobRules(cron("0 0 3 * * *", true).schedule(), true, true);
     long recovered = START + DAY + HOUR;
@@ -333,7 +333,7 @@ final class JobRulesTest {
   }
 
   @Test
-  void aProcessThatKnowsBetterThanTheRecoveredStoreGoesByWhatItKnows() {
+  void aRememberedRunOverridesAnOlderRecordInARecoveredStore() {
     JobRules rules = new JobRules(Every.of(Duration.ofDays(1), false, Duration.ZERO), false, true);
     JobRun mine = run(2, START + DAY, Result.SUCCEEDED);
     long recovered = START + DAY + HOUR;

@@ -154,7 +154,7 @@ final class ScheduleIdiomsTest {
   }
 
   @Test
-  void aStandbyRunsThemWhenItTakesOver() {
+  void aStandbyRunsEachTaskOnceWhenItTakesOver() {
     try (Instance first = Instance.start(store, "n1", Guarded.class)) {
       assertEachRanOnce(first);
       try (Instance second = Instance.start(store, "n2", Guarded.class)) {

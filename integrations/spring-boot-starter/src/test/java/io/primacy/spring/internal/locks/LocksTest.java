@@ -260,7 +260,7 @@ final class LocksTest {
   }
 
   @Test
-  void aMisspelledWishForTheRegistryIsRefused() {
+  void aNonBooleanLockRegistrySettingIsRefused() {
     assertThat(
             Instance.refusal(
                 () -> Instance.start(store, "n1", Plain.class, "primacy.lock-registry=sure")))

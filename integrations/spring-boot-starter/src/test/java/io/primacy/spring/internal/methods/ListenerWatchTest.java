@@ -33,7 +33,7 @@ final class ListenerWatchTest {
           a query,                RUNNABLE,      NONE,     OTHER,     60,    -1
           a query beside a timer, RUNNABLE,      NONE,     TIMER,     60,    -1
           """)
-  void whenAListenerCountsAsStuck(
+  void aListenerCountsAsStuckAfterADelayThatDependsOnHowItWaits(
       String name, Thread.State state, Blocker kind, Source source, long seconds, long expected) {
     ListenerWatch watch = new ListenerWatch("Granted", Duration.ofSeconds(seconds));
 

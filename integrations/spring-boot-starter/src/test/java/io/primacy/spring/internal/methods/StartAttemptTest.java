@@ -30,7 +30,8 @@ final class StartAttemptTest {
 
   @ParameterizedTest
   @CsvSource({"HY000, 1205, true", "55P03, 0, true", "57014, 0, false", "08006, 0, false"})
-  void ofTheEarlierFailuresOnlyALockTimeoutCounts(String state, int code, boolean blocked) {
+  void aStartThatFailsEarlyCountsAsBlockedOnlyAfterALockTimeout(
+      String state, int code, boolean blocked) {
     Exception failure = new IllegalStateException(new SQLException("failed", state, code));
     StartAttempt start = new StartAttempt(0, 60, Patience.ENDLESS);
     assertThat(start.end(50, failure)).as("without a transaction").isEqualTo(Patience.ENDLESS);
