@@ -15,7 +15,7 @@ class BackendHarnessTest {
   private final BackendHarness harness = DefaultMethods.of(BackendHarness.class);
 
   @Test
-  void itClaimsNoFaultAndRunsInRealTime() {
+  void aMinimalHarnessClaimsNoFaultAndRunsInRealTime() {
     assertThat(harness.faults()).isEmpty();
     assertThat(harness.faultsOfEachServer()).isEmpty();
     assertThat(harness.environment()).isSameAs(Environment.system());
@@ -25,7 +25,7 @@ class BackendHarnessTest {
 
   /* If it did nothing instead, a rule would pass without its fault. */
   @Test
-  void itRefusesEachFaultByName() {
+  void aMinimalHarnessRefusesEachFaultByName() {
     assertRefused(
         Fault.DELETE_RECORD, () -> harness.deleteRecord("bank", new RecordKey("elections", "x")));
     assertRefused(Fault.RESTART_SERVICE, harness::stopService);

@@ -93,7 +93,7 @@ class CertificateTest {
   /* Whenever its leader is frozen, this store moves the role to a server that has had its turn. */
   @ParameterizedTest
   @CsvSource({"3, 2, -1", "5, 3, -1", "3, 2, 1"})
-  void theLeaderLagsWhereverItIs(int servers, int leader, int named) {
+  void theActualLeaderIsMadeToLagFirstAndThenEachOtherServer(int servers, int leader, int named) {
     ElusiveLeader harness = new ElusiveLeader(servers, leader, named);
 
     KitRuns.run(harness, "READ-6", reports);
@@ -113,7 +113,7 @@ class CertificateTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"md", "html"})
-  void theReportBeginsWithWhatABuyerMustKnow(String format) {
+  void theReportStatesTheVerdictTheSetupAndWhatIsUntested(String format) {
     KitRuns.run(KitTest.WithoutPromises.class, "WRITE-1", reports);
 
     assertReport(

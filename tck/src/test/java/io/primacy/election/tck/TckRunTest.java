@@ -70,7 +70,7 @@ class TckRunTest {
   }
 
   @Test
-  void asManyAsTheHarnessAllowsAndNoMore() throws Exception {
+  void rulesRunConcurrentlyUpToTheLimitOfTheHarness() throws Exception {
     assertEquals(0, run.acquireSlot(plain));
     assertEquals(1, run.acquireSlot(faultOfOneNode));
     Future<Integer> third = entering(plain);
@@ -82,7 +82,7 @@ class TckRunTest {
   }
 
   @Test
-  void oneThatDisturbsAllRunsAlone() throws Exception {
+  void anExclusiveRuleRunsAlone() throws Exception {
     for (Rule alone : List.of(faultOfServers, countsThreads)) {
       int first = run.acquireSlot(plain);
       Future<Integer> entered = entering(alone);
@@ -99,7 +99,7 @@ class TckRunTest {
   }
 
   @Test
-  void oneThatRunsAloneLetsAllOthersGoFirst() throws Exception {
+  void anExclusiveRuleLetsOtherRulesGoFirst() throws Exception {
     int first = run.acquireSlot(plain);
     run.acquireSlot(plain);
     Future<Integer> alone = entering(faultOfServers);

@@ -133,7 +133,7 @@ class RecordsFuzzTest {
   }
 
   @Test
-  void nodesGoOnWhateverTheyMeetAndWriteNothingThatTheyCannotRead() throws InterruptedException {
+  void nodesSurviveArbitraryRecordsAndWriteOnlyReadableOnes() throws InterruptedException {
     Fuzzer.ofTexts(ELECTION, FRESH, SESSION, LATER_SESSION)
         .run(RecordsFuzzTest::requireWorkingNodes);
   }

@@ -72,7 +72,7 @@ class HistoryFileTest {
   }
 
   @Test
-  void whatJsonDoesNotAllowIsEscaped() {
+  void specialAndNonAsciiCharactersAreEscaped() {
     assertEquals("\"a\\\"b\\\\c\\u000ad\\u00e9\"", JsonLine.quote("a\"b\\c\nd\u00e9"));
     assertEquals("\"\\ud83d\\uddf3\"", JsonLine.quote("\uD83D\uDDF3"));
   }
@@ -112,7 +112,7 @@ class HistoryFileTest {
   }
 
   @Test
-  void anyOtherLineThatIsNoEventIsAnError() throws IOException {
+  void aCompleteLineThatIsNotAnEventIsAnError() throws IOException {
     Path file = folder.resolve("h.jsonl");
     Files.writeString(file, "{\"begin\":12,\"kind\":\"HELD\"}\n{\"begin\":13}\n");
 
@@ -124,7 +124,7 @@ class HistoryFileTest {
   }
 
   @Test
-  void ofManyEqualSamplesFirstAndLastAreKept() throws IOException {
+  void theFirstAndLastOfManyEqualSamplesAreKept() throws IOException {
     Path file = folder.resolve("h.jsonl");
     Fake leadership = new Fake();
     try (HistoryFile writer = HistoryFile.open(file)) {

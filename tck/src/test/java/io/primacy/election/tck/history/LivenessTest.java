@@ -70,7 +70,7 @@ class LivenessTest {
   }
 
   @Test
-  void aDeadVoterIsNotAsked() {
+  void anOutdatedViewOfADeadProcessIsCorrect() {
     history.stand("a#1", "b#1", "c#1").lead("a#1", 1).add("c#1", Kind.SAW, 1, Event.NONE, "a");
     history.add("c#1", Kind.DIED, 0).grant("b#1", 2).passMillis(100).add("b#1", Kind.HELD, 2);
     history.hasViolations(BOUNDS);

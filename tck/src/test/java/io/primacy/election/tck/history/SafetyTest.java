@@ -145,7 +145,7 @@ class SafetyTest {
   }
 
   @Test
-  void anAnswerDuringTheLossIsCorrect() {
+  void aHeldSampleThatOverlapsANotHeldSampleIsCorrect() {
     history.at(10_000, 30_000, "a#1", Kind.NOT_HELD, 1, Event.NONE, "");
     history.held("a#1", 1, 20, 21).hasViolations();
   }
@@ -202,7 +202,7 @@ class SafetyTest {
   }
 
   @Test
-  void aLeaderThatWasNoCandidateIsDetected() {
+  void aLeaderThatWasNotACandidateIsDetected() {
     history.lead("d#1", 1).hasViolations("S12: d#1 was granted token 1 and was never a candidate");
   }
 
@@ -237,7 +237,7 @@ class SafetyTest {
   }
 
   @Test
-  void theExcerptHoldsWhatShowsItAndTheFaultsMeanwhile() {
+  void aViolationListsItsEventsAndTheFaultsBetweenThem() {
     history.fault(Kind.FAULT_BEGAN, "pause b").fault(Kind.FAULT_ENDED, "pause b");
     history.lead("a#1", 1).lead("a#1", 3).fault(Kind.FAULT_BEGAN, "pause a");
     List<Violation> found =

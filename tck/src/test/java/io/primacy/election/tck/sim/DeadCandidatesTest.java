@@ -52,13 +52,13 @@ class DeadCandidatesTest {
   }
 
   @Test
-  void theDeadBehindManyLivingOnesAreRemoved() {
+  void deadCandidatesBehindManyLiveOnesAreRemoved() {
     comeAndDie(20, 40);
   }
 
   @Test
   @Tag("soak")
-  void twoThousandComeAndDieBesideTwoHundredLivingOnes() {
+  void twoThousandDeadCandidatesBehindTwoHundredLiveOnesAreRemoved() {
     comeAndDie(200, 2_000);
   }
 

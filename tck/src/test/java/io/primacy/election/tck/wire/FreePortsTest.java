@@ -20,14 +20,14 @@ import org.junit.jupiter.api.Test;
 final class FreePortsTest {
 
   @Test
-  void theLargerPartThatIsNotGivenToClients() {
+  void theLargerRangeOutsideTheEphemeralPortsIsChosen() {
     assertEquals(new FreePorts.Range(10_000, 32_767), FreePorts.Range.outside("32768\t60999\n"));
     assertEquals(new FreePorts.Range(10_000, 15_999), FreePorts.Range.outside("16000\t65535\n"));
     assertEquals(new FreePorts.Range(40_001, 65_535), FreePorts.Range.outside("11000 40000"));
   }
 
   @Test
-  void theUsualOnesWhereNearlyAllAreGiven() {
+  void theDefaultRangeIsUsedIfTheEphemeralRangeIsTooWideOrUnknown() {
     assertEquals(FreePorts.Range.DEFAULT, FreePorts.Range.outside("1024\t65000\n"));
     assertEquals(FreePorts.Range.DEFAULT, FreePorts.Range.outside(""));
   }
@@ -44,7 +44,7 @@ final class FreePortsTest {
   }
 
   @Test
-  void aPortIsGivenOnce() {
+  void anAllocatedPortCannotBeTakenAgain() {
     int port = FreePorts.one();
     assertFalse(FreePorts.tryReserve(port, 1), "given, though nobody listens yet");
     assertFalse(FreePorts.tryReserve(port - 2, 3), "the last of a row");

@@ -11,7 +11,7 @@ final class LeakCheckTest {
   private final Thread laterRelay = new Thread("proxy-requests");
 
   @Test
-  void aConnectionThatReplacesAnotherIsNoLeak() {
+  void aReplacementConnectionIsNotALeak() {
     assertThat(LeakCheck.additionalThreads(Set.of(relay), Set.of(laterRelay))).isEmpty();
   }
 

@@ -110,7 +110,7 @@ class ContainerSetupTest {
   }
 
   @Test
-  void theServersFollowTheGateway() {
+  void serverAddressesStartAfterTheGatewayAddress() {
     assertThat(ContainerNetwork.address("172.18.0.0/16", 1)).isEqualTo("172.18.0.2");
     assertThat(ContainerNetwork.address("10.89.3.64/26", 3)).isEqualTo("10.89.3.68");
   }

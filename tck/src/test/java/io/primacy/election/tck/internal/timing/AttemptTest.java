@@ -37,7 +37,7 @@ class AttemptTest {
 
   @ParameterizedTest
   @MethodSource("onABusyMachine")
-  void onlyWhatTheMachineCanCauseProvesNothing(
+  void aFailureIsInconclusiveOnlyIfMachineLoadCanExplainIt(
       @Nullable Throwable thrown, boolean answersFast, boolean isElection, boolean provesNothing) {
     Attempt busy = new Attempt(List.of("a problem"), thrown, false, answersFast, HIGH);
     Attempt quiet = new Attempt(List.of("a problem"), thrown, false, answersFast, MachineLoad.NONE);

@@ -34,12 +34,12 @@ class SlowdownMeterTest {
   }
 
   @Test
-  void nothingIsKnownWithoutAMeasurement() {
+  void theSlowdownIsZeroWithoutAMeasurement() {
     assertEquals(0, highest(10, 10));
   }
 
   @Test
-  void theWorkOfTheLastTimeCounts() {
+  void theSlowdownIsAveragedOverTheMostRecentPeriod() {
     measure(10, 20);
     measure(10, 4);
 
