@@ -20,19 +20,19 @@ final class HotColdTest {
 
   @Test
   @Tag("service")
-  void onRaft() throws Exception {
+  void theReadmeWorksOnRaft() throws Exception {
     followTheReadme("raft", "raft.conf conf/witness.conf", "witness has started on raft");
   }
 
   @Test
   @Tag("soak")
-  void onZookeeper() throws Exception {
+  void theReadmeWorksOnZookeeper() throws Exception {
     followTheReadme("zookeeper", "ZooKeeperServerMain", "binding to port /127.0.0.1");
   }
 
   @Test
   @Tag("soak")
-  void onAtomix() throws Exception {
+  void theReadmeWorksOnAtomix() throws Exception {
     followTheReadme("atomix", "atomix.conf conf/witness.conf", "witness has started on atomix");
   }
 
