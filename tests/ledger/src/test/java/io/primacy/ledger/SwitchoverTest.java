@@ -24,12 +24,12 @@ final class SwitchoverTest {
   @AutoClose private JmsBroker broker;
 
   @Test
-  void synchronous() throws Exception {
+  void theLedgerSurvivesSwitchoversWithSynchronousReplication() throws Exception {
     run(Replication.SYNCHRONOUS);
   }
 
   @Test
-  void asynchronous() throws Exception {
+  void theLedgerSurvivesSwitchoversWithAsynchronousReplication() throws Exception {
     run(Replication.ASYNCHRONOUS);
   }
 

@@ -17,7 +17,7 @@ class WorkersTest {
     "shards.md, record Task, CustomerWorker",
     "shards.md, boolean accept, CustomerWorker"
   })
-  void theWorkersAreThoseOfTheManual(String page, String example, String source) throws Exception {
+  void theWorkersMatchTheManual(String page, String example, String source) throws Exception {
     String code =
         Files.readString(Path.of("src/test/java/io/primacy/ledger/workers", source + ".java"));
 
