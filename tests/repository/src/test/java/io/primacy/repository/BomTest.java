@@ -14,7 +14,7 @@ class BomTest {
   private static final Pattern GROUP = Pattern.compile("<groupId>(.*)</groupId>");
 
   @Test
-  void itManagesOnlyPrimacysArtifacts() throws IOException {
+  void theBomManagesOnlyPrimacysArtifacts() throws IOException {
     String bom = Files.readString(Path.of("../../packaging/bom/target/published-pom.xml"));
 
     assertThat(bom).contains("primacy-election-api").doesNotContain("<parent>");

@@ -61,7 +61,7 @@ class CommonPoolTest {
         "integrations/guice",
         "integrations/spring-boot-starter"
       })
-  void noCallUsesIt(String module) {
+  void noCallUsesTheCommonPool(String module) {
     RULE.check(new ClassFileImporter().importPath(Path.of("../..", module, "target", "classes")));
   }
 

@@ -39,7 +39,7 @@ class ManualLinksTest {
   private final Map<Path, Set<String>> anchors = new HashMap<>();
 
   @Test
-  void everyLinkAndPathLeadsSomewhere() throws IOException {
+  void everyLinkAndPathResolves() throws IOException {
     assertThat(files(ROOT)).hasSizeGreaterThan(500);
     assertThat(broken(ROOT)).isEmpty();
   }

@@ -40,7 +40,7 @@ class MavenWrapperTest {
   }
 
   @Test
-  void oneThatIsTooOldGivesWayToAnEarlierDownload() throws Exception {
+  void anEarlierDownloadIsUsedIfTheInstalledMavenIsTooOld() throws Exception {
     script("bin/mvn", "echo Apache Maven 3.6.3");
     assertThat(mvnw(1, "package")).contains("is too old. Install Maven 3.8", "MVNW_REPOURL");
 

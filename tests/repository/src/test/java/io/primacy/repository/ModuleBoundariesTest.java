@@ -91,7 +91,7 @@ class ModuleBoundariesTest {
   }
 
   @Test
-  void theCoreIsKnownOnlyToItsOwnModule() {
+  void theCoreIsUsedOnlyByItsOwnModule() {
     noClasses()
         .that()
         .resideOutsideOfPackages(API, SPI, CORE)
@@ -135,7 +135,7 @@ class ModuleBoundariesTest {
 
   @ParameterizedTest
   @MethodSource("backends")
-  void aBackendKnowsOnlyTheApiTheSpiAndTheHelpers(String backend) {
+  void aBackendUsesOnlyTheApiTheSpiAndTheHelpers(String backend) {
     String shared = backend.equals(POSTGRES) || backend.equals(MYSQL) ? JDBC : backend;
     noClasses()
         .that()
@@ -148,7 +148,7 @@ class ModuleBoundariesTest {
 
   @ParameterizedTest
   @ValueSource(strings = {API, SPI, CORE, TCK, SERVICE, NODE, FENCE})
-  void nobodyKnowsABackend(String module) {
+  void otherModulesDoNotDependOnABackend(String module) {
     noClasses()
         .that()
         .resideInAPackage(module)
@@ -161,7 +161,7 @@ class ModuleBoundariesTest {
 
   /* The fence and the MySQL store must judge a server alike, so they share that one rule. */
   @Test
-  void theFenceKnowsOnlyTheApiTheHelpersAndTheRuleForDurability() {
+  void theFenceUsesOnlyTheApiTheHelpersAndTheDurabilityRule() {
     noClasses()
         .that()
         .resideInAPackage(FENCE)
@@ -174,7 +174,7 @@ class ModuleBoundariesTest {
   }
 
   @Test
-  void theServiceKnowsOnlyTheApiAndTheSpi() {
+  void theServiceUsesOnlyTheApiAndTheSpi() {
     noClasses()
         .that()
         .resideInAPackage(SERVICE)
@@ -217,7 +217,7 @@ class ModuleBoundariesTest {
   }
 
   @Test
-  void onlyTheNodeKnowsTheNode() {
+  void noOtherPackageDependsOnTheNodePackage() {
     noClasses()
         .that()
         .resideOutsideOfPackage(NODE)

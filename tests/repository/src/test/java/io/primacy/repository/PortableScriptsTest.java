@@ -36,7 +36,7 @@ class PortableScriptsTest {
           "rm -r --force folder");
 
   @Test
-  void eachLineIsRejected(@TempDir Path directory) throws Exception {
+  void eachNonPortableLineIsRejected(@TempDir Path directory) throws Exception {
     Path script = Files.write(directory.resolve("script"), NOT_PORTABLE);
 
     Process check =

@@ -15,7 +15,7 @@ class SupportedVersionsTest {
   private static final Path ROOT = Path.of("../..");
 
   @Test
-  void theListOfSupportedVersionsNamesThoseOfTheTests() throws IOException {
+  void theTestedVersionsAreListedAsSupported() throws IOException {
     String versions =
         Files.readString(ROOT.resolve("pom.xml"))
             + Files.readString(ROOT.resolve("integrations/spring-boot-starter/pom.xml"));
