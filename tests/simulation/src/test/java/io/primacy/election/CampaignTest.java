@@ -112,7 +112,7 @@ class CampaignTest {
   }
 
   @Test
-  void anApplicationWithoutContenderAsksWhetherItLeads() {
+  void aNodeCanLeadWithoutAContender() {
     LeaderElection ledger = one.election("ledger");
     get(ledger.campaign(Candidacy.plain()));
     Leadership held = lead(ledger);
@@ -155,7 +155,7 @@ class CampaignTest {
   }
 
   @Test
-  void aNodeThatIsNoCandidateCanWithdraw() {
+  void aNodeThatIsNotACandidateCanWithdraw() {
     get(one.election("ledger").eligible(false));
     get(one.election("ledger").withdraw());
     assertEquals(Optional.empty(), cluster.store.find(new RecordKey("elections", "ledger")));
@@ -175,7 +175,7 @@ class CampaignTest {
   }
 
   @Test
-  void waitingForLeadershipHasAnEnd() {
+  void awaitLeadershipTimesOutAndNamesTheRecordedLeader() {
     LeaderElection ledger = two.election("ledger");
     get(one.election("ledger").campaign(Candidacy.plain(), first));
     lead(one.election("ledger"));
@@ -200,7 +200,7 @@ class CampaignTest {
   }
 
   @Test
-  void waitingForLeadershipMayTakeForever() throws Exception {
+  void awaitLeadershipAcceptsHugeAndNegativeTimeouts() throws Exception {
     LeaderElection ledger = one.election("ledger");
     ledger.campaign(Candidacy.plain(), first);
     assertTrue(ledger.awaitLeadership(Duration.ofSeconds(Long.MAX_VALUE)).isHeld());

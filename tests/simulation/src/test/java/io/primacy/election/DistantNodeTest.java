@@ -30,7 +30,7 @@ class DistantNodeTest {
 
   @ParameterizedTest
   @ValueSource(ints = {100, 32, 16, 12})
-  void itGetsTheKeyAndNoNearRequestFails(int roundTripsPerLease) {
+  void theDistantNodeGetsTheKeyAndNoRequestOfANearbyNodeFails(int roundTripsPerLease) {
     Locks distant = locks("far", LEASE.dividedBy(2L * roundTripsPerLease));
     keepBusy(locks("near1", LEASE.dividedBy(2_000)), LEASE);
     keepBusy(locks("near2", LEASE.dividedBy(3_000)), Duration.ZERO);

@@ -147,7 +147,7 @@ class HandoverAndCloseTest {
   }
 
   @Test
-  void afterTheCloseEverythingSaysSo() {
+  void requestsToAClosedNodeFailAndSayThatItIsClosed() {
     one.close();
     one.close();
     get(one.closeAsync());
@@ -174,7 +174,7 @@ class HandoverAndCloseTest {
   }
 
   @Test
-  void aCloseEndsTheWaitingOfOthers() {
+  void closingFailsAThreadThatAwaitsLeadership() {
     Thread closer =
         new Thread(
             () -> {
@@ -218,7 +218,7 @@ class HandoverAndCloseTest {
   }
 
   @Test
-  void aHandoverThatIsCutOffIsAnswered() {
+  void aHandoverInterruptedByCloseCompletesAsOvertaken() {
     ManualStore.Connection silent = cluster.store.connect();
     Elections four = cluster.open("n4", silent);
     try {

@@ -46,7 +46,7 @@ class LockAdapterTest {
   }
 
   @Test
-  void itIsReentrantAndBelongsToOneThread() throws Exception {
+  void aLockIsReentrantAndBelongsToOneThread() throws Exception {
     here.lock();
     assertThat(n1.locks("coins").asLock("a").tryLock()).isTrue();
     assertThat(threads.submit(() -> here.tryLock(1, MILLISECONDS)).get()).isFalse();

@@ -239,7 +239,7 @@ class ShardsTest {
 
   /** One of them must not plan for the other, because an id would belong to two shards. */
   @Test
-  void ofTwoNumbersOfShardsOneIsRefusedAlsoIfBothNodesStartTogether() {
+  void oneOfTwoShardCountsIsRefusedEvenIfBothNodesStartTogether() {
     try (Elections one = cluster.open("n1");
         Elections two = cluster.open("n2")) {
       Shards first = join(one);

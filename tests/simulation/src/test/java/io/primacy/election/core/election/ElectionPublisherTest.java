@@ -27,8 +27,7 @@ class ElectionPublisherTest {
 
   /* Observers come while the loop publishes: each sees versions rise, and the last one. */
   @Test
-  void anObserverThatComesInBetweenNeverSeesAnOlderViewAfterANewerOne()
-      throws InterruptedException {
+  void anObserverAddedDuringUpdatesSeesViewsInOrder() throws InterruptedException {
     Publisher publisher = publisher();
     Thread loop =
         new Thread(

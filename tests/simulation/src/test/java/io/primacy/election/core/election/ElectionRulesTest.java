@@ -76,7 +76,7 @@ class ElectionRulesTest {
 
   @Test
   @Tag("slow")
-  void aWrongJudgementIsNoticedOnTheWalk() {
+  void theSearchDetectsEachMutatedSafetyCheck() {
     List<Safety> wrong =
         List.of(
             new Mutations.AbsentIsGone(),

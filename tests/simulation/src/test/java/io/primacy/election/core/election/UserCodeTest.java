@@ -186,7 +186,7 @@ class UserCodeTest {
   }
 
   @Test
-  void userCodeCanBeToldFromOtherCode() {
+  void userCodeCanBeDistinguishedFromOtherCode() {
     Serial direct = new Serial(Runnable::run);
     direct.execute(
         () -> {

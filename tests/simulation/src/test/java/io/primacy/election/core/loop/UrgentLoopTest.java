@@ -29,7 +29,7 @@ class UrgentLoopTest {
   }
 
   @Test
-  void urgentTasksWithoutEndDoNotPreventOthers() {
+  void endlessUrgentTasksDoNotStarveOtherTasks() {
     Runnable[] endless = new Runnable[1];
     endless[0] = () -> urgent.execute(endless[0]);
     urgent.execute(endless[0]);
@@ -42,7 +42,7 @@ class UrgentLoopTest {
   }
 
   @Test
-  void aTimerThatIsDueOvertakesTasksAndRingsOnce() {
+  void aDueTimerOvertakesTasksAndFiresOnce() {
     urgent.schedule(Duration.ofMillis(10), () -> ran.add("rang"));
     urgent.schedule(Duration.ofMillis(10), () -> ran.add("was cancelled")).close();
     loop.schedule(Duration.ofMillis(5), () -> hand.freezeAfter(0, Duration.ofMillis(20)));

@@ -48,7 +48,7 @@ class DamagedRecordTest {
   }
 
   @Test
-  void anotherFormatIsNotOurs() {
+  void anUnknownFormatIsRefused() {
     assertEquals("it begins with '' instead of 'primacy/1'", why(new byte[0]));
     assertEquals(
         "it begins with 'primacy/2' instead of 'primacy/1'", whyElection("primacy/1", "primacy/2"));
@@ -62,7 +62,7 @@ class DamagedRecordTest {
 
   /* A store does not read the rest of such a record. */
   @Test
-  void aRecordIsNotLargerThanAStoreAccepts() {
+  void anOversizedRecordIsRefused() {
     assertEquals(
         "it has more than 65536 bytes, the most that a store accepts",
         why(Arrays.copyOf(ELECTION.getBytes(UTF_8), StoredRecord.MAX_BYTES + 1)));
@@ -75,7 +75,7 @@ class DamagedRecordTest {
   }
 
   @Test
-  void aLineIsNotRepeated() {
+  void aDuplicateLineIsRefused() {
     assertEquals(
         "it has two lines 'election'",
         whyElection("holder ", "election epoch=9 reborn=0ms\nholder "));
@@ -101,7 +101,7 @@ class DamagedRecordTest {
   }
 
   @Test
-  void aNumberIsANumberThatCanBeCountedOnFrom() {
+  void aMalformedOrOutOfRangeNumberIsRefused() {
     for (String wrong :
         List.of("", "x", "1.5", "-1", "9223372036854775808", "4611686018427387905")) {
       String end = "=" + wrong + ", which is not a number from 0 to 4611686018427387904";
@@ -122,7 +122,7 @@ class DamagedRecordTest {
   }
 
   @Test
-  void aLeaseIsInMillisecondsAndAtMostTheLongestThatCanBeConfigured() {
+  void aMalformedOrOutOfRangeLeaseIsRefused() {
     for (String wrong : List.of("10000", "10s", "ms", "-1ms", "0ms", "600001ms", "1e3ms")) {
       String end = "=" + wrong + ", which is not a time from 1ms to 600000ms";
       assertEquals(
@@ -148,7 +148,7 @@ class DamagedRecordTest {
   }
 
   @Test
-  void aPauseEndsAfterItBegan() {
+  void aPauseThatEndsBeforeItBeginsIsRefused() {
     String pause = "pause node=- by=a reason=b at=9223372036854775807 until=-9223372036854775000";
     assertEquals(
         "line 'pause': A pause of 809 ms: write an end in the future, at most 24 h from now.",
@@ -156,21 +156,21 @@ class DamagedRecordTest {
   }
 
   @Test
-  void whatCouldNotBeWrittenAgainIsNotRead() {
+  void aRecordTooLargeToWriteBackIsRefused() {
     assertEquals(
         "a node would write it with 180240 bytes; a store accepts at most 65536",
         whyElection("a=b%20c", "a=" + "é".repeat(30_000)));
   }
 
   @Test
-  void theProcessOfASessionHasAShortName() {
+  void anOverlongRunIdIsRefused() {
     assertEquals(
         "line 'session' has run=" + "x".repeat(40) + "..., which is longer than 120 characters",
         whySession("run=5eed", "run=" + "x".repeat(121)));
   }
 
   @Test
-  void aWordIsOneOfThoseThatAreKnown() {
+  void anUnknownStateOrBooleanIsRefused() {
     assertEquals(
         "line 'session' has state=Open, which is neither open nor closed",
         whySession("state=open", "state=Open"));
@@ -180,7 +180,7 @@ class DamagedRecordTest {
   }
 
   @Test
-  void aNodeHasAName() {
+  void anInvalidNodeNameIsRefused() {
     assertEquals(
         "line 'holder' has node=a/b, which is not a name",
         whyElection("holder node=n1", "holder node=a/b"));
@@ -193,7 +193,7 @@ class DamagedRecordTest {
   }
 
   @Test
-  void anEscapeHasTwoDigits() {
+  void anInvalidEscapeIsRefused() {
     for (String wrong : List.of("%", "b%2", "%2x", "%%20", "%zz")) {
       assertEquals("'" + wrong + "' has an invalid %xx escape", whyElection("b%20c", wrong));
     }
@@ -201,7 +201,7 @@ class DamagedRecordTest {
   }
 
   @Test
-  void noDamageCausesAnythingElse() {
+  void randomDamageThrowsOnlyUnreadableRecordException() {
     Random random = new Random(Seeds.shifted(11));
     List<Integer> unreadable = new ArrayList<>(List.of(0, 0));
     for (int i = 0; i < 10_000; i++) {

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 class ExpiredSessionLogTest {
 
   @Test
-  void aSessionIsLoggedAsClosedOnlyOnceItIs() {
+  void aSessionIsLoggedAsClosedOnlyAfterTheCloseSucceeds() {
     RecoveryCluster cluster = new RecoveryCluster(1, RecoverySafety.CHECKS);
     Instance leader = cluster.start("n1", Set.of());
     cluster.run(LEASE);

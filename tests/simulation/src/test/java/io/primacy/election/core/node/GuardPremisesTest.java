@@ -85,7 +85,7 @@ class GuardPremisesTest extends ManualNodeFixture {
   }
 
   @Test
-  void theHolderOfALockIsToldToo() {
+  void aLockIsReportedAsLostEvenIfTheLoopHangs() {
     var request =
         guarded.locks("accounts").tryLockAsync(Set.of("a"), "test", Duration.ofSeconds(5));
     pass(500);

@@ -47,7 +47,7 @@ class HandoverTest {
   }
 
   @Test
-  void aTargetThatIsNoCandidateIsRefusedAtOnce() {
+  void aTargetThatIsNotACandidateIsRefusedAtOnce() {
     assertRefused(HandoverOutcome.TARGET_UNKNOWN, "n3", TIMING.callTimeout().toNanos());
   }
 

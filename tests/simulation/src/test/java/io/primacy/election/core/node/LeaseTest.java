@@ -37,7 +37,7 @@ class LeaseTest {
   }
 
   @Test
-  void itLastsUntilTheLastNanosecondAndNotOneMore() {
+  void aLeaseExpiresExactlyAtItsDeadline() {
     Lease lease = lease();
     assertEquals(SECOND, lease.remainingNanos());
     clock.pass(Duration.ofNanos(SECOND - 1));
@@ -49,7 +49,7 @@ class LeaseTest {
   }
 
   @Test
-  void itLastsAcrossTheOverflowOfTheClock() {
+  void aLeaseSurvivesClockOverflow() {
     for (long before : new long[] {0, 1, SECOND / 2, SECOND}) {
       ManualLoop overflowing = new ManualLoop(Long.MAX_VALUE - before);
       Lease lease = new Lease(overflowing, SECOND, Moment.now(overflowing), () -> {});
@@ -63,7 +63,7 @@ class LeaseTest {
   }
 
   @Test
-  void aRenewalCountsFromItsSending() {
+  void aRenewalCountsFromWhenItWasSent() {
     Lease lease = lease();
     clock.pass(400);
     Moment sent = Moment.now(clock);
@@ -116,7 +116,7 @@ class LeaseTest {
   }
 
   @Test
-  void aWallClockThatRanAheadEndsIt() {
+  void aWallClockJumpToTheDeadlineEndsTheLeaseForGood() {
     Lease lease = lease();
     clock.stepWallClock(Duration.ofMillis(999));
     assertEquals(1_000_000, lease.remainingNanos());
@@ -221,7 +221,7 @@ class LeaseTest {
   }
 
   @Test
-  void aReaderThatARenewalOvertakesDoesNotSeeItExpired() {
+  void aReaderRacingWithARenewalDoesNotSeeAnExpiredLease() {
     ArrayDeque<Runnable> otherThread = new ArrayDeque<>();
     TimeSource interrupted =
         new TimeSource() {
@@ -249,7 +249,7 @@ class LeaseTest {
   }
 
   @Test
-  void itCanBeEndedAtAnyTime() {
+  void aLeaseCanBeEndedAtAnyTime() {
     Lease lease = lease();
     lease.end();
     assertFalse(lease.holds());
@@ -328,7 +328,7 @@ class LeaseTest {
 
   @Test
   @Tag("no-pit")
-  void askingAllocatesNothing() {
+  void isHeldAllocatesNothing() {
     TimeSource time = Environment.system().time();
     Lease lease = new Lease(time, 600 * SECOND, Moment.now(time), () -> {});
     Contender nobody = Contender.withoutWork();

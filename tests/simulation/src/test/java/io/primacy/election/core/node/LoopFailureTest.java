@@ -76,7 +76,7 @@ class LoopFailureTest extends ManualNodeFixture {
   }
 
   @Test
-  void aWriteThatNeverLinksIsNotRetriedForEver() {
+  void aPersistentLinkageErrorInWritesFailsTheNode() {
     lead(node);
     for (int i = 0; i < 100; i++) {
       store.beforeWrites.add(
@@ -91,7 +91,7 @@ class LoopFailureTest extends ManualNodeFixture {
 
   /* A class that Java could not initialize for lack of memory is lost for good, logging's too. */
   @Test
-  void theEndDoesNotNeedTheLog() {
+  void aFailedNodeShutsDownEvenIfLoggingThrowsAnError() {
     endWithoutLog(
         () -> {
           throw new NoClassDefFoundError("thrown by a test");
@@ -99,7 +99,7 @@ class LoopFailureTest extends ManualNodeFixture {
   }
 
   @Test
-  void theEndDoesNotNeedALoggerThatWorks() {
+  void aFailedNodeShutsDownEvenIfLoggingThrowsAnException() {
     endWithoutLog(
         () -> {
           throw new IllegalStateException("thrown by a test");
@@ -141,7 +141,7 @@ class LoopFailureTest extends ManualNodeFixture {
   }
 
   @Test
-  void anErrorInALoopOfTheStoreIsOneOfTheNode() {
+  void anErrorOnTheStoresLoopFailsTheNode() {
     EventLoop[] ofStore = new EventLoop[1];
     Node other =
         Node.open(
@@ -188,7 +188,7 @@ class LoopFailureTest extends ManualNodeFixture {
   }
 
   @Test
-  void theEndIsTriedAgainUntilThereIsMemory() {
+  void theFailureHandlerIsRetriedAfterRunningOutOfMemory() {
     NodeLoop failing = new NodeLoop(loop, loop);
     int[] tries = {0};
     failing.whenFailed(

@@ -46,7 +46,7 @@ class LoopPartsTest {
   }
 
   @Test
-  void aTimerSetAnewForgetsWhatItWasSetTo() {
+  void settingATimerAgainReplacesItsDeadline() {
     timer.set(at(100));
     timer.set(at(300));
     timer.set(at(200));
@@ -101,7 +101,7 @@ class LoopPartsTest {
   }
 
   @Test
-  void aContenderThatFailsWaitsTwiceAsLongEachTimeAMinuteAtMost() {
+  void theBackoffDoublesWithEachFailureUpToAMinute() {
     Candidacy wanted = Candidacy.plain().withPriority(3);
     assertEquals(wanted, backOff.apply(wanted, loop.nanoTime()));
     for (long expected : new long[] {2_500, 5_000, 10_000, 20_000, 40_000, 60_000, 60_000}) {
@@ -119,7 +119,7 @@ class LoopPartsTest {
   }
 
   @Test
-  void aContenderThatSucceededBeginsAnew() {
+  void aResetRestoresTheInitialBackoff() {
     backOff.recordFailure(loop.nanoTime());
     backOff.recordFailure(loop.nanoTime());
     backOff.reset();
@@ -130,7 +130,7 @@ class LoopPartsTest {
   }
 
   @Test
-  void theEndOfABackOffIsATimeToWakeUpIfItIsEarlier() {
+  void aBackoffThatEndsEarlierBringsTheWakeUpForward() {
     long now = loop.nanoTime();
     assertEquals(Timer.NEVER, backOff.earlier(Timer.NEVER, now));
     backOff.recordFailure(now);

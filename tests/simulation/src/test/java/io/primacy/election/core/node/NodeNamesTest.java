@@ -144,7 +144,7 @@ class NodeNamesTest extends ManualNodeFixture {
   }
 
   @Test
-  void anOutageOfTheStoreProvesNothing() {
+  void sessionsDoNotCountAsExpiredBecauseOfAStoreOutage() {
     openSessions(9);
     campaign();
     pass(1_000);
@@ -199,7 +199,7 @@ class NodeNamesTest extends ManualNodeFixture {
   }
 
   @Test
-  void aSearchEndsWithTheElections() {
+  void closingTheNodeStopsTheSearchForAName() {
     openSessions(9);
     campaign();
     pass(100);

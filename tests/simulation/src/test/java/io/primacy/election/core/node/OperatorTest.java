@@ -179,7 +179,7 @@ class OperatorTest {
   }
 
   @Test
-  void aNodeThatIsAskedToWithdrawIsNoCandidate() {
+  void aNodeThatIsAskedToWithdrawStopsBeingACandidate() {
     assertEquals(
         HandoverOutcome.HANDED_OVER,
         outcome(desk.process.operations().stepDown("ledger", false, Duration.ZERO, ALICE)));

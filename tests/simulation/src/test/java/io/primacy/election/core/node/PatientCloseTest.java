@@ -90,7 +90,7 @@ class PatientCloseTest {
   }
 
   @Test
-  void itGivesUpAtTheLimit() {
+  void closingGivesUpAtItsTimeoutIfTheStoreIsUnreachable() {
     Instance job = start("job");
     cluster.isolate(cluster.newest());
     CompletableFuture<Boolean> closed = close(job);

@@ -59,14 +59,14 @@ class PromotionSimulationTest {
 
   @ParameterizedTest
   @EnumSource
-  void oneSeedHolds(Scenario scenario) {
+  void eachScenarioIsSafeForOneSeed(Scenario scenario) {
     new History(0, RecoverySafety.CHECKS).play(scenario);
   }
 
   @ParameterizedTest
   @EnumSource
   @Tag("soak")
-  void manySeedsHold(Scenario scenario) {
+  void eachScenarioIsSafeForManySeeds(Scenario scenario) {
     for (long seed = 1; seed <= Integer.getInteger("seeds", 300); seed++) {
       History history = new History(seed, RecoverySafety.CHECKS);
       assertDoesNotThrow(() -> history.play(scenario), "seed " + seed);

@@ -29,7 +29,7 @@ class ReapAmongNodesTest {
   }
 
   @Test
-  void theNextLeadsWithinATenthOfTheLease() {
+  void theSuccessorLeadsWithinATenthOfTheLease() {
     leader.kill();
     CompletableFuture<ReapOutcome> reaped = reap(leader.process.runId());
     cluster.runFor(Simulation.LEASE / 10);
@@ -49,7 +49,7 @@ class ReapAmongNodesTest {
   }
 
   @Test
-  void aLateClosingDoesNotConcernTheNextProcess() {
+  void aLateReapDoesNotAffectTheRestartedNode() {
     String dead = leader.process.runId();
     leader.kill();
     CompletableFuture<ReapOutcome> inTime = reap(dead);

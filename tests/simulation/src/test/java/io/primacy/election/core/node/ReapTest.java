@@ -93,7 +93,7 @@ class ReapTest {
   }
 
   @Test
-  void aSilentStoreHasNotConfirmedTheCandidacy() {
+  void reapingFailsIfTheStoreDoesNotConfirmTheWrite() {
     renewed(1);
     store.ignoresWrites = true;
 

@@ -51,7 +51,7 @@ class RecoverySimulationTest {
 
   @Test
   @Tag("soak")
-  void theSameWithManySeeds() {
+  void storesThatLoseWritesStaySafeAndGetALeaderAgainForManySeeds() {
     simulate(Integer.getInteger("seeds", 10_000), RecoverySafety.CHECKS);
   }
 

@@ -61,7 +61,7 @@ class RenewalBeforeStopTest extends ManualNodeFixture {
   }
 
   @Test
-  void oneRenewalServesAllThatAreLeft() {
+  void oneRenewalCoversAllElectionsOfAClosingNode() {
     lead();
     node.election("second").campaign(Candidacy.plain(), working);
     pass(400);

@@ -22,12 +22,12 @@ class RenewalLogTest {
   private final Lease lease = new Lease(clock, SECOND.toNanos(), Moment.now(clock), () -> {});
 
   @Test
-  void beforeTheFirstTheWholeLeaseIsLeft() {
+  void theHeadroomIsTheWholeLeaseBeforeTheFirstRenewal() {
     assertEquals(new Renewals(0, Duration.ZERO, Duration.ZERO, SECOND), lease.renewals());
   }
 
   @Test
-  void aRenewalTookFromItsSendingToItsConfirmation() {
+  void renewalLatencyIsMeasuredFromSendingToConfirmation() {
     renew(400, 50);
     renew(300, 150);
 
@@ -38,7 +38,7 @@ class RenewalLogTest {
   }
 
   @Test
-  void theLeastHeadroomIsForgottenWhenManyRenewalsCameAfter() {
+  void theLeastHeadroomIsForgottenAfterManyRenewals() {
     renew(700, 200);
     for (int i = 1; i < Renewals.REMEMBERED; i++) {
       renew(100, 0);
@@ -76,7 +76,7 @@ class RenewalLogTest {
   }
 
   @Test
-  void aSessionThatIsNotOpenHasNone() {
+  void aSessionThatIsNotOpenReportsNoRenewals() {
     assertEquals(
         Renewals.NONE, SessionStatus.NONE.view(Optional.empty(), Optional.empty()).renewals());
   }

@@ -84,7 +84,7 @@ class SameNodeTwiceTest extends ManualNodeFixture {
   }
 
   @Test
-  void itTakesOverSoonAfterTheOtherHasClosedItsSession() {
+  void theWaitingProcessTakesOverSoonAfterTheOtherClosesItsSession() {
     other("closed");
     pass(1_100); // It looks as often as it would renew.
     assertThat(node.election("ledger").leadership()).isPresent();
@@ -92,7 +92,7 @@ class SameNodeTwiceTest extends ManualNodeFixture {
   }
 
   @Test
-  void itTakesOverWhenTheOtherHasBeenSilentForItsLease() {
+  void theWaitingProcessTakesOverWhenTheOtherIsSilentForItsLease() {
     pass(LEASE - 1_200);
     assertThat(text(SESSION)).as("the other one may still lead").contains(OTHER);
     pass(1_500);

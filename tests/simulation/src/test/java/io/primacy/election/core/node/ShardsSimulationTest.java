@@ -224,7 +224,7 @@ class ShardsSimulationTest {
 
   @Test
   @Tag("soak")
-  void noneOfManySeedsDoes() {
+  void noneOfManySeedsBreaksAPropertyOfShards() {
     assumeTrue(Long.getLong("simulation.seeds") == null, "the seeds are given");
     requireSound(FEW + 1, 400);
     requireSound(FEW_WITH_FAILING_WORK + 1, 400, ShardsSimulationTest::runWithFailingWork);

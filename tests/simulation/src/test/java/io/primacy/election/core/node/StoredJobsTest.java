@@ -168,7 +168,7 @@ class StoredJobsTest extends ManualNodeFixture {
   }
 
   @Test
-  void whatALaterVersionWroteStaysUntilTheNextRun() {
+  void dataFromALaterVersionIsKeptUntilTheNextRun() {
     Leadership leadership = lead();
     JobHistory jobs = jobs("report", "other");
     String later = LINE.replace("succeeded", "postponed") + " shard=3";

@@ -67,7 +67,7 @@ class ToldInOrderTest extends ManualNodeFixture {
   }
 
   @Test
-  void aSessionTellsHowItsRenewalsWent() {
+  void aSessionReportsItsRenewalStatistics() {
     node.election("ledger").campaign(Candidacy.plain(), nobody);
     pass(100);
     Duration lease = Duration.ofSeconds(4);

@@ -63,7 +63,7 @@ class ChangingLeasesTest {
   }
 
   @Test
-  void eachWrongRuleClosesOneTooEarly() {
+  void eachWrongRuleClosesASessionTooEarly() {
     assertNotEquals(Optional.empty(), search(new Mutations.ShortensAtOnce()));
     assertNotEquals(Optional.empty(), search(new Mutations.LongestLeaseCounts()));
     assertNotEquals(Optional.empty(), search(new Mutations.LatestLeaseCounts()));

@@ -74,7 +74,7 @@ class RecordReaderTest {
   }
 
   @Test
-  void manyHintsAreOneRead() {
+  void manyHintsCauseOneRead() {
     for (int i = 0; i < 100; i++) {
       reader.onHint(Hint.UNKNOWN);
     }
@@ -87,7 +87,7 @@ class RecordReaderTest {
   }
 
   @Test
-  void hintsDuringAReadAreOneMoreReadAfterIt() {
+  void hintsDuringAReadCauseOneMoreReadAfterIt() {
     reader.onHint(Hint.UNKNOWN);
     loop.run();
     reader.onHint(Hint.UNKNOWN);
@@ -104,7 +104,7 @@ class RecordReaderTest {
   }
 
   @Test
-  void hintsDuringAWriteAreOneReadAfterIt() {
+  void hintsDuringAWriteCauseOneReadAfterIt() {
     reader.deferHints();
     for (int i = 0; i < 3; i++) {
       reader.onHint(Hint.UNKNOWN);
@@ -130,7 +130,7 @@ class RecordReaderTest {
   }
 
   @Test
-  void aHintThatTheLoopTookDuringAWriteOutlastsIt() {
+  void aHintProcessedDuringAWriteStillCausesARead() {
     reader.onHint(known);
     long before = reader.deferHints();
     reader.onHint(Hint.UNKNOWN);
@@ -210,7 +210,7 @@ class RecordReaderTest {
   }
 
   @Test
-  void ofManyHintsTheLatestCountsAndOneWithoutAVersionMostOfAll() {
+  void mergedHintsCauseAReadOnlyIfOneHasANewerOrUnknownVersion() {
     reader.onHint(known - 1);
     reader.onHint(known);
     reader.onHint(known - 1);
@@ -251,7 +251,7 @@ class RecordReaderTest {
   }
 
   @Test
-  void aWriteThatNobodyHintedAtDuringItIsNotReadBack() {
+  void aWriteWithoutAConcurrentHintIsNotReadBack() {
     reader.deferHints();
     reader.resumeHints();
     loop.pass(60_000);
@@ -290,7 +290,7 @@ class RecordReaderTest {
   }
 
   @Test
-  void aStoreThatCouldNotBeAskedIsAskedAgainAfterAWhile() {
+  void aFailedReadIsRetriedAfterADelay() {
     reader.read();
     backend.unansweredReads.get(0).completeExceptionally(new BackendException("away"));
     loop.pass(249);
@@ -314,7 +314,7 @@ class RecordReaderTest {
   }
 
   @Test
-  void aClosedProberAsksNothing() {
+  void aClosedReaderStartsNoReadAndDeliversNoResult() {
     reader.read();
     reader.onHint(Hint.UNKNOWN);
     reader.close();

@@ -60,7 +60,7 @@ class StoreClientTest {
   }
 
   @Test
-  void anAnswerComesOnTheLoopWhereverItWasGiven() {
+  void aResponseFromAnyThreadIsDeliveredOnTheLoop() {
     backend.onRead = () -> CompletableFuture.completedFuture(Optional.of(RECORD));
     read();
     assertEquals(List.of(), answers);
@@ -103,7 +103,7 @@ class StoreClientTest {
   }
 
   @Test
-  void anAnswerThatComesAfterwardsIsNotHeard() {
+  void aResponseAfterTheTimeoutIsIgnored() {
     read();
     loop.pass(2000);
     backend.unansweredReads.get(0).complete(Optional.of(RECORD));
@@ -181,7 +181,7 @@ class StoreClientTest {
   }
 
   @Test
-  void whyAReadFailedIsKnownUntilTheRecordIsRead() {
+  void theCauseOfAFailedReadIsKeptUntilAReadSucceeds() {
     Duration lease = Duration.ofSeconds(4);
     failToRead(KEY, "access denied");
     String why = "The record elections/ledger cannot be read: access denied";
@@ -256,7 +256,7 @@ class StoreClientTest {
   }
 
   @Test
-  void noMoreThanAWindowIsUnderWayAndTheRestFollowsInOrder() {
+  void callsInFlightAreLimitedAndQueuedCallsKeepTheirOrder() {
     for (int i = 0; i < StoreCalls.MAX_IN_FLIGHT + 3; i++) {
       int number = i;
       store.read(KEY, false, found -> answers.add(number));
