@@ -90,7 +90,7 @@ final class PostgresAdviceTest extends AdviceScenarios {
 
   @Test
   @Tag("soak")
-  void aDatabaseFromATemplateNeedsNobody() throws Exception {
+  void aDatabaseFromATemplateNeedsNoOperator() throws Exception {
     primary.sql("CREATE DATABASE original");
     String server = "jdbc:postgresql://" + primary.address();
     startLeader(server + "/original");

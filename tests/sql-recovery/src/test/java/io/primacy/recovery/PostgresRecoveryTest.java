@@ -14,7 +14,7 @@ final class PostgresRecoveryTest extends RecoveryScenarios {
   }
 
   @Test
-  void theGrantsOfEarlierReleasesElectAndTheRecoveryWaitsForOneMore() throws Exception {
+  void grantsOfEarlierReleasesSufficeToElectButRecoveryNeedsAnotherGrant() throws Exception {
     createTables();
     primary.sql(
         """
