@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 class LogCaptureTest {
 
   @Test
-  void itRecordsALoggerThatIsSwitchedOffAndRestoresItsLevel() {
+  void aDisabledLoggerIsCapturedAndItsLevelIsRestored() {
     Logger logger = Logger.getLogger(LogCaptureTest.class.getName());
     logger.setLevel(Level.OFF);
     LogCapture log = LogCapture.of(Level.INFO, LogCaptureTest.class);
