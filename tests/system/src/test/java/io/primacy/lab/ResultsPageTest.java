@@ -79,7 +79,7 @@ class ResultsPageTest {
 
   @Test
   @Tag("service")
-  void thePageSaysOfEachBackendWhatItsReportSays() throws IOException {
+  void thePageMatchesTheReportOfEachBackend() throws IOException {
     List<TckComparison.KitReport> reports = new ArrayList<>();
     for (Path module : modules()) {
       for (Path file : reports(module)) {

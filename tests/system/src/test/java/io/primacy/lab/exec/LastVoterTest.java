@@ -30,7 +30,7 @@ class LastVoterTest {
   private final List<Integer> ports = FreePorts.inRows(3, 2);
 
   @Test
-  void itsNextProcessLeadsButOnlyOnceTheProgramHasEnded() throws Exception {
+  void theRestartedLastVoterLeadsButOnlyAfterItsOldProgramHasEnded() throws Exception {
     Files.writeString(directory.resolve("program.sh"), PROGRAM);
     Path note = directory.resolve("n1/ended-run");
     try (SupervisedNode last = start("n1")) {

@@ -55,7 +55,8 @@ class FailoverSmokeTest {
   @Tag("service")
   @ParameterizedTest
   @ValueSource(strings = {"postgres", "mysql"})
-  void soItDoesOnADatabase(String provider) throws Exception {
+  void theStandbyContinuesTheLedgerOnADatabaseWhenTheLeaderIsKilled(String provider)
+      throws Exception {
     theStandbyContinuesTheLedgerWhenTheLeaderIsKilled(provider);
   }
 

@@ -71,7 +71,7 @@ class SlowServersTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"STATEMENT", "ROW"})
-  void postgresWithASlowTrigger(String each) throws Exception {
+  void electionsTolerateASlowTriggerOnPostgres(String each) throws Exception {
     requireLeadersWith(
         new PostgresStore(),
         PostgresServer::url,
@@ -83,7 +83,7 @@ class SlowServersTest {
   }
 
   @Test
-  void mariadbWithASlowTrigger() throws Exception {
+  void electionsTolerateASlowTriggerOnMariadb() throws Exception {
     requireLeadersWith(
         new MysqlStore(),
         MysqlServer::administratorUrl,
@@ -92,7 +92,7 @@ class SlowServersTest {
 
   /* With the default session timeout, the client leaves a server that is silent for so long. */
   @Test
-  void zookeeperWithSlowWrites() throws Exception {
+  void electionsTolerateSlowWritesOnZookeeper() throws Exception {
     ZooKeeperStore store = new ZooKeeperStore(1);
     try (Cluster cluster = Cluster.in(directory)) {
       store.start(cluster, TIMING, LIMIT);
@@ -105,7 +105,7 @@ class SlowServersTest {
   }
 
   @Test
-  void atomixWithSlowWrites() throws Exception {
+  void electionsTolerateSlowWritesOnAtomix() throws Exception {
     EmbeddedStore store = new EmbeddedStore(EmbeddedStore.Provider.ATOMIX);
     try (Cluster cluster = Cluster.in(directory)) {
       store.start(cluster, TIMING, LIMIT);

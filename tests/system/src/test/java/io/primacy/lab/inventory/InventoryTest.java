@@ -19,7 +19,7 @@ class InventoryTest {
   @TempDir Path directory;
 
   @Test
-  void publicTypes() throws Exception {
+  void publicTypesMatchTheInventory() throws Exception {
     Set<Entry> build = new TreeSet<>();
     for (Path module : files.publishedModules()) {
       boolean hasClasses = !module.endsWith("bom") && !module.endsWith(NODE);
@@ -31,12 +31,12 @@ class InventoryTest {
   }
 
   @Test
-  void commands() throws Exception {
+  void commandsMatchTheInventory() throws Exception {
     InventoryCheck.check(Inventory.COMMANDS, CommandLineOptions.all());
   }
 
   @Test
-  void settings() throws Exception {
+  void settingsMatchTheInventory() throws Exception {
     Set<Entry> build = new TreeSet<>(ConfigurationKeys.ofNode(directory));
     build.addAll(
         ConfigurationKeys.ofSpring(
@@ -48,18 +48,18 @@ class InventoryTest {
   }
 
   @Test
-  void events() throws Exception {
+  void eventsMatchTheInventory() throws Exception {
     InventoryCheck.check(
         Inventory.EVENTS, EventFields.all(ROOT.resolve(NODE).resolve("target/classes")));
   }
 
   @Test
-  void records() throws Exception {
+  void recordsMatchTheInventory() throws Exception {
     InventoryCheck.check(Inventory.RECORDS, StoredRecords.write().entries());
   }
 
   @Test
-  void packages() throws Exception {
+  void packagesMatchTheInventory() throws Exception {
     Set<Entry> build = new TreeSet<>(files.artifacts());
     build.addAll(files.unit());
     build.addAll(files.fenceTables());

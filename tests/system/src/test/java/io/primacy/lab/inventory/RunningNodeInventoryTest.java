@@ -115,19 +115,19 @@ class RunningNodeInventoryTest {
   }
 
   @Test
-  void outputOfCommands() throws Exception {
+  void commandOutputMatchesTheInventory() throws Exception {
     InventoryCheck.check(Inventory.OUTPUT, outputs.entries());
   }
 
   @Test
-  void answersOfHttp() throws Exception {
+  void httpResponsesMatchTheInventory() throws Exception {
     Set<Entry> build = new TreeSet<>(statuses);
     build.addAll(answers.entries());
     InventoryCheck.check(Inventory.HTTP, build);
   }
 
   @Test
-  void metricsManagedBeansAndLogs() throws Exception {
+  void metricsManagedBeansAndLogsMatchTheInventory() throws Exception {
     InventoryCheck.check(Inventory.MONITORING, monitoring);
   }
 

@@ -76,7 +76,7 @@ class StoresInventoryTest {
   @TempDir Path directory;
 
   @Test
-  void tablesAndZnodes() throws Exception {
+  void tablesAndZnodesMatchTheInventory() throws Exception {
     try (Cluster cluster = Cluster.in(directory)) {
       PostgresStore postgres = new PostgresStore();
       writeRecords(postgres, cluster);

@@ -103,7 +103,7 @@ class MoveTest {
 
   @Test
   @Tag("soak")
-  void theCommandAndTheLeaderAreKilledHalfway() throws Exception {
+  void aMoveCanBeCompletedAfterTheCommandAndTheLeaderAreKilled() throws Exception {
     elections = MANY_ELECTIONS;
     ClusterMove move = prepare(start("zookeeper"), "postgres");
     ClusterProcess leader = standbyFirst().get(1);

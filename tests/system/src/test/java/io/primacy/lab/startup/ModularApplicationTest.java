@@ -62,7 +62,7 @@ class ModularApplicationTest {
 
   @ParameterizedTest
   @MethodSource("stores")
-  void itLeads(ClusterStore store) throws Exception {
+  void aModularApplicationLeadsWhileTheCommonPoolIsBlocked(ClusterStore store) throws Exception {
     assumeTrue(store.missing().isEmpty(), () -> store.missing().orElse(""));
     List<Process> nodes = new ArrayList<>();
     try (Cluster cluster = Cluster.in(directory)) {

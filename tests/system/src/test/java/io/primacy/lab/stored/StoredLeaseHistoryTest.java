@@ -74,7 +74,7 @@ class StoredLeaseHistoryTest {
 
   /** Shows that the lease of the other test comes from the history. */
   @Test
-  void withoutTheHistoryItKeepsTheLongestLease() {
+  void withoutTheHistoryTheLeaderKeepsTheLongestLease() {
     lead();
 
     assertEquals(LONGEST_LEASE, n1.session().lease());
