@@ -53,19 +53,19 @@ final class InvariantsTest {
   }
 
   @Test
-  void aLaterLeaderHasIt() {
+  void aLaterLeaderWithoutACommittedEntryIsDetected() {
     invariants.leads("c", 3, 4);
     requireViolation("without the committed entry 5");
   }
 
   @Test
-  void aFollowerDoesNotVoteWithoutIt() {
+  void aFollowerThatVotesWithoutAnAcknowledgedEntryIsDetected() {
     invariants.votes("b", 3, "c", 4);
     requireViolation("votes without entry 5");
   }
 
   @Test
-  void neitherDoesTheLeader() {
+  void aLeaderThatVotesWithoutACommittedEntryIsDetected() {
     invariants.votes("a", 3, "c", 4);
     requireViolation("votes without entry 5");
   }
