@@ -67,7 +67,7 @@ class BenchTest {
 
   /** The pages contain the stored figures. If not, run {@code bench --tables}. */
   @Test
-  void pagesAreThoseOfTheFigures() throws IOException {
+  void thePublishedPagesMatchTheStoredResults() throws IOException {
     Path published = ROOT.resolve("docs/bench");
     for (String name : Measurements.names()) {
       Path result = published.resolve(name + ".json");

@@ -28,7 +28,7 @@ class LeaderIntervalsTest {
   }
 
   @Test
-  void aSingleAnswerIsNoInterval() {
+  void aSingleAnswerDoesNotFormAnInterval() {
     answers.add(10, 15, true);
     answers.add(20, 25, false);
 

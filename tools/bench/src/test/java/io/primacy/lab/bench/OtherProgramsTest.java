@@ -16,7 +16,7 @@ class OtherProgramsTest {
   }
 
   @Test
-  void onlyProgramsThatThisOneDidNotStartAreOthers() {
+  void theCpuTimeOfOtherProgramsExcludesThisProcessAndItsDescendants() {
     List<Program> all =
         List.of(
             new Program(1, 0, 1),

@@ -34,7 +34,7 @@ class VerdictTest {
 
   /** Tables of the test give 23 as the critical U for ten values each, at 5 %. */
   @Test
-  void theLimitIsThatOfTheExactTest() {
+  void theSignificanceThresholdMatchesTheExactTest() {
     Figure other = figure(11, 12, 13, 14, 15, 16, 17, 18, 19, 20);
     assertVerdicts(
         Verdict.BETTER, Verdict.WORSE, figure(1, 2, 3, 4, 5, 6, 7, 13.5, 21, 22), other, 0);
