@@ -69,7 +69,7 @@ class TckReportCommandTest {
   }
 
   @Test
-  void aPartialReportEndsWithOne() throws IOException {
+  void aPartialReportGivesExitCodeOne() throws IOException {
     report(
         "lake",
         "PARTIAL",
@@ -86,7 +86,7 @@ class TckReportCommandTest {
   }
 
   @Test
-  void anInconclusiveReportEndsWithOne() throws IOException {
+  void anInconclusiveReportGivesExitCodeOne() throws IOException {
     report("lake", "INCONCLUSIVE", PASSED.replace("PASSED", "INCONCLUSIVE"));
 
     Answer answer = run("tck-report", folder.toString());
@@ -96,7 +96,7 @@ class TckReportCommandTest {
   }
 
   @Test
-  void aReportOfAnOlderKitEndsWithOne() throws IOException {
+  void aReportOfAnOlderKitGivesExitCodeOne() throws IOException {
     report("lake", "PASSED", PASSED, notClaimed());
     report("shelf", "PASSED", PASSED);
 
@@ -104,12 +104,12 @@ class TckReportCommandTest {
   }
 
   @Test
-  void noReportAtAllEndsWithOne() {
+  void findingNoReportGivesExitCodeOne() {
     assertEquals(1, run("tck-report", folder.toString()).code());
   }
 
   @Test
-  void aFileThatIsNoReportIsRefused() throws IOException {
+  void aFileThatIsNotAReportIsRefused() throws IOException {
     Path file = folder.resolve("other.json");
     Files.writeString(file, "{\"rules\":7}");
 

@@ -77,7 +77,7 @@ class ScenarioTest {
   }
 
   @Test
-  void restartFailsWhenTheNodeLeadsOrIsNoCandidate() {
+  void restartFailsWhenTheNodeLeadsOrIsNotACandidate() {
     assertEquals(
         List.of("the leader and its token did not change", "the node is a candidate again"),
         failed(Scenario.RESTART, led().candidate("n2", 1, 1600).leads("n2", 2, 1700)));
