@@ -38,7 +38,7 @@ public abstract class ChangingAddresses {
   protected abstract VoterProcesses start(String host, List<String> options) throws IOException;
 
   @Test
-  public void noNameExistsWhenTheVotersStart() throws Exception {
+  public void votersElectALeaderIfNoNameResolvesAtFirst() throws Exception {
     try (VoterProcesses voters = start()) {
       VOTERS.forEach(voter -> awaitRunning(voters, voter));
 
@@ -50,7 +50,7 @@ public abstract class ChangingAddresses {
 
   @Test
   @Tag("soak")
-  public void eachVoterKnowsOnlyItsOwnNameAtFirst() throws Exception {
+  public void votersElectALeaderIfEachResolvesOnlyItsOwnNameAtFirst() throws Exception {
     giveNewAddresses(VOTERS);
     for (String voter : VOTERS) {
       publish(voter, List.of(voter));
@@ -68,7 +68,7 @@ public abstract class ChangingAddresses {
 
   @Test
   @Tag("soak")
-  public void oneVoterAfterTheOtherRestartsAtANewAddress() throws Exception {
+  public void theClusterSurvivesARollingRestartAtNewAddresses() throws Exception {
     giveNewAddresses(VOTERS);
     try (VoterProcesses voters = start()) {
       voters.awaitLeader();
@@ -84,7 +84,7 @@ public abstract class ChangingAddresses {
 
   @Test
   @Tag("soak")
-  public void allVotersRestartWhileTheirOwnNamesAreOutOfDate() throws Exception {
+  public void votersElectALeaderAfterAllRestartWithOutdatedAddresses() throws Exception {
     giveNewAddresses(VOTERS);
     try (VoterProcesses voters = start()) {
       voters.awaitLeader();
@@ -104,7 +104,7 @@ public abstract class ChangingAddresses {
   /* A stopped process closes no connection. Its successor gets a copy of its disk. */
   @Test
   @Tag("soak")
-  public void theLeaderLosesPowerAndReturnsAtANewAddress() throws Exception {
+  public void aLeaderThatLostPowerRejoinsAtANewAddress() throws Exception {
     giveNewAddresses(VOTERS);
     try (VoterProcesses voters = start()) {
       String leader = voters.awaitLeader();

@@ -39,7 +39,7 @@ public abstract class ExpiredVoters {
   }
 
   @Test
-  public void everyVoterReportsItUntilItIsRenewed() throws Exception {
+  public void everyVoterReportsAnExpiredCertificateUntilItIsRenewed() throws Exception {
     certificates.issued("w", WITNESS);
     certificates.trustStore("trusted", Certificates.CA);
     start();
@@ -68,7 +68,7 @@ public abstract class ExpiredVoters {
   }
 
   @Test
-  public void anExpiredIntermediateAuthorityCountsToo() throws Exception {
+  public void anExpiredIntermediateAuthorityIsReported() throws Exception {
     certificates.issued("w", WITNESS);
     certificates.trustStore("trusted", Certificates.CA);
     start();

@@ -21,7 +21,7 @@ public abstract class FailingVoters {
 
   @Test
   @Tag("soak")
-  public void withoutAMajorityNothingIsKnownAndNothingBlocksAndAllComesBack() throws Exception {
+  public void writesAreUnknownAndReadsFailUntilAMajorityReturns() throws Exception {
     try (VoterProcesses voters = voters();
         ElectionBackend client = voters.client()) {
       String leader = voters.awaitLeader();

@@ -50,14 +50,14 @@ public abstract class RefusedVoters<V extends LocalVoters<?>> {
   protected abstract ElectionBackend open(String node, Map<String, String> settings);
 
   @Test
-  public void anIdThatIsNoMember() throws IOException {
+  public void anIdThatIsNotAMemberIsRefused() throws IOException {
     String problem = "n9 is not in " + prefix + "members";
     requireRefusal("n1", settings("id", "n9"), problem, "n1=127.0.0.1");
     requireRefusal("n9", settings("role", "voter"), problem, "role = client");
   }
 
   @Test
-  public void aVoterWithoutADirectory() throws IOException {
+  public void aVoterWithoutADirectoryIsRefused() throws IOException {
     Map<String, String> settings = settings("cluster", "primacy");
     settings.remove(directorySetting);
 
@@ -65,7 +65,7 @@ public abstract class RefusedVoters<V extends LocalVoters<?>> {
   }
 
   @Test
-  public void twoVotersWithoutAWitness() throws IOException {
+  public void twoVotersWithoutAWitnessAreRefused() throws IOException {
     requireRefusal(
         "n1",
         settings("members", "n1=127.0.0.1:1000,n2=127.0.0.1:2000"),
@@ -74,7 +74,7 @@ public abstract class RefusedVoters<V extends LocalVoters<?>> {
   }
 
   @Test
-  public void aDirectoryThatIsInUse() throws IOException {
+  public void aDirectoryInUseIsRefused() throws IOException {
     try (V voters = voters("n1", "n2", "w")) {
       voters.start("n1");
 
@@ -83,7 +83,7 @@ public abstract class RefusedVoters<V extends LocalVoters<?>> {
   }
 
   @Test
-  public void anAddressThatIsInUse() throws IOException {
+  public void anAddressInUseIsRefused() throws IOException {
     try (V voters = voters("n1", "n2", "w")) {
       voters.start("n1");
       Map<String, String> settings = settings(voters);
@@ -94,7 +94,7 @@ public abstract class RefusedVoters<V extends LocalVoters<?>> {
   }
 
   @Test
-  public void aDirectoryThatCannotBeWritten() throws IOException {
+  public void anUnwritableDirectoryIsRefused() throws IOException {
     Path file = Files.createFile(directory.resolve("file"));
 
     requireRefusal(
@@ -102,7 +102,7 @@ public abstract class RefusedVoters<V extends LocalVoters<?>> {
   }
 
   @Test
-  public void aDirectoryOfAnotherClusterOrVoter() throws IOException {
+  public void aDirectoryOfAnotherClusterOrVoterIsRefused() throws IOException {
     try (V voters = voters("n1", "n2", "w")) {
       voters.start("n1");
       voters.stop("n1");
@@ -118,7 +118,7 @@ public abstract class RefusedVoters<V extends LocalVoters<?>> {
   }
 
   @Test
-  public void aDirectoryWithoutItsIdentity() throws IOException {
+  public void aDirectoryWithoutItsIdentityIsRefused() throws IOException {
     try (V voters = voters("n1", "n2", "w")) {
       voters.start("n1");
       voters.stop("n1");
@@ -129,7 +129,7 @@ public abstract class RefusedVoters<V extends LocalVoters<?>> {
   }
 
   @Test
-  public void filesThatAreLargerThanTheMemory() throws IOException {
+  public void filesTooLargeForMemoryAreRefused() throws IOException {
     try (V voters = written()) {
       for (String name : files) {
         Path file = voters.directory("n1").resolve(name);
