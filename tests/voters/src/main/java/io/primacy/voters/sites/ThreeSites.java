@@ -61,17 +61,17 @@ public abstract class ThreeSites {
   }
 
   @Test
-  public void theStoresLeaderLosesItsOlderFollower() throws IOException {
+  public void oneMasterWorksAfterTheStoresLeaderLosesItsOlderFollower() throws IOException {
     play(0, 1);
   }
 
   @Test
-  public void theStoresLeaderLosesItsYoungerFollower() throws IOException {
+  public void oneMasterWorksAfterTheStoresLeaderLosesItsYoungerFollower() throws IOException {
     play(0, 2);
   }
 
   @Test
-  public void theFollowersLoseEachOther() throws IOException {
+  public void oneMasterWorksAfterTheFollowersLoseEachOther() throws IOException {
     play(1, 2);
   }
 
