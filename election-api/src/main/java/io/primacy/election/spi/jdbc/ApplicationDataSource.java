@@ -282,8 +282,8 @@ public final class ApplicationDataSource {
 
   /*
    * Returns the wrapper's only DataSource field. This is the last resort, for a wrapper without a
-   * getter around Tomcat's pool (see PoolsTest.tomcat). That pool answers every unwrap with null,
-   * so the wrapper's field is the only way to reach it.
+   * getter around Tomcat's pool (see PoolsTest.theLoginOfATomcatPoolWorks). That pool answers
+   * every unwrap with null, so the wrapper's field is the only way to reach it.
    */
   private static @Nullable DataSource onlyFieldOf(DataSource outer) {
     Set<DataSource> found = Collections.newSetFromMap(new IdentityHashMap<>());
