@@ -116,7 +116,7 @@ public final class TcpProxy implements AutoCloseable {
     }
     Counted counter = new Counted(new String(content, ISO_8859_1), new AtomicLong());
     counters.add(counter);
-    return counter.countOccurrences()::get;
+    return counter.count()::get;
   }
 
   /** Delays data in each direction, at most by twice this duration. */
@@ -251,7 +251,7 @@ public final class TcpProxy implements AutoCloseable {
       for (int at = text.indexOf(counter.content(), from);
           at >= 0;
           at = text.indexOf(counter.content(), at + 1)) {
-        counter.countOccurrences().incrementAndGet();
+        counter.count().incrementAndGet();
       }
     }
     return text.substring(Math.max(0, text.length() - MAX_COUNTED_BYTES));
@@ -311,7 +311,7 @@ public final class TcpProxy implements AutoCloseable {
   }
 
   /** Content, one character for each byte, and how often it was sent. */
-  private record Counted(String content, AtomicLong countOccurrences) {}
+  private record Counted(String content, AtomicLong count) {}
 
   private interface Body {
     void run() throws IOException;
