@@ -112,7 +112,7 @@ public record Directives(List<Directive> all) {
       /**
        * No node takes over from the leader. If the leader loses only its lease, for example while
        * the store is down, the same process leads again; a restarted or fenced process waits for
-       * the end of the pause. If only one node is paused, no node takes over from that node, and it
+       * the end of the pause. If the pause is for a node, no node takes over from that node, and it
        * does not take over from others.
        */
       PAUSE,

@@ -17,8 +17,7 @@ import java.util.OptionalLong;
  * @param version the version of the record, 0 if there is none; rises with each change until an
  *     operator deletes the record
  * @param leader the recorded leader; its process may have exited since
- * @param confirmed whether the leader has confirmed that it leads; false just after a transfer to
- *     it
+ * @param confirmed whether the leader has confirmed that it leads; false after a transfer to it
  * @param token the token of the present or last leadership; empty if there was none
  * @param candidates the candidates, in the order in which they would lead
  * @param directives the decisions of operators

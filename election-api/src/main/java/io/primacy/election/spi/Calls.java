@@ -13,8 +13,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tracks the pending calls of a backend. Each call completes within the call timeout, or sooner if
- * the backend closes, even if the client library never answers. Thread-safe.
+ * Tracks the pending calls of a backend. Each call completes within the call timeout, and at the
+ * latest when the backend closes, even if the client library never answers. Thread-safe.
  */
 public final class Calls {
 
