@@ -27,7 +27,8 @@ public final class Backoff {
   /**
    * Waits after a failure.
    *
-   * @param mayHaveLease whether this node can lose a leadership while it waits
+   * @param mayHaveLease whether this node can lose a leadership while it waits, in which case the
+   *     delay does not grow
    * @param isClosed stops the wait; the caller must unpark the thread after changing it
    */
   public void await(Exception failure, boolean mayHaveLease, BooleanSupplier isClosed) {

@@ -73,7 +73,7 @@ final class CheckedRecords implements RecordConnection {
    * connection is open.
    */
   private boolean checkIfDue() throws SQLException {
-    // A process that has checked in with a recovery must run the full check before every call.
+    // A process that has joined a recovery must run the full check before every call.
     isUsable &= !history.hasCheckedIn();
     // Read the clock before the check, so that a process pause cannot extend the check's validity.
     long startNanos = System.nanoTime();
@@ -126,7 +126,7 @@ final class CheckedRecords implements RecordConnection {
   public Map<String, Long> write(Collection<Write> writes, Map<String, WritePurpose> purposes) {
     if (!history.mayWrite()) {
       history.beginWriting();
-      isUsable = false; // The read-only check neither created nor claimed the tables.
+      isUsable = false; // The read-only check did not set up the tables for writing.
     }
     if (purposes.containsValue(WritePurpose.SWEEP_SESSION)) {
       // Force a check before closing a dead session, because another node may have begun a recovery

@@ -4,14 +4,14 @@ import io.primacy.election.spi.BackendException;
 import java.sql.SQLException;
 
 /**
- * The SQL and error codes of one kind of database, for one backend.
+ * The SQL and error codes of one kind of database. Each open store has its own instance.
  *
  * @param <C> a connection to such a database
  */
 public interface Dialect<C extends SqlConnection> {
 
   /**
-   * Appended to any SQL in a message. Commands print a message on one line and may append more
+   * Appended to any SQL in a message. CLI commands print a message on one line and may append more
    * sentences; this marker turns them into an SQL comment if someone pastes the whole line.
    */
   String END_OF_SQL = " -- End of the SQL.";
@@ -24,7 +24,7 @@ public interface Dialect<C extends SqlConnection> {
    */
   RecordSql records(C connection) throws SQLException;
 
-  /** Returns the SQL for the history of the server behind this connection. */
+  /** Returns the SQL that checks whether the connected server still has every earlier commit. */
   HistorySql history(C connection);
 
   /** Returns whether the server rejected the user or the password. */

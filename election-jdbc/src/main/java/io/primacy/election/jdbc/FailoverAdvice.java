@@ -14,8 +14,8 @@ public final class FailoverAdvice {
   private FailoverAdvice() {}
 
   /**
-   * Returns the advice for the configured recovery policy as complete sentences, to which a store
-   * appends how to replicate synchronously.
+   * Returns the advice for the configured recovery policy, as complete sentences. The caller first
+   * says that a failover can lose commits, and afterwards how to replicate synchronously.
    *
    * @param store the store's name in the settings
    */
@@ -32,6 +32,8 @@ public final class FailoverAdvice {
   }
 
   private static String whenSafe(String store, int hosts) {
+    // Nodes recover by themselves only if no leader can remain on the old primary: either every
+    // application instance has moved over, or they can reach that server and find it read-only.
     String situation =
         hosts == 1
             ? "Behind one address they cannot see the old primary, so if any instance is lost or"

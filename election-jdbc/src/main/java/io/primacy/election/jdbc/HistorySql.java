@@ -6,8 +6,8 @@ import java.util.Optional;
 
 /**
  * The SQL that shows, on one connection, whether a server still has every earlier commit. It only
- * queries and executes; {@link ServerHistory} makes the decisions. The package documentation
- * defines <em>owner</em>, <em>claim</em> and <em>raise</em>.
+ * queries and executes; {@link ServerHistory} makes the decisions. The tables' <em>owner</em> is
+ * the server or cluster on which they were last used. {@link RaiseSql} explains a <em>raise</em>.
  */
 public interface HistorySql {
 

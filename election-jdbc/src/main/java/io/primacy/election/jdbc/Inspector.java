@@ -25,8 +25,11 @@ import java.util.stream.Collectors;
 
 /**
  * Inspects the store for signs of lost commits on behalf of {@link SqlRecovery}, and executes the
- * recovery steps that the node then requests. Uses one connection. The package documentation
- * defines the terms.
+ * recovery steps that the node then requests. Uses one connection.
+ *
+ * <p>The tables name their <em>owner</em>, the server on which they were last used, until a
+ * recovery replaces it with a <em>mark</em>. A <em>raise</em> moves all versions above a
+ * <em>floor</em>, so that no token repeats.
  */
 final class Inspector {
 
@@ -192,8 +195,9 @@ final class Inspector {
   }
 
   /*
-   * Updates the place in the ServerNote after a recovery. Otherwise the next node would find the
-   * old name at a new place, and mistake the recovered server for an unverified successor.
+   * Updates the place, which identifies the installation, in the ServerNote after a recovery.
+   * Otherwise the next node would find the old name at a new place, and mistake the recovered
+   * server for an unverified successor.
    */
   private void updateNotedPlace() throws SQLException {
     if (server.raising().filter(RaiseSql::hasAmbiguousNames).isEmpty()

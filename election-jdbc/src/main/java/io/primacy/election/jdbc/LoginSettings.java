@@ -38,6 +38,7 @@ public record LoginSettings(
         application
             .map(Supplier::get)
             .orElseGet(() -> new JdbcLogin(settings.get(url), new Properties()));
+    // JdbcLogin.with modifies the login in place.
     settings.find(user).ifPresent(name -> login.with("user", name));
     settings.find(password).ifPresent(secret -> login.with("password", secret));
     return login;

@@ -7,15 +7,19 @@ import java.util.Set;
 
 /**
  * Works out which other servers hosted the tables before this one. A recovery needs to know them,
- * because a leader may still be working there. A pure function. The package documentation defines
- * the terms.
+ * because a leader may still be working there.
+ *
+ * <p>The evidence comes from this process's memory and from the tables, which name their
+ * <em>owner</em>, the server on which they were last used. Servers are compared by <em>place</em>,
+ * which identifies an installation even after a restore, and are reported by name.
  *
  * @param self the connected server
- * @param note the note stored in the tables, even if it is outdated
- * @param used the servers that this process used last or has checked in with
- * @param missedRaise whether this process remembers a write that was lost before a raise. The
- *     process has then used a predecessor, although other nodes have already claimed the tables for
- *     this server
+ * @param state the tables' owner, and how the connected server relates to it
+ * @param note the owner's name and place, as stored in the tables; may be outdated
+ * @param used the servers on which this process last worked or took part in a recovery
+ * @param missedRaise whether this process remembers a write that this server lacks, although other
+ *     nodes have already {@linkplain RaiseSql raised the versions} and resumed work here. That
+ *     proves that the process comes from an earlier server, whatever the places suggest
  */
 record Predecessors(
     ServerIdentity self,
@@ -30,13 +34,14 @@ record Predecessors(
   /**
    * Returns the names of the previous servers; empty if there were none.
    *
-   * @param hasProgress whether a recovery is under way; its progress already records the owner that
-   *     the recovery mark replaced
+   * @param hasProgress whether the tables hold the saved progress of a recovery
    */
   Set<String> names(boolean hasProgress) {
     Set<String> names = new HashSet<>();
     used.stream().filter(this::isElsewhere).forEach(each -> names.add(each.name()));
     if (state.isMarked()) {
+      // A recovery has overwritten the owner with its mark. Only its saved progress has the old
+      // name.
       if (!hasProgress) {
         names.add(UNKNOWN);
       }
@@ -70,8 +75,8 @@ record Predecessors(
 
   /**
    * Returns whether this is a former primary: its tables were last used here, but this process has
-   * moved to another server. These tables lack the other server's sessions, so check-ins here prove
-   * nothing.
+   * moved to another server. These tables lack the other server's sessions, so they cannot show
+   * that all nodes have left that server.
    */
   boolean isFormerPrimary() {
     return !missedRaise

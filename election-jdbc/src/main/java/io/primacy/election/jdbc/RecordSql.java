@@ -49,7 +49,8 @@ public interface RecordSql extends AutoCloseable {
   default void announce(List<Write> writes, Map<String, Long> versions) {}
 
   /**
-   * Like {@link #announce(List, Map)}, for a database that does not announce renewals.
+   * Like {@link #announce(List, Map)}, but with each write's purpose, so that a store can leave out
+   * session renewals.
    *
    * @param purposes the reason for each write, by path
    */
@@ -62,9 +63,10 @@ public interface RecordSql extends AutoCloseable {
   Set<String> paths(int limit) throws SQLException;
 
   /**
-   * Returns the first open sessions after the given path, that is, those whose value contains
-   * {@link io.primacy.election.spi.SharedSessions#OPEN}, from all namespaces, in the order of the
-   * primary key. If a store does not override this method, dead sessions can hold up a recovery.
+   * Returns the first open sessions after the given path, from all namespaces, in the order of the
+   * primary key. A session is open if its value contains {@link
+   * io.primacy.election.spi.SharedSessions#OPEN}. Nodes use this to find and close dead sessions,
+   * which can hold up a recovery if a store does not override this method.
    */
   default Map<String, StoredRecord> openSessions(String after, int limit) throws SQLException {
     return Map.of();

@@ -22,8 +22,12 @@ import org.jspecify.annotations.Nullable;
  * ordinary call reaches such a server until it has been {@linkplain SqlRecovery recovered}.
  *
  * <p>There is one instance per backend, so it outlives connections. The backend's thread runs the
- * checks, and the recovery's thread uses the synchronized methods. The package documentation
- * defines <em>claim</em>, <em>raise</em> and <em>check-in</em>.
+ * checks, and the recovery's thread uses the synchronized methods.
+ *
+ * <p>A process <em>claims</em> the tables by storing the connected server's name in them. It
+ * <em>checks in</em> with a recovery to confirm that it has left every other server. A
+ * <em>raise</em> increases all versions on a {@linkplain SuccessorServer successor}, so that no
+ * token repeats.
  */
 final class ServerHistory {
 

@@ -11,12 +11,12 @@ import java.util.TreeSet;
  * It is stored as a row in the record table, because a node may lack permission to add a column to
  * the server table.
  *
- * @param owner the {@linkplain ServerState#owner owner} when the note was written. Earlier releases
- *     change the owner without updating the note, which makes the note stale
- * @param name the server's {@linkplain ServerIdentity#name name}
- * @param place the server's {@linkplain ServerIdentity#place place}, which identifies its
- *     installation
- * @param writableBeside the addresses of other servers that accepted writes at the same time
+ * @param owner the server or cluster that the server table named when the note was written. If the
+ *     table names another one, the note is stale: earlier releases do not update it
+ * @param name identifies the server even after it has stopped being the primary
+ * @param place identifies the server's installation even after a restore has replaced its data
+ * @param writableBeside the host and port of each other server that accepted writes while this one
+ *     was the primary
  */
 record ServerNote(String owner, String name, String place, SortedSet<String> writableBeside) {
 

@@ -34,19 +34,20 @@ public interface ServerSql<C extends SqlConnection> {
   /** Returns the host and the port of one of the {@link #servers}, without credentials. */
   String address(JdbcLogin server);
 
-  /** Reads a server's identity. The connection does not have to be prepared. */
+  /** Reads a server's identity. Works without a prior call of {@link #prepare}. */
   ServerIdentity identify(C connection) throws SQLException;
 
   /** Logs in to one of the {@link #servers}. */
   C connect(JdbcLogin server) throws SQLException;
 
   /**
-   * Overrides the session defaults of the server and the user.
+   * Overrides the session defaults of the server and the user, such as timeouts that would cancel a
+   * commit.
    *
    * @throws SQLException if a statement fails or the server is read-only
    */
   void prepare(C connection) throws SQLException;
 
-  /** Reads what distinguishes this server from the others, without changing anything. */
+  /** Reads the facts needed to choose among several writable servers, without changing anything. */
   WritableServer<C> inspect(C connection, JdbcLogin server) throws SQLException;
 }

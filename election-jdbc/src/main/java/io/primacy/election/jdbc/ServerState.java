@@ -7,7 +7,7 @@ import java.util.List;
  * The connected server's state, together with what the tables record about their owner.
  *
  * @param owner the server or cluster on which the tables were last used; empty if they are new, or
- *     if an administrator has accepted the next server
+ *     if an administrator has cleared it to allow a switch to another server
  * @param isMarked whether a recovery has replaced the owner with a mark, which earlier releases
  *     interpret as another server
  * @param isPromoted whether this server is known to be a promoted or restored copy of the owner

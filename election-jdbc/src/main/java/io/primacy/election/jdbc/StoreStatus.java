@@ -41,7 +41,7 @@ public final class StoreStatus {
     refusal = Optional.of(failure);
   }
 
-  /** Records that the server has passed its check, so that a later timeout means it is slow. */
+  /** Records that the server is reachable and usable, so that a later timeout means it is slow. */
   void markUsable() {
     report(title + " is responding slowly");
   }

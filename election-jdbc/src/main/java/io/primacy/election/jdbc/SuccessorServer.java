@@ -39,7 +39,7 @@ final class SuccessorServer {
   private final HistorySql server;
   private final ServerState state;
 
-  /** The successor's name. Empty if this server is none, or a node has claimed the tables. */
+  /** Empty if this server is not a successor, or if a node has already begun to use it. */
   private final Optional<String> successorName;
 
   SuccessorServer(HistorySql server, ServerState state, ServerIdentity self) throws SQLException {
@@ -61,6 +61,7 @@ final class SuccessorServer {
     if (isCluster || !sql.get().hasAmbiguousNames()) {
       return Optional.empty();
     }
+    // The same name on a different installation (place) may belong to a restored copy.
     return ServerNote.decode(server.recovery().row(ServerNote.PATH).value())
         .filter(note -> note.owner().equals(state.owner()) && !note.place().equals(self.place()))
         .map(note -> self.place());

@@ -4,8 +4,12 @@ import io.primacy.election.spi.jdbc.ServerChoice;
 import java.util.Optional;
 
 /**
- * A writable server among those in a URL, with the facts that distinguish it from the others.
+ * A writable server among those in a multi-host JDBC URL, with the facts needed to choose the
+ * primary.
  *
+ * @param identity equal for two addresses of one server, and for the members of a synchronous
+ *     cluster
+ * @param ownsTables whether the server has Primacy's tables, and they are not known to be a copy
  * @param lineage the server's position in a chain of failovers; empty if the server cannot be asked
  *     for it
  */
