@@ -38,6 +38,7 @@ final class Drivers {
 
   private static final Pattern PREFERS_TLS = Pattern.compile("(?i)(?<=[?&]sslMode=)preferred");
 
+  /** The URL schemes: MariaDB's at index 0, and MySQL's at index 1. */
   private static final List<String> SCHEMES = List.of("jdbc:mariadb:", "jdbc:mysql:");
 
   /** The driver classes, in the same order as the schemes. */
@@ -57,6 +58,7 @@ final class Drivers {
 
   private Drivers() {}
 
+  /** Instantiates the data source class that a connection pool names, if either driver has it. */
   private static Optional<DataSource> dataSource(String type) {
     if (PACKAGES.stream().noneMatch(type::startsWith)) {
       return Optional.empty();
@@ -68,7 +70,7 @@ final class Drivers {
               .newInstance();
       return created instanceof DataSource source ? Optional.of(source) : Optional.empty();
     } catch (ReflectiveOperationException | LinkageError e) {
-      // Act as if the pool named no class. The resulting error tells the user what to set.
+      // Treat the class as unknown. The caller's error then tells the user what to configure.
       return Optional.empty();
     }
   }
@@ -82,7 +84,8 @@ final class Drivers {
    * Connects with a driver that accepts the URL, or the same URL with the other scheme.
    *
    * @param whenUnverified runs after connecting with either of the two drivers, unless this class
-   *     has itself made the driver verify the server's certificate
+   *     upgraded the connection to verified TLS. It decides whether to {@linkplain
+   *     ImpliedTlsWarning warn}
    */
   static Connection open(JdbcLogin login, Runnable whenUnverified) throws SQLException {
     Matcher url = URL.matcher(login.url());
@@ -95,7 +98,7 @@ final class Drivers {
       return connection;
     }
     boolean isMysql = login.url().startsWith("jdbc:mysql:");
-    // Try the driver for the URL's scheme first. Index 0 is MariaDB, and index 1 is MySQL.
+    // Try the driver for the URL's scheme first.
     for (int i : isMysql ? new int[] {1, 0} : new int[] {0, 1}) {
       Optional<Driver> driver = loadDriver(DRIVER_CLASSES.get(i));
       if (driver.isPresent()) {
@@ -146,7 +149,8 @@ final class Drivers {
       }
     }
     Connection connection = driver.connect(effectiveUrl, login.options());
-    // None of the TLS modes that a command chooses for its user verifies the server.
+    // This warns only if the command-line tool filled in a default sslMode. No such default
+    // verifies the server, so the mode need not be checked here.
     whenUnverified.run();
     return connection;
   }
@@ -189,7 +193,7 @@ final class Drivers {
 
   /*
    * Loads a driver without DriverManager, which discovers drivers only once per process, using the
-   * current thread's class loader. That loader may see only this store.
+   * current thread's class loader. That loader may see Primacy's jar but not the driver's.
    */
   private static Optional<Driver> loadDriver(String name) {
     for (ClassLoader loader :

@@ -10,17 +10,18 @@ import java.util.Map;
  * Recognizes a database server that runs outside its replication group or Galera cluster, as after
  * a crash and a restart. It accepts writes, but a single write would keep it from rejoining.
  *
- * @param names the server's {@linkplain MysqlHistorySql#names names}; there are several only if it
- *     is known to be an active member of a cluster
+ * @param names the name of the server's cluster, if the server is known to be an active member,
+ *     followed by its own name
  */
 record Membership(MysqlConnection database, Map<String, String> variables, List<String> names) {
 
   /**
-   * The path of an internal row which records that the tables were used in a replication group. It
-   * is needed if the nodes lack the privilege to list the group's members. The tables then name the
-   * primary as their owner instead of the group, so only this row distinguishes a primary that
-   * restarted outside its group from a server that an operator has accepted. A recovery empties the
-   * row.
+   * The path of an internal row which records that the tables were used in a replication group.
+   *
+   * <p>Normally, the server table shows this by naming the group. Nodes that lack the privilege to
+   * list the group's members store the primary's own name there instead, which still matches after
+   * that server has restarted outside the group. Such nodes therefore write this row. A recovery
+   * empties it, so that an operator can let the server continue alone.
    */
   static final String PATH = "group";
 
@@ -29,27 +30,33 @@ record Membership(MysqlConnection database, Map<String, String> variables, List<
   /**
    * Returns whether this server belongs to a cluster but is running outside it.
    *
-   * @param owner the server or cluster that the tables name; empty if they are new or missing
+   * @param owner the server or cluster on which the tables were last used; empty if they are new or
+   *     missing
    */
   boolean isOutside(String owner) throws SQLException {
+    // Only an active member has its cluster's name in addition to its own.
     if (names.size() > 1) {
       return false;
     }
     // With Group Replication, the server is outside if it was in the group before but is not now.
+    // If the tables name this very server, only the group row proves an earlier membership, because
+    // an operator may have let it continue alone. Otherwise, it is enough that the tables name a
+    // group, or that the server has the group's commits.
     if (!groupName().isEmpty()) {
       return (names.contains(owner)
               ? isGroupRecorded()
               : owner.startsWith("group ") || hasCommitsOfGroup())
           && !isInGroup();
     }
-    // With Galera, it is outside if a cluster owns the tables or its settings list other members.
+    // With Galera, a server that does not own the tables is outside if a cluster owns them, or if
+    // its cluster address lists hosts, as in gcomm://db1,db2.
     String peers = variables.getOrDefault("wsrep_cluster_address", "");
     return !peers.isEmpty()
         && !names.contains(owner)
         && (owner.startsWith("cluster ") || peers.matches("gcomm://[^?].*"));
   }
 
-  /** Writes the row {@link #PATH} if it is needed. */
+  /** Writes the group row if the server is in a group, but {@code names} lacks the group's name. */
   void recordGroupIfNeeded() throws SQLException {
     if (names.size() == 1 && !groupName().isEmpty() && !isGroupRecorded() && isInGroup()) {
       rows().put(PATH, groupName().getBytes(US_ASCII));
@@ -74,7 +81,7 @@ record Membership(MysqlConnection database, Map<String, String> variables, List<
 
   /*
    * Returns whether the server is online in its group. Tries the table of members first, because
-   * MariaDB Connector/J logs a warning whenever the fallback fails.
+   * MariaDB Connector/J logs a warning whenever the query in probeMembership fails.
    */
   private boolean isInGroup() throws SQLException {
     try {

@@ -19,9 +19,7 @@ import java.util.TreeMap;
  */
 final class MysqlConnection implements SqlConnection {
 
-  /*
-   * Not every server has all of these variables.
-   */
+  /** The global variables that this store reads. No single server needs to have them all. */
   private static final List<String> VARIABLES =
       List.of(
           "aurora_version",
@@ -127,6 +125,7 @@ final class MysqlConnection implements SqlConnection {
         new StringBuilder(
             "SET SESSION autocommit = 1, sql_mode = 'STRICT_ALL_TABLES', sql_safe_updates = 0,"
                 + " innodb_lock_wait_timeout = 1, lock_wait_timeout = 1, wait_timeout = 86400");
+    // Where supported, turn off the statement timeout, and prevent stale reads in a cluster.
     Map.of(
             "max_statement_time", "0",
             "group_replication_consistency", "'BEFORE_ON_PRIMARY_FAILOVER'",

@@ -16,6 +16,7 @@ record MysqlDialect(
 
   @Override
   public RecordSql records(MysqlConnection database) throws SQLException {
+    // A commit from this node's previous connection can still be running on the server.
     if (database.hasEarlierStatements()) {
       throw new BackendException(
           "MySQL has not finished an earlier write. It is probably waiting for a replica:"

@@ -15,9 +15,15 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads and records which MySQL or MariaDB server owns the tables, so that a switch to a server
- * that may lack commits is noticed. The column {@code primacy_server.history} names the owner:
- * either one server, or a cluster whose members all have every commit.
+ * Notices a switch to a MySQL or MariaDB server that may lack commits, by comparing the connected
+ * server with the tables' <em>owner</em>: the server or cluster on which they were last used.
+ *
+ * <p>The column {@code primacy_server.history} holds the owner, or a special mark during a
+ * recovery. To <em>claim</em> the tables is to store the connected server there. The comparison is
+ * skipped if the storage is <em>trusted</em> to keep every commit in a failover, as with {@code
+ * durability = managed}.
+ *
+ * <p>Call {@link #find} or {@link #create} first. The other methods use the state that they read.
  */
 final class MysqlHistorySql implements HistorySql {
 
@@ -60,12 +66,15 @@ final class MysqlHistorySql implements HistorySql {
   }
 
   private ServerState state(String owner, Map<String, String> variables) throws SQLException {
+    // Every version issued so far is below the block of versions that the next new record will get.
     long lastVersion = Origins.counter(database) * Origins.PER_ORIGIN - 1;
     boolean trustsStorage = durability.trustsStorage(variables);
     List<String> names = trustsStorage ? List.of() : names(database, variables);
     membership = trustsStorage ? null : new Membership(database, variables, names);
     isOutside = membership != null && membership.isOutside(owner);
     String difference = trustsStorage ? "" : describeDifference(owner, names.get(0));
+    // isPromoted and isReplicated are always false, because this store cannot prove either.
+    // highestStored is 0, because no stored version exceeds lastVersion.
     lastState =
         new ServerState(
             owner,
@@ -109,7 +118,7 @@ final class MysqlHistorySql implements HistorySql {
     }
   }
 
-  /* Returns the server or cluster name stored in the table; empty if there is no table. */
+  /** Returns the tables' owner, or an empty Optional if the server table or its row is missing. */
   static Optional<String> storedOwner(MysqlConnection database) throws SQLException {
     if (database.lacksTables()) {
       return Optional.empty();
@@ -131,9 +140,10 @@ final class MysqlHistorySql implements HistorySql {
   }
 
   /*
-   * Returns the names under which this server may own the tables, preferred name first. A cluster's
-   * members have all commits, but only while they belong to it. Membership is therefore checked
-   * explicitly, because a former primary that was started standalone has the same settings.
+   * Returns the names under which this server may own the tables, that is, its cluster's name, if
+   * any, and then its own. A cluster's members have all commits, but only while they belong to it.
+   * Membership is therefore checked explicitly, because a former primary that was started
+   * standalone has the same settings.
    */
   static List<String> names(MysqlConnection database, Map<String, String> variables)
       throws SQLException {
@@ -173,6 +183,7 @@ final class MysqlHistorySql implements HistorySql {
 
   @Override
   public String describeGap(long used, long reached) {
+    // The numbers are left out, because each record counts its own versions.
     return "it has not created all records that this process has seen";
   }
 
@@ -182,6 +193,7 @@ final class MysqlHistorySql implements HistorySql {
     if (!state.trustsStorage()) {
       return state.names().get(0);
     }
+    // With trusted storage, the owner stays as it is, except that a recovery's mark is cleared.
     return state.isMarked() ? "" : state.owner();
   }
 

@@ -32,8 +32,8 @@ import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Holds elections in a MySQL or MariaDB database, for example the one that the service already
- * uses. Keeps a connection of its own.
+ * Stores election records in a MySQL or MariaDB database, for example the one that the application
+ * already uses. Keeps a connection of its own.
  */
 public final class MysqlProvider implements ElectionProvider, SqlProvider {
 
@@ -55,6 +55,7 @@ public final class MysqlProvider implements ElectionProvider, SqlProvider {
   static final Setting<String> PASSWORD_OF_USER =
       Setting.text("password", "the password of the user").optional().secret();
 
+  /** How often a node polls for changed records, since MySQL sends no notifications. */
   static final Setting<Duration> POLL =
       Setting.duration("poll", "the time between two comparisons of versions")
           .checked(MysqlProvider::requireNonZero)
@@ -124,6 +125,7 @@ public final class MysqlProvider implements ElectionProvider, SqlProvider {
             durability,
             context.callTimeout(),
             new ImpliedTlsWarning(settings.find(UnlistedSettings.IMPLIED_TLS)));
+    // A Primary remembers the servers that it last tried, so each of its users needs its own.
     Supplier<Primary<MysqlConnection>> primary =
         () -> new Primary<>(servers, () -> login(settings), context.callTimeout());
     Connector<MysqlConnection> connector =
@@ -140,6 +142,7 @@ public final class MysqlProvider implements ElectionProvider, SqlProvider {
   /** Builds the login afresh, because the application may have changed its password. */
   JdbcLogin login(Settings settings) {
     JdbcLogin login = logins.login(settings);
+    // MariaDbDataSource masks the password in the URL that it returns.
     if (login.url().contains("password=***")) {
       throw BackendException.refused(
           "MariaDbDataSource does not reveal its password. Set primacy.election.mysql.password, or"

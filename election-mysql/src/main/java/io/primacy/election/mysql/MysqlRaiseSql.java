@@ -6,16 +6,21 @@ import java.sql.SQLException;
 import java.util.List;
 
 /**
- * Raises the versions on a server that has the name of the previous one.
+ * Keeps fencing tokens from repeating when the tables turn up on another installation with the same
+ * server id, which may be a restored copy that lacks commits. It does so by a <em>raise</em>: all
+ * record versions move above a <em>floor</em>, a version chosen to exceed any that was lost. An
+ * internal row, the {@linkplain #NOTE note}, describes the last raise.
  *
- * @param owner the name that {@code primacy_server} must still contain
+ * @param rows gives access to the internal rows
+ * @param owner the server that {@code primacy_server} must still name for any record to change
  */
 record MysqlRaiseSql(MysqlRecoverySql rows, String owner) implements RaiseSql {
 
   /*
-   * The raise is a single statement, so that a client that freezes holds no lock. Assigning
-   * s.history to itself locks the server row, so that no recovery can mark the tables meanwhile.
-   * The alias n is the note's row, and r stands for the records, whose paths contain a slash.
+   * Replaces the note (n), and sets each record (r) at or below the floor to floor + 1. Only
+   * records have a slash in their path. This is one statement, so that a frozen client holds no
+   * lock. Assigning s.history to itself locks the server row (s), so that no recovery can begin
+   * meanwhile.
    */
   private static final String RAISE =
       "UPDATE primacy_server s JOIN primacy_record n LEFT JOIN primacy_record r"
@@ -31,6 +36,7 @@ record MysqlRaiseSql(MysqlRecoverySql rows, String owner) implements RaiseSql {
 
   @Override
   public boolean raise(long expectedVersion, byte[] note, long floor) throws SQLException {
+    // Before the first raise, create an empty note for the statements below to update.
     if (expectedVersion == 0) {
       rows.insert(NOTE, Origins.PER_ORIGIN, new byte[0]);
     }
@@ -38,6 +44,8 @@ record MysqlRaiseSql(MysqlRecoverySql rows, String owner) implements RaiseSql {
     long writes = (floor + 1) % Origins.PER_ORIGIN;
     List<Object> parameters =
         List.of(floor, note, expectedVersion + 1, origin, writes, owner, NOTE, expectedVersion);
+    // Raise future records first, and then the existing ones. Both steps check the note's version,
+    // so that only one of several racing nodes succeeds.
     long recoveries = rows.row(RecoverySql.PROGRESS).version();
     return rows.raiseNewVersions(NOTE, expectedVersion, floor, recoveries)
         && rows.update(RAISE, parameters) > 0;

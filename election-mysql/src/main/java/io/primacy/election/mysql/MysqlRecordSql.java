@@ -23,10 +23,11 @@ import java.util.function.Supplier;
 /**
  * Reads and writes records on one connection.
  *
- * <p>The version of a record is {@code origin * 1000000000 + writes}. Each new record takes a new
- * origin from an auto-increment counter, and each write adds 1, so versions do not repeat after a
- * deletion, and no counter makes all nodes wait for each other. After a recovery, new records use
- * {@link ReservedVersions} for a while.
+ * <p>The version of a record is {@code origin * 1000000000 + writes}. A new record takes its origin
+ * from an auto-increment counter, so versions do not repeat after a deletion. An update only
+ * increments the record's own {@code writes}, so updates never contend for that counter. For a few
+ * days after a recovery, new records get {@link ReservedVersions} instead, which keeps tokens from
+ * repeating if commits are lost again.
  */
 final class MysqlRecordSql implements RecordSql {
 
@@ -43,7 +44,7 @@ final class MysqlRecordSql implements RecordSql {
   private final MysqlConnection database;
   private final MysqlDurability durability;
   private final Supplier<String> failoverAdvice;
-  // Changes with each write statement, which stores it in its rows so that they can be found again.
+  // Each write statement stores a new id in the column "writer", so that its rows can be found.
   private long writer;
 
   /**
@@ -62,6 +63,7 @@ final class MysqlRecordSql implements RecordSql {
 
   @Override
   public Found read(Collection<String> paths) throws SQLException {
+    // This store never relies on a synchronous standby, so areReplicated is false.
     return new Found(read(database, database.sameServerCondition(), paths), false);
   }
 
@@ -121,8 +123,9 @@ final class MysqlRecordSql implements RecordSql {
   }
 
   /*
-   * Selects the records together with the condition. The left join yields at least one row, so the
-   * condition's value is always returned.
+   * Selects each record's path, its version, the condition's result and valueSql, which is a
+   * constant if the value is not needed. Fails if the condition is false, as when a proxy has
+   * switched servers. The left join yields a row with that result even if no record exists.
    */
   private static void select(
       MysqlConnection database,
@@ -179,9 +182,11 @@ final class MysqlRecordSql implements RecordSql {
     if (count > 0) {
       writes.forEach(write -> versions.put(write.path(), write.expectedVersion() + 1));
     }
-    // The row count does not say which writes succeeded, so look for the rows with this writer id.
+    // The row count does not say which writes succeeded, so look for the rows with this statement's
+    // id.
     if (count > 0 && count < writes.size()) {
       versions.keySet().retainAll(pathsWrittenByLastStatement(versions.keySet()));
+      // If a row has been overwritten since, its id is gone, and the outcome is unknown.
       if (versions.size() != count) {
         throw new SQLException("Another node has already replaced a record that was written");
       }
@@ -259,6 +264,7 @@ final class MysqlRecordSql implements RecordSql {
 
   /* The row count is known in advance, so the rows get consecutive auto-increment values. */
   private Map<String, Long> insertWithNewOrigins(List<Write> writes) throws SQLException {
+    // A NULL origin makes the server take the counter's next value.
     insertRows(writes, database.sameServerCondition(), "NULL, 0");
     Map<String, Long> versions = new HashMap<>();
     database.query(

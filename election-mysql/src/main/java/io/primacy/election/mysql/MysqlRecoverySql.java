@@ -17,20 +17,24 @@ import java.util.function.Supplier;
 
 /**
  * The SQL for a recovery on MySQL and MariaDB. {@link MysqlRecordSql} explains how the columns
- * {@code origin} and {@code writes} form a version. Primacy's internal rows set their origin
- * explicitly, so they consume no auto-increment value, and they count their changes in {@code
+ * {@code origin} and {@code writes} form a version. The record table also has <em>internal
+ * rows</em>, such as the recovery's progress, whose paths contain no slash. They are inserted with
+ * origin 1, so they consume no auto-increment value, and they count their changes in {@code
  * writes}.
  */
 final class MysqlRecoverySql implements RecoverySql {
 
   private static final Logger LOG = System.getLogger(MysqlRecoverySql.class.getName());
 
-  /** Replaces the server's name during a recovery. Earlier releases print it in their errors. */
+  /**
+   * Replaces the name in the server table during a recovery, so that no node uses the tables.
+   * Earlier releases print it in their errors.
+   */
   static final String MARK = "a recovery that is under way";
 
   /*
-   * The speed of the version clock. It allows for one new record every 333 s and keeps versions
-   * below 2^53 until the year 2121.
+   * The rate at which a recovery converts the server's time into a version. It allows for one new
+   * record every 333 s and keeps versions below 2^53 until the year 2121.
    */
   private static final long VERSIONS_PER_MILLI = 3000;
 
@@ -161,11 +165,12 @@ final class MysqlRecoverySql implements RecoverySql {
   }
 
   /**
-   * Makes new records start above a floor. Setting a higher origin in any row raises the
-   * auto-increment counter, which avoids the need for the ALTER privilege.
+   * Makes new records start above the floor, a version chosen to exceed any that was lost. Setting
+   * a higher origin in any row raises the auto-increment counter, which avoids the need for the
+   * ALTER privilege.
    *
    * @param progressVersion the version of the recovery's row once the floor applies
-   * @return false if the given row has changed
+   * @return false if the internal row at {@code path} does not have the expected version
    */
   boolean raiseNewVersions(String path, long expectedVersion, long floor, long progressVersion)
       throws SQLException {
@@ -193,6 +198,8 @@ final class MysqlRecoverySql implements RecoverySql {
               + " the lost commits have created an election or a set of locks, its fencing tokens can"
               + " repeat. Check the highest token that your resources have seen.");
     }
+    // Store the reserved range, unless another process has stored one with the same or a higher
+    // floor.
     insert(ReservedVersions.PATH, Origins.PER_ORIGIN, new byte[0]);
     update(
         "UPDATE primacy_record SET writes = ?, value = ? WHERE path = ? AND writes < ?",

@@ -77,6 +77,7 @@ final class MysqlServerChecks {
     List<String> found = new ArrayList<>();
     Map<String, String> variables = database.variables();
     assumedStorageWarning(variables, durability).ifPresent(found::add);
+    // failoverAdvice ends with "replicate synchronously", to which the last sentence refers.
     if (!durability.trustsStorage(variables) && hasReplicas(database)) {
       found.add(
           "MySQL has replicas, and a failover can lose the last commits, even with"

@@ -54,6 +54,7 @@ final class MysqlServerSql implements ServerSql<MysqlConnection> {
   }
 
   private List<JdbcLogin> logins(JdbcLogin login, List<String> urls) {
+    // The driver gives up slightly before the call itself times out.
     String timeoutMillis = Long.toString(Math.max(100, callTimeout.toMillis() * 9 / 10));
     login
         .with("connectTimeout", timeoutMillis)
@@ -94,7 +95,8 @@ final class MysqlServerSql implements ServerSql<MysqlConnection> {
     }
     Map<String, String> installation = installation(database);
     String id = name + installation;
-    // A new server_id must not change the server's place. Only MySQL has a server_uuid.
+    // A new server_id must not change the place, which identifies the installation. Only MySQL has
+    // a server_uuid.
     installation.remove("server_id");
     String place = variables.getOrDefault("server_uuid", "") + installation;
     return new ServerIdentity(
@@ -137,6 +139,7 @@ final class MysqlServerSql implements ServerSql<MysqlConnection> {
             + " ('hostname', 'port', 'datadir', 'server_id', 'server_uid')");
   }
 
+  /** Returns whether the server has tables that nodes may be using, rather than a copy or none. */
   private static boolean ownsTables(
       MysqlConnection database,
       Map<String, String> variables,

@@ -10,6 +10,7 @@ import java.sql.SQLException;
  */
 final class MysqlTables {
 
+  /** Adds the only row of the server table: id 1, format 1, and no server name yet. */
   private static final String ADD_ROW =
       "INSERT INTO primacy_server SELECT 1, 1, '' FROM DUAL WHERE NOT EXISTS (SELECT 1 FROM"
           + " primacy_server)";
@@ -18,6 +19,11 @@ final class MysqlTables {
       "SELECT COUNT(*) FROM information_schema.tables WHERE table_schema = DATABASE()"
           + " AND table_name IN ('primacy_record', 'primacy_server')";
 
+  /*
+   * A record's path has at most 362 characters. Its origin and writes form its version (see
+   * Origins), and writer identifies the statement that last wrote it. In the server table, history
+   * names the server or cluster on which the tables were last used.
+   */
   private static final String[] CREATE = {
     "CREATE TABLE IF NOT EXISTS primacy_record (path VARCHAR(362) CHARACTER SET ascii COLLATE"
         + " ascii_bin NOT NULL PRIMARY KEY, origin BIGINT NOT NULL AUTO_INCREMENT, writes BIGINT"
@@ -54,9 +60,7 @@ final class MysqlTables {
     }
   }
 
-  /**
-   * Returns the SQL that creates the tables and grants this connection's user a node's privileges.
-   */
+  /** Returns the SQL that creates the tables and lets the current user read and write them. */
   static String setupScript(MysqlConnection database) throws SQLException {
     String user = database.text("SELECT CURRENT_USER()");
     int atSign = user.lastIndexOf('@');

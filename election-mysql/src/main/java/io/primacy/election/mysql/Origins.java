@@ -5,8 +5,9 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Reads the auto-increment counter from which each new record draws its <em>origin</em>, the number
- * of its own block of versions. A record's version is {@code origin * PER_ORIGIN + writes}.
+ * Reads the auto-increment counter of the record table. Each new record draws a value from it, its
+ * <em>origin</em>, which gives the record its own block of versions. A record's version is {@code
+ * origin * VERSIONS_PER_ORIGIN + writes}, where the column {@code writes} counts its updates.
  */
 final class Origins {
 
@@ -20,9 +21,10 @@ final class Origins {
 
   private Origins() {}
 
-  /** Returns whether an origin was drawn since the counter was set to follow the given one. */
+  /** Returns whether any record has drawn an origin higher than the given one. */
   static boolean hasDrawnAfter(long origin, MysqlConnection database) throws SQLException {
     long distance = counter(database) - origin;
+    // If none has, the counter is at most one increment ahead. The first test only saves a query.
     return distance > 1 && distance > database.number("SELECT @@auto_increment_increment");
   }
 

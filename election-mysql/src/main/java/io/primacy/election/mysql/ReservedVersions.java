@@ -11,7 +11,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The versions of records that are created in the days after a recovery or a raise.
+ * The versions of records that are created in the days after a recovery or a {@linkplain
+ * MysqlRaiseSql raise}, both of which move all versions above any that may have been lost.
  *
  * <p>Such a record starts at {@code floor + ticks}. The <em>floor</em> is the version above which
  * the recovery or raise has put all records, and <em>ticks</em> are the tenths of a millisecond
@@ -24,9 +25,9 @@ import java.util.regex.Pattern;
  * record can be written, so a deleted record still comes back with a higher version.
  *
  * @param since the server's time in ticks, before any raised record was written
- * @param recoveries the version of the recovery's row. An older release changes that row when it
- *     sets a higher floor, but does not update this reserve, so a different version makes the
- *     reserve void
+ * @param recoveries the version of the row that holds the recovery's progress. An older release
+ *     changes that row when it sets a higher floor, but does not update this reserve, so a
+ *     different version makes the reserve void
  */
 record ReservedVersions(long floor, long since, long recoveries) {
 
