@@ -11,7 +11,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Determines which schema contains the application's tables. Applications that share a database,
- * for example one per tenant, each have their own schema.
+ * for example one per tenant, each have their own schema, which lets Primacy detect two
+ * applications with the same name.
  */
 final class ApplicationSchema {
 
@@ -67,7 +68,7 @@ final class ApplicationSchema {
         return possible;
       }
     }
-    return Set.of(); // There is no schema yet.
+    return Set.of(); // The path is empty, or names only the role's missing schema.
   }
 
   /** Returns the names in a search path, without their quotes. */

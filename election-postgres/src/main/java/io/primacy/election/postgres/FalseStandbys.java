@@ -16,8 +16,8 @@ final class FalseStandbys {
 
   /**
    * An SQL condition that is true if a row of {@code pg_stat_replication AS r} is such a client. A
-   * role without pg_monitor privileges sees only the name and the slot. The two names are those
-   * that pg_receivewal uses by default and when Barman starts it.
+   * role without pg_monitor privileges sees only a client's name and slot, so the condition uses
+   * nothing else. 'barman_receive_wal' is pg_receivewal when Barman starts it.
    */
   static final String IS_FALSE_STANDBY =
       "(r.application_name IN ('pg_receivewal', 'barman_receive_wal') OR EXISTS ("

@@ -59,6 +59,8 @@ final class Login {
     if (urls.isEmpty() || parseHosts(new JdbcLogin(urls.get(0), login.options())).size() > 1) {
       urls = splitByParameters(login);
     }
+    // With one URL per server, Primacy finds the primary itself, so the driver must accept any
+    // server.
     return urls.isEmpty()
         ? List.of(login.with(type, "primary"))
         : urls.stream().map(url -> new JdbcLogin(url, login.options()).with(type, "any")).toList();

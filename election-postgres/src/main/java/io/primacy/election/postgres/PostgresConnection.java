@@ -196,6 +196,8 @@ final class PostgresConnection implements SqlConnection {
    * was cancelled or the server restarted meanwhile, and a failover would lose that commit.
    */
   void awaitReplication() throws SQLException {
+    // The empty message forces a commit in the WAL, which a standby confirms after all earlier
+    // ones.
     query("SELECT pg_logical_emit_message(true, 'primacy', '')", row -> {});
     requireReplicated();
   }

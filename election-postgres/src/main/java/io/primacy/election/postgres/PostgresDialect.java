@@ -12,6 +12,7 @@ record PostgresDialect(ConnectionSource connections, RequestMonitor requests)
 
   @Override
   public RecordSql records(PostgresConnection database) throws SQLException {
+    // This is called once for each new connection for reads and writes, so register it here.
     connections.rememberSchemas(database);
     requests.adopt(database);
     return new PostgresRecordSql(database);

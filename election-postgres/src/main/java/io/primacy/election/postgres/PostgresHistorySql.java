@@ -35,7 +35,7 @@ final class PostgresHistorySql implements HistorySql, PostgresRecoverySql.Server
   private final PostgresConnection database;
   private final boolean isManaged;
   private @Nullable State lastState;
-  private boolean lacksKey; // Whether the table has no primary key yet.
+  private boolean lacksKey; // See ServerKey.
 
   /**
    * Creates the SQL for one connection.
@@ -51,8 +51,8 @@ final class PostgresHistorySql implements HistorySql, PostgresRecoverySql.Server
   /**
    * The stored and the actual state of the server.
    *
-   * @param system identifies the server and its standbys, as stored in the table; 0 if an
-   *     administrator accepted the next server
+   * @param system identifies the server and its standbys, as stored in the table; 0 if the tables
+   *     are new, or an administrator has cleared it to allow a switch to another server
    * @param timeline changes when a standby is promoted or a backup is restored
    * @param wasReplicated whether commits waited for a standby
    */
@@ -124,7 +124,7 @@ final class PostgresHistorySql implements HistorySql, PostgresRecoverySql.Server
   }
 
   /*
-   * Only three things can change during a connection: the recovery mark, the standby
+   * Only three things can change during a connection: whether a recovery has begun, the standby
    * configuration, and whether the primary key is missing.
    */
   @Override

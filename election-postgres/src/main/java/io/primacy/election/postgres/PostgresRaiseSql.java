@@ -6,7 +6,8 @@ import java.util.Optional;
 
 /**
  * Raises all record versions after a promotion has started a new PostgreSQL timeline, so that
- * fencing tokens cannot repeat. Changes no record unless the table {@code server} still has the
+ * fencing tokens cannot repeat. The versions move above a <em>floor</em>, which is chosen to exceed
+ * any version that was lost. Changes no record unless the table {@code server} still has the
  * expected system and timeline.
  *
  * @param system the expected system identifier
@@ -16,8 +17,11 @@ record PostgresRaiseSql(PostgresConnection database, long system, long timeline)
     implements RaiseSql {
 
   /*
-   * Nodes of every release update the server row before their first write on a timeline, and so does
-   * a recovery. Locking that row therefore keeps them all out until this statement has committed.
+   * Runs four steps. "owned" locks the server row if it is as expected. "noted" then replaces the
+   * note, an internal row that describes the last raise, if its version matches. Only if both
+   * succeed does "raised" move the records (the rows with a slash in their path) above the floor,
+   * and the final SELECT advance the sequence. The lock keeps out all nodes and recoveries until
+   * the commit, because they update the server row before their first write on a timeline.
    */
   private static final String RAISE =
       """
@@ -35,6 +39,7 @@ record PostgresRaiseSql(PostgresConnection database, long system, long timeline)
 
   @Override
   public boolean hasAmbiguousNames() {
+    // Unrelated servers differ in their system identifier, which is part of a server's name.
     return false;
   }
 

@@ -35,8 +35,10 @@ final class PostgresRecordSql implements RecordSql {
   private static final Base64.Decoder FROM_BASE64 = Base64.getMimeDecoder();
 
   /*
-   * The caller appends the list of paths. Anyone with SQL access can write a record of any size,
-   * so the server sends only enough bytes to show that a record is too large.
+   * Selects path, version, value, and whether commits wait for a standby, in which case the reader
+   * must wait until what it read is replicated. The caller appends the list of paths. Anyone with
+   * SQL access can write a record of any size, so the server sends only enough bytes to show that a
+   * record is too large.
    */
   private static final String READ =
       "SELECT path p, version v, encode(substr(value, 1, "
@@ -44,7 +46,14 @@ final class PostgresRecordSql implements RecordSql {
           + "), 'base64') b, current_setting('synchronous_standby_names') <> '' r"
           + " FROM %1$s.record WHERE path = ANY";
 
-  /* These statements are prepared, so that requests are short and are not planned each time. */
+  /*
+   * These statements are prepared, so that requests are short and are not planned each time. The
+   * placeholders are the schema (1), READ (2), and the query for the notification channel (3). The
+   * two writes return the position and new version of each input that took effect; a row that
+   * another transaction has locked is not replaced. announce_changes creates the random secret
+   * behind the channel's name if it is missing. It notifies that channel, and also the one named
+   * after the schema, on which earlier releases listen.
+   */
   private static final String STATEMENTS =
       """
       PREPARE read_records(text[]) AS
@@ -159,7 +168,8 @@ final class PostgresRecordSql implements RecordSql {
   }
 
   /*
-   * The new version is drawn while the record is locked, so it is higher than all earlier ones.
+   * The new version is taken from the sequence while the record is locked, so it is higher than all
+   * earlier ones.
    */
   @Override
   public Map<String, Long> replace(List<Write> writes) throws SQLException {
@@ -190,7 +200,7 @@ final class PostgresRecordSql implements RecordSql {
   }
 
   /*
-   * This transaction waits for neither the disk nor a standby, because PostgreSQL serializes the
+   * announce_changes turns synchronous_commit off, to wait for neither the disk nor a standby, because PostgreSQL serializes the
    * commits of all transactions that send notifications, server-wide.
    *
    * Renewals are left to polling: each notification wakes every listener in the database, so the

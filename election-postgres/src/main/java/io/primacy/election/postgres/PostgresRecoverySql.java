@@ -30,6 +30,10 @@ final class PostgresRecoverySql implements RecoverySql {
    */
   private static final long VERSIONS_PER_MILLI = 100;
 
+  /*
+   * Inserts the records whose expected version is 0, and updates the others if their version
+   * matches. A NULL value keeps the stored one.
+   */
   private static final String REWRITE =
       """
       WITH input AS MATERIALIZED (
@@ -42,12 +46,17 @@ final class PostgresRecoverySql implements RecoverySql {
         FROM input i WHERE r.path = i.path AND r.version = i.expected RETURNING 1
       """;
 
+  /*
+   * Starts a statement with a compare-and-set of the recovery's progress. The rest selects from
+   * "changed", and so takes effect only if that succeeded.
+   */
   private static final String UPDATE_PROGRESS =
       "WITH changed AS (UPDATE %1$s.record SET value = ?, version = version + 1"
           + (" WHERE path = '" + PROGRESS + "' AND version = ? RETURNING 1)");
 
   /*
-   * Runs while the progress row is locked, so a process that was paused cannot lower the sequence.
+   * Advances the sequence to at least the given version. Runs while the progress row is locked, so
+   * a process that was paused cannot lower the sequence.
    */
   private static final String RAISE_SEQUENCE =
       ", raised AS (SELECT setval('%1$s.version', greatest(?, (SELECT last_value FROM %1$s.version),"
@@ -96,6 +105,7 @@ final class PostgresRecoverySql implements RecoverySql {
 
   @Override
   public Map<String, Long> versions(int limit) throws SQLException {
+    // Paths without a slash belong to internal rows, which are not records.
     Map<String, Long> versions = new HashMap<>();
     database.query(
         "SELECT path, version FROM %s.record WHERE strpos(path, '/') > 0 AND version > 0 LIMIT ?",

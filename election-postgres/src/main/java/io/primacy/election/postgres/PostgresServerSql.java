@@ -27,6 +27,10 @@ final class PostgresServerSql implements ServerSql<PostgresConnection> {
   private static final String IDENTITY =
       "SELECT extract(epoch FROM pg_postmaster_start_time()) || ' ' || current_setting('port')";
 
+  /**
+   * Selects the system, the timeline, and whether commits wait for a standby while none is
+   * connected.
+   */
   private static final String LINEAGE =
       "SELECT system, timeline, current_setting('synchronous_standby_names') <> ''"
           + " AND NOT EXISTS (SELECT FROM pg_stat_replication) FROM ("

@@ -44,9 +44,10 @@ final class PostgresTables {
   private static final String INSUFFICIENT_PRIVILEGE = "42501";
 
   /*
-   * Sent as one message, and therefore one transaction. It takes no advisory lock, because any
-   * role in the database could hold that lock. If nodes start together, one creates the tables and
-   * the others fail.
+   * The only row of "server" holds the tables' format (1), and describes the server on which they
+   * were last used (0, 0, false means none yet). The script runs as one transaction. It takes no
+   * advisory lock, because any role could hold that lock and block all nodes. If nodes race, the
+   * losers get an error, which create() ignores.
    */
   private static final String CREATE =
       """
@@ -71,7 +72,10 @@ final class PostgresTables {
               + " ELSE 0 END, 0, false FROM %1$s.version")
           + " WHERE NOT EXISTS (SELECT FROM %1$s.server);";
 
-  /* Without a primary key, two nodes could each add a row. This lock does not block readers. */
+  /*
+   * Keeps two nodes from each adding a row to a table that an earlier release created without a
+   * primary key. This lock does not block readers.
+   */
   private static final String LOCK = "LOCK TABLE %1$s.server IN SHARE ROW EXCLUSIVE MODE; ";
 
   private static final String CREATE_SCHEMA = "CREATE SCHEMA IF NOT EXISTS %1$s;\n";
@@ -105,6 +109,7 @@ final class PostgresTables {
       return;
     }
     String schema = database.schema();
+    // A new schema with the role's name could hide the application's tables.
     Optional<String> searchPathFix = SearchPath.read(database).remedy();
     // A role that owns its schema may still lack the privilege to create schemas, and then even
     // CREATE SCHEMA IF NOT EXISTS fails.
@@ -174,8 +179,8 @@ final class PostgresTables {
   }
 
   /**
-   * Returns normally if this role may create the missing tables, as a node's role usually may, or
-   * if they are empty. In that case, there are simply no elections yet.
+   * Checks that a missing server row only means that there are no elections yet: either the tables
+   * exist and are empty, or they do not exist and this role may create them.
    *
    * @throws BackendException otherwise
    */

@@ -91,7 +91,7 @@ final class RequestMonitor {
     return monitored != null && monitored.hasWaitedLongerThan(callTimeout);
   }
 
-  /** Closes the current connection and any that is adopted later. */
+  /** Closes the current connection and any that is passed to this monitor later. */
   void close() {
     closed.countDown();
     PostgresConnection open = database;

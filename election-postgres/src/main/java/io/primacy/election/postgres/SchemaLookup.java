@@ -28,6 +28,7 @@ final class SchemaLookup implements AutoCloseable {
 
   private final Query query;
   private final Thread thread;
+  // An empty set means "unknown". An empty Optional means "use the schemas of Primacy's own login".
   private volatile Optional<Set<String>> result = Optional.of(Set.of());
   private volatile boolean requested;
   private volatile boolean closed;
@@ -60,6 +61,7 @@ final class SchemaLookup implements AutoCloseable {
         result = query.run();
         return;
       } catch (SQLException | RuntimeException e) {
+        // No lease depends on this query (false), so the delay may grow.
         backoff.await(e, false, () -> closed);
       }
     }
