@@ -35,8 +35,8 @@ public final class Lease {
    *
    * @param nanos on the monotonic clock; compare by difference only, because it may overflow
    * @param wallMillis on the wall clock
-   * @param suspended a lower bound for the uptime minus the monotonic clock. It grows while the
-   *     machine is suspended. Empty if the uptime is not known
+   * @param suspended a lower bound for the uptime minus the monotonic clock, in nanoseconds. It
+   *     grows while the machine is suspended. Empty if the uptime is not known
    */
   public record Moment(long nanos, long wallMillis, OptionalLong suspended) {
 
@@ -111,6 +111,7 @@ public final class Lease {
       }
       long monotonic = until.nanos() - time.nanoTime();
       long wall = TimeUnit.MILLISECONDS.toNanos(until.wallMillis() - time.wallMillis());
+      // If the wall clock has run ahead, the machine may have been suspended.
       if (monotonic > 0
           && monotonic - wall > CLOCK_TOLERANCE_NANOS
           && correctForSuspension(until)) {

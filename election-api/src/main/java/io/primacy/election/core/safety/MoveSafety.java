@@ -46,8 +46,9 @@ public class MoveSafety {
   }
 
   /**
-   * Returns whether a node may use a version from the old store. Only versions below the ceiling
-   * are certain to be lower than all versions in the new store.
+   * Returns whether a node may use a version from the old store. The old store's state sets a
+   * <em>ceiling</em>, and only versions below it are certain to be lower than all versions in the
+   * new store.
    */
   public boolean isBelowCeiling(long version, StoreState oldStore) {
     return version < oldStore.ceiling();

@@ -21,7 +21,7 @@ import java.util.concurrent.TimeUnit;
  * @param seen whether the record was read at all
  * @param version the version of the record, 0 while it is absent
  * @param session the content, if there is any
- * @param versionSince when this version was first seen
+ * @param versionSince when this version was first seen; like all times here, on the monotonic clock
  * @param firstIncarnationSince when the current {@link SessionRecord#firstIncarnation} was first
  *     seen. That number changes if the record is deleted and created again
  * @param renewals how often its owner was seen to renew it, capped at about {@link
@@ -90,6 +90,7 @@ public record Peer(
         now,
         sameFirstIncarnation ? firstIncarnationSince : now,
         renewed ? 1 + Math.min(MAX_COUNTED_RENEWALS, renewals) : 0,
+        // A closed record may have been written by another node, so it is no sign of life.
         open || !seen ? now : lastWriteSeenAt,
         false);
   }

@@ -108,10 +108,7 @@ public class RecoverySafety {
 
   // ---- Raising the versions without a full recovery
 
-  /**
-   * Returns whether a promoted server may be used without an operator if commits waited for a
-   * standby.
-   */
+  /** Returns whether a promoted synchronous standby may be used without an operator. */
   public boolean trustsPromotion(Policy policy) {
     return policy != Policy.MANUAL;
   }

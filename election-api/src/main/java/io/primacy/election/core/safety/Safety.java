@@ -73,7 +73,7 @@ public class Safety {
 
   /**
    * Returns whether the owner of a session can be relied on to close the expired sessions that
-   * follow its own in the ring of all sessions. See {@code Sweep}.
+   * {@code Sweep} assigns to it, so that this node need not watch them.
    */
   public boolean sweepsOnwards(SessionRecord session, boolean wasSeenRenewed) {
     return session.sweeps() && wasSeenRenewed;
@@ -92,7 +92,10 @@ public class Safety {
     return changes > 1; // The last write of a dead process can take effect late, once.
   }
 
-  /** Returns the moment from which a confirmed renewal extends the lease. */
+  /**
+   * Returns the moment from which a confirmed renewal extends the lease. This is when it was sent,
+   * because other nodes may see the write and start counting before the confirmation arrives.
+   */
   public Moment leaseStart(Moment sent, Moment confirmed) {
     return sent;
   }
@@ -166,8 +169,8 @@ public class Safety {
   /**
    * Returns the fencing token of the next leadership. No epoch exceeds the version of the write
    * that set it, so the version is at least every earlier token, even if somebody has deleted the
-   * record or written back an old copy. Only a floor from an earlier store can lift an epoch above
-   * the version.
+   * record or written back an old copy. Only {@code floor}, the highest token from an earlier
+   * store, can lift an epoch above the version.
    */
   public long nextEpoch(ElectionRecord record, long version, long floor) {
     return 1 + Math.max(Math.max(record.epoch(), version), floor);

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class InterruptionMeter {
 
-  /** Each new sample contributes 1/WEIGHT to the moving average. */
+  /** Each new sample contributes 1/SMOOTHING_DIVISOR to the moving average. */
   private static final int WEIGHT = 16;
 
   private final long longestLeaseMillis;
@@ -23,7 +23,7 @@ final class InterruptionMeter {
   private volatile InterruptionHistory history = InterruptionHistory.NONE;
 
   /**
-   * @param longestLeaseMillis see {@link InterruptionHistory#afterRenewal}
+   * @param longestLeaseMillis the upper limit of an adaptive lease
    */
   InterruptionMeter(long longestLeaseMillis) {
     this.longestLeaseMillis = longestLeaseMillis;

@@ -86,6 +86,7 @@ final class NodeNames {
     return new RecordKey(RecordKinds.SESSIONS, application + "-" + number);
   }
 
+  /** Reads the sessions from this number upwards, until a name has no record. */
   private void read(int number) {
     context
         .store()

@@ -21,8 +21,8 @@ import java.util.function.Supplier;
  * @param name a description of the process for display; empty if there is none
  * @param application the application that it belongs to, if that is known
  * @param refusedWrites how many of its writes a fence has rejected
- * @param movesTo the id of the store to which it is ready to move, if there is one
- * @param sweeps whether it closes expired sessions, see {@link SessionSweeper}
+ * @param movesTo the id of the new store, if the records are to move and this process is ready
+ * @param sweeps whether its {@link SessionSweeper} is closing other nodes' expired sessions
  */
 public record ProcessInfo(
     String run,
@@ -54,6 +54,7 @@ public record ProcessInfo(
         TimeUnit.NANOSECONDS.toMillis(Math.max(0, leaseNanos - remainingNanos));
     return new NodeView(
         node,
+        // The record exists once there has been a session. Its version is not known here, hence 0.
         status.incarnation() > 0,
         0,
         status.incarnation(),

@@ -3,15 +3,19 @@ package io.primacy.election.core.session;
 import java.util.OptionalLong;
 
 /**
- * The identity of this node, as the election rules see it. Available only while the node's session
- * is open and its lease is valid.
+ * A snapshot of this node's open session, as input for the election rules. Available only while the
+ * lease is valid.
  *
- * @param firstIncarnation the first incarnation in its session record, see {@code SessionRecord}
- * @param openedAt when the session was confirmed, on the monotonic clock
- * @param previousLastWrite when the previous session was last renewed, on the wall clock; for
- *     display only
- * @param unbrokenSince the first incarnation of an unbroken series: since then, only this process
- *     has used the node's name, and no operator has fenced it
+ * @param incarnation the number of the current session
+ * @param firstIncarnation the node's first session since its session record was created. The record
+ *     cannot prove that earlier sessions have ended, because an operator may have deleted theirs
+ * @param openedAt when the store confirmed the session, on the monotonic clock
+ * @param leaseMillis the lease to write into election records: the longest that this process uses
+ * @param previousLastWrite when the previous session was last renewed, in wall-clock milliseconds;
+ *     for display only
+ * @param unbrokenSince the earliest session that counts as this process's own: since then, no other
+ *     process has used the node's name, and no operator has fenced it. During a pause, the node may
+ *     lead again only if it led in this session or a later one
  */
 public record Self(
     String node,
@@ -22,6 +26,7 @@ public record Self(
     OptionalLong previousLastWrite,
     long unbrokenSince) {
 
+  /** Creates the snapshot for a process that has no earlier session. */
   public Self(
       String node, long incarnation, long firstIncarnation, long openedAt, long leaseMillis) {
     this(

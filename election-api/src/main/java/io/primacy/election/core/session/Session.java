@@ -189,6 +189,8 @@ public final class Session implements RecordClient.Listener<SessionRecord> {
    * one.
    */
   public boolean mayBeOpenInStore() {
+    // If the store refuses this process, say for a wrong password, and has never confirmed a
+    // session, then none was opened. A refusal during a recovery does not count.
     boolean wasNeverAdmitted =
         sessionLease.lease() == null
             && context

@@ -24,7 +24,7 @@ final class SessionLease {
   private @Nullable Lease lease;
   private long openedAt;
   private long lostIncarnation;
-  // See Self.unbrokenSince. MAX_VALUE means that the next session starts a new series.
+  // This process's first session since it was last fenced or replaced; MAX_VALUE if there is none.
   private long unbrokenSince = Long.MAX_VALUE;
   private OptionalLong previousLastWrite = OptionalLong.empty();
 
@@ -90,7 +90,7 @@ final class SessionLease {
   /**
    * Starts the lease of a new session. It has already expired if the confirmation came too late.
    *
-   * @param onClockJump see {@link Lease#Lease}
+   * @param onClockJump called on any thread if the wall clock was set or the machine was suspended
    */
   Lease start(SessionRecord confirmed, Runnable onClockJump) {
     open = Optional.of(new OpenSession(confirmed.incarnation(), confirmed.firstIncarnation()));

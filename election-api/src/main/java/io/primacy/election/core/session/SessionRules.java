@@ -167,9 +167,9 @@ record SessionRules(
   }
 
   /**
-   * Returns the timeout and retry delay of a renewal. The first attempt gets more than a third of
-   * the lease, so that a slow store is not loaded with retries. After that, the request was
-   * probably lost, and retries follow quickly.
+   * Returns the timeout and retry delay of a renewal. The first attempt gets 3/8 of the lease, so
+   * that a slow store is not loaded with retries. After that, the request was probably lost, so
+   * each retry gets only 1/8.
    *
    * @param leaseNanos the lease that is at stake, which can be much shorter than the configured one
    * @param sinceFirstAttempt how long ago the first attempt to replace this version was sent

@@ -13,9 +13,12 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
- * Closes expired sessions in all namespaces of the store, because each would hold up the next
- * recovery. It scans once per lease, and {@link Sweep} decides which sessions to close. Confined to
- * the event loop.
+ * Closes expired sessions in all namespaces of the store, because a recovery waits for every open
+ * session. Confined to the event loop.
+ *
+ * <p>The nodes share this work. The store lists the open sessions in a circular order, the
+ * <em>ring</em>. About once per lease, each node scans the sessions that follow its own, and {@link
+ * Sweep} decides which of them have expired.
  */
 public final class SessionSweeper {
 
@@ -60,13 +63,14 @@ public final class SessionSweeper {
     failures = 0;
     if (!isRunning) {
       isRunning = true;
+      // The first scan falls midway between two renewals.
       timer.set(context.now() + context.renewNanos() / 2);
     }
   }
 
   /**
    * Returns whether the last sweep succeeded, so that other nodes can rely on this node for its
-   * part of the ring (see {@link Sweep}).
+   * part of the ring.
    */
   public boolean isWorking() {
     return lastSweepSucceeded;
@@ -136,6 +140,7 @@ public final class SessionSweeper {
     scanLater();
   }
 
+  /** Waits a lease plus the safety margin, after which an unchanged session has expired. */
   private void scanLater() {
     timer.set(context.now() + context.timing().patience(context.timing().lease()).toNanos());
   }

@@ -12,8 +12,9 @@ import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 
 /**
- * An open session that {@link NodeNames} has passed over. If it stays unchanged for its lease, it
- * is closed, so that the next process can take the name at once. Confined to the event loop.
+ * An open session that {@link NodeNames} has passed over in its search for a free node name. If it
+ * stays unchanged for its lease, it is closed, so that the next process can take the name at once.
+ * Confined to the event loop.
  */
 final class SkippedSession {
 

@@ -13,9 +13,9 @@ import java.util.Optional;
 /**
  * One node's share of the search for expired sessions. Immutable.
  *
- * <p>The open sessions of all namespaces form a ring. Each node watches those that follow its own,
- * up to the next node that is alive and does the same. So every session is watched, and the total
- * cost is linear in their number.
+ * <p>The store lists the open sessions of all namespaces in a circular order, the <em>ring</em>.
+ * Each node watches those that follow its own, up to the next node that is alive and does the same.
+ * So every session is watched, and the total cost is linear in their number.
  *
  * @param watched the open sessions of the last scan, by path
  * @param expired the sessions that may be closed now

@@ -16,8 +16,8 @@ final class CallLimit {
   private static final int MAX_WEIGHT = 4;
 
   /**
-   * A takeover counts double: the shard has no owner in the meantime, so it should not queue behind
-   * many other calls.
+   * Taking a shard over from another node counts double, so that fewer calls compete with it while
+   * the shard has no owner.
    */
   private static final int TAKEOVER_WEIGHT = 2;
 
