@@ -16,6 +16,7 @@ public final class Advice {
   /** Leaves texts as they are. */
   public static final Advice UNCHANGED = new Advice("");
 
+  /** Matches a quoted command, except the listed subcommands, which never get the option. */
   private static final Pattern COMMAND =
       Pattern.compile("'(primacy (?!run|exec|witness|backends|help)[a-z][^'\"\\n]*+)'");
 

@@ -18,7 +18,7 @@ import java.util.OptionalLong;
  * @param retiredBy who marked the election as unused; empty once a candidate has joined again
  * @param onDemand whether the candidates join only for one run, as with {@code exec --once}
  * @param used whether the election has ever had a candidate
- * @param finished the token of the last such run that succeeded after a handover was requested
+ * @param finished the token of the last on-demand run that succeeded after a handover was requested
  * @param failures the recent failures of the work, by node name
  * @param failedTokens the tokens of the last leaderships whose work failed
  * @param failback the leader's failback setting; empty if no candidate outranks the leader, or if
@@ -39,7 +39,7 @@ public record ElectionDetails(
   /** The attribute of a candidate that leaves after one run. */
   public static final String ONCE = "primacy.once";
 
-  /** The attribute that such a candidate adds when its run has succeeded. */
+  /** The attribute that a {@link #ONCE} candidate adds when its run has succeeded. */
   public static final String SUCCEEDED = "primacy.succeeded";
 
   /** Returns the details of an election that has no notes. */
@@ -80,7 +80,7 @@ public record ElectionDetails(
    * A time for which a node has made itself ineligible.
    *
    * @param afterFailure whether its work failed; otherwise it has stepped down
-   * @param until the end of the cool-down, on the wall clock of that node
+   * @param until the end of the cool-down, in milliseconds on that node's wall clock
    */
   public record CoolDown(boolean afterFailure, long until) {}
 }

@@ -14,8 +14,8 @@ public final class FailureText {
   private static final int MAX_BYTES = 240;
 
   /**
-   * Truncating the input bounds the time that redaction takes. Any recognized login is shorter than
-   * this.
+   * Truncating the input bounds the time that redaction takes. The limit exceeds the longest {@code
+   * user:password} that redaction recognizes.
    */
   private static final int MAX_INPUT_CHARS = 8_192;
 
@@ -100,6 +100,7 @@ public final class FailureText {
             .lines()
             .findFirst()
             .orElse("");
+    // Control characters and other unprintable characters become spaces.
     return redact(first.replaceAll("[\\p{Cc}\\p{Cf}\\p{Cs}\\p{Zl}\\p{Zp}]", " "));
   }
 

@@ -36,7 +36,8 @@ public final class Library {
   }
 
   /**
-   * Runs a probe, which must use a class or method that incompatible versions lack.
+   * Runs a probe, which must use a class or method that incompatible versions lack, and return any
+   * non-null value.
    *
    * @throws BackendException if the probe throws a {@link LinkageError}
    */

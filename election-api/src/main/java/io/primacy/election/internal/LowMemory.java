@@ -16,9 +16,11 @@ public final class LowMemory {
   }
 
   /**
-   * Runs a task immediately, and periodically after that, even if it throws. An error can abort a
-   * run at any point, so the task must be able to catch up in its next run. Call this method, and
-   * close the result, on the event loop.
+   * Runs a task immediately, and then periodically until the returned registration is closed. This
+   * method and the registration are confined to the event loop.
+   *
+   * <p>A run that throws does not stop the repetition, so the task must be able to resume from any
+   * point. If the first run throws, the caller gets the exception instead of the registration.
    */
   public static Registration repeat(EventLoop loop, Duration period, Runnable task) {
     Repeated repeated = new Repeated(loop, period, task);

@@ -29,8 +29,8 @@ public interface ManagedElection {
   void noteFailure(FencingToken token, String error);
 
   /**
-   * Reports the end of an outage that can explain this node's failures, so that they do not suspend
-   * failback. Ignored if the node keeps failing when it takes over.
+   * Reports the end of an outage that can explain this node's failures, which would otherwise delay
+   * a failback to this node. Ignored if the node keeps failing when it takes over.
    */
   void excuseFailures();
 

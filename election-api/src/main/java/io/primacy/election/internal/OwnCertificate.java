@@ -37,6 +37,7 @@ public final class OwnCertificate {
       return Optional.empty(); // Saves checking the signatures.
     }
     try {
+      // The authentication type must not be empty, but has no bearing on the dates.
       trusted.checkClientTrusted(chain, "UNKNOWN");
       return Optional.empty();
     } catch (CertificateException e) {

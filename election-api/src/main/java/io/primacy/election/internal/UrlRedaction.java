@@ -30,7 +30,9 @@ final class UrlRedaction {
   /* SQL Server's URLs have no login, but often an @ in a property. */
   private static final String SQL_SERVER = "jdbc:sqlserver";
 
+  /* Matches a host name or a bracketed IPv6 address, with an optional port. */
   private static final String SERVER = "(?:\\[[\\w:.%]++]|[\\p{L}\\p{N}_.-]++)(?::\\d{1,5}+)?+";
+  /* Matches a comma-separated list of servers that ends at a delimiter. */
   private static final Pattern SERVERS =
       Pattern.compile(SERVER + "(?:," + SERVER + "){0,32}(?=[/\\\\?#;,\"')\\]}>]|[.:]*+$|:\\*)");
   private static final Pattern PUNCTUATION = Pattern.compile("[\"')\\]}>.,:;]{1,4}$");

@@ -110,6 +110,7 @@ public final class VoterMonitor {
 
   private void log(List<VoterGroup> groups, Set<String> missing) {
     long now = time.nanoTime();
+    // Log once when all voters are known to be back. Log a loss when it changes, and hourly.
     boolean shouldLog =
         missing.isEmpty()
             ? !loggedAsMissing.isEmpty()

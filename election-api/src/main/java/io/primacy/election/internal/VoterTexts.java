@@ -20,6 +20,8 @@ public final class VoterTexts {
     if (group.voters().isEmpty()) {
       return "cannot tell which are alive, because the store does not report them";
     }
+    // spare() is how many more voters may fail; it is negative without a majority. A store that is
+    // not in use is the destination of a move.
     String consequence;
     if (!group.isKnown() && group.spare() < 1) {
       consequence = "Cannot tell whether the store tolerates the loss of one";

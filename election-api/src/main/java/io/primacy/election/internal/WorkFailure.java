@@ -4,7 +4,8 @@ import java.util.OptionalLong;
 
 /**
  * A recent failure of a node's work as the leader. It is remembered until the work has run for a
- * minute without failing. The times are on that node's wall clock, and only for display.
+ * minute without failing. The times are milliseconds on that node's wall clock, and only for
+ * display.
  *
  * @param count the number of consecutive failures
  * @param at the time of the last failure

@@ -15,7 +15,8 @@ import java.util.concurrent.Executor;
  *
  * @param store the client of the store, which is confined to the event loop
  * @param callbacks runs user code
- * @param guardLoop a second loop, whose tasks neither log nor block
+ * @param guardLoop a watchdog loop that reports the end of a lease if the event loop hangs; its
+ *     tasks neither log nor block
  * @param log logs on behalf of the threads that run user code
  */
 public record CoreContext(

@@ -175,6 +175,7 @@ public abstract class RecordReader {
     long version = pendingHint;
     pendingHint = NO_HINT;
     if (!isKnown(version) && (!readCallbacks.isEmpty() || readsAfterHint())) {
+      // The backend may answer from its notification only if nothing but that hint needs the read.
       read(readCallbacks.isEmpty() && version != Hint.UNKNOWN);
     }
   }

@@ -120,6 +120,8 @@ public final class RecordUpdate<T> {
             found -> {
               Optional<String> refusal =
                   found == null ? context.store().failures().refusalToRead(key) : Optional.empty();
+              // Null means that the read failed. A refusal ends the update, unless an earlier write
+              // may still take effect.
               if (refusal.isPresent() && !mayTakeEffect) {
                 onFailure.accept(refusalException("read", refusal.get()));
               } else if (found == null) {
