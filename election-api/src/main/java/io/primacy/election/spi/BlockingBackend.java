@@ -123,7 +123,10 @@ public final class BlockingBackend implements ElectionBackend {
   public record Write(String path, long expectedVersion, byte[] value) {}
 
   private final BackendContext context;
-  /* Present only in a backend created by patient(), whose worker is never replaced. */
+  /*
+   * Explains why a call has no answer. Present only in a backend created by patient(), whose worker
+   * is never replaced.
+   */
   private final Optional<Supplier<String>> vendorState;
   private final CallQueue queue = new CallQueue(this::describeState);
   private final Watchers watchers = new Watchers();

@@ -246,6 +246,7 @@ final class BlockingWorker implements CallQueue.Consumer {
       results.values().forEach(result -> result.complete(new WriteOutcome.Unknown(backendFailure)));
       return;
     }
+    // Any committed write may have been a renewal, so the node may have a lease until then.
     if (!versions.isEmpty()) {
       store.leaseEnd().set(System.nanoTime() + store.context().lease().toNanos());
     }

@@ -198,6 +198,7 @@ final class CallbackThreads implements Executor, AutoCloseable {
       // The watcher parks, because waiting on the lock would steal notifications from the workers,
       // and a latch needs memory.
       LockSupport.parkNanos(this, isIdle ? FOREVER : BLOCKED_AFTER_NANOS);
+      // Clear any interrupt, which would keep the thread from parking again.
       Thread.interrupted();
     }
   }

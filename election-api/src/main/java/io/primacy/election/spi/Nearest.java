@@ -32,6 +32,7 @@ public final class Nearest {
   private static int distance(String asked, String name) {
     String a = asked.toLowerCase(Locale.ROOT);
     String b = name.toLowerCase(Locale.ROOT);
+    // After round i, row[j] is the distance between a's first i and b's first j characters.
     int[] row = new int[b.length() + 1];
     for (int j = 0; j <= b.length(); j++) {
       row[j] = j;

@@ -29,6 +29,7 @@ final class PodToken {
     try {
       String token = new String(ShortFile.read(file, MAX_BYTES), StandardCharsets.US_ASCII);
       String[] parts = token.strip().split("\\.", -1);
+      // A JWT has the form header.claims.signature.
       if (parts.length != 3) {
         return Optional.empty();
       }

@@ -16,7 +16,7 @@ public final class ReconnectPause {
 
   private static final int MAX_DOUBLINGS = 16;
 
-  /* The backoff starts over once this much time has passed after a pause without a failure. */
+  /* A failure that comes more than this long after the last pause resets the backoff. */
   private static final long RESET_AFTER_NANOS = Duration.ofSeconds(5).toNanos();
 
   private final Duration first;
@@ -34,7 +34,8 @@ public final class ReconnectPause {
    * Begins a pause after a failure, and returns its length.
    *
    * @param now the time of a monotonic clock in nanoseconds
-   * @param mayHaveLease whether a pause longer than the first one could cost this node a leadership
+   * @param mayHaveLease whether this node may still have a valid lease. If so, the pause is as
+   *     short as the first one, because a longer pause could cost the node a leadership
    */
   public Duration begin(long now, boolean mayHaveLease) {
     consecutiveFailures =
@@ -52,6 +53,7 @@ public final class ReconnectPause {
    * Doubles the first pause per failure, and adds up to 25 % of jitter as random goes from 0 to 1.
    */
   static Duration pauseAfter(Duration first, int consecutiveFailures, double random) {
+    // 4/5 of MAX_PAUSE plus 25 % of jitter is MAX_PAUSE.
     long maxBeforeJitter = Math.max(first.toNanos(), MAX_PAUSE.toNanos() * 4 / 5);
     long pause =
         Math.min(first.toNanos() << Math.min(consecutiveFailures, MAX_DOUBLINGS), maxBeforeJitter);

@@ -73,6 +73,7 @@ public final class Settings {
           if (setting != null && !setting.isPassThrough()) {
             parse(prefix, setting, value, values, problems);
           } else if (key.startsWith(UnlistedSettings.PREFIX)) {
+            // Primacy adds these internal keys itself, so no provider declares them.
             values.put(key, value.text());
           } else if (isBelowPassThrough(key, declarations)) {
             passedThrough.put(key, value.text());

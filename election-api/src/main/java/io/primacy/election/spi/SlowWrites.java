@@ -55,6 +55,7 @@ final class SlowWrites {
   private int lastBatchRows; // The number of records that the same batch changed.
   private long oneRowNanos; // The duration of the last batch that changed a single record.
   private long maxSharedRows = 2; // The size limit of a batch while the cost is per batch.
+  // The nanoTime until which other writes wait for the next renewal.
   private long renewalExpectedBy;
   private Cost cost = Cost.UNKNOWN;
   // Rises each time that two rows are much slower than one, and falls each time they are not.
@@ -81,6 +82,8 @@ final class SlowWrites {
       return repeated;
     }
     if (cost == Cost.PER_ROW) {
+      // Pick a renewal if one is owed. Otherwise prefer an urgent write, and then the record that
+      // was written least recently.
       boolean isTurnOfRenewal = renewalsOwed > 0;
       return candidates.stream()
           .min(
@@ -135,6 +138,7 @@ final class SlowWrites {
    */
   void batchEnded(
       Collection<QueuedWrite> batch, Map<String, Long> committed, long startNanos, long now) {
+    // Give the node a moment to queue its next renewal.
     renewalExpectedBy = now + leaseNanos / 32;
     hasSharedBatchFailed &= batch.stream().noneMatch(QueuedWrite::grantsLease);
     Optional<Long> renewed =
@@ -151,6 +155,7 @@ final class SlowWrites {
     if (committed.isEmpty() || (isSlow() && renewed.isEmpty() && !isLong(now - startNanos))) {
       return;
     }
+    // Only a single statement with several rows can be compared with the time for one row.
     if (isSlow() && cost == Cost.UNKNOWN && committed.size() > 1 && isOneStatement(batch)) {
       compareWithOneRow(now - startNanos);
     }

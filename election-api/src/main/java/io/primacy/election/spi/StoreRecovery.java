@@ -19,6 +19,9 @@ import java.util.concurrent.CompletionStage;
  * inspects it again. Any number of processes do that at once, and each can die at any point. {@code
  * docs/internals/architecture.md} has the safety argument.
  *
+ * <p>A recovery <em>raises</em> the versions of the records above a <em>floor</em>, a number chosen
+ * to exceed the versions of the lost writes.
+ *
  * <p>No method blocks. Every stage completes within a few call timeouts, on any thread.
  */
 public interface StoreRecovery {

@@ -125,6 +125,7 @@ final class ThreadLoop implements EventLoop {
         Entry nextTimer = delayed.isEmpty() ? null : delayed.first();
         long now = System.nanoTime();
         waitNanos = nextTimer == null ? FOREVER : nextTimer.dueNanos - now;
+        // A due timer goes first, unless the next task was submitted before the timer became due.
         if (nextTimer != null
             && waitNanos <= 0
             && (nextTask == null || nextTimer.dueNanos - nextTask.dueNanos < 0)) {
@@ -142,6 +143,7 @@ final class ThreadLoop implements EventLoop {
       // milliseconds. A task that was submitted in the meantime has unparked the thread, so this
       // returns immediately.
       LockSupport.parkNanos(this, waitNanos);
+      // Clear any interrupt, which would keep the thread from parking again.
       Thread.interrupted();
     }
   }

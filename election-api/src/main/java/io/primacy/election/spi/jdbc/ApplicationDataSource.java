@@ -118,6 +118,7 @@ public final class ApplicationDataSource {
   public JdbcLogin login() {
     List<DataSource> levels = levels();
     JdbcLogin login = new JdbcLogin(requireUrl(levels), options(levels.get(levels.size() - 1)));
+    // The outermost data source that has credentials takes precedence.
     for (DataSource level : levels) {
       Properties credentials = credentials(settingsHolder(level));
       for (String name : credentials.stringPropertyNames()) {

@@ -17,6 +17,7 @@ public record ConnectionName(String node, String run) {
   /** Returns the name for the connections of a backend. Each call returns a new run id. */
   public static ConnectionName of(BackendContext context) {
     String node = context.node();
+    // The hash tells apart nodes in different namespaces, and names that are equal once truncated.
     String client =
         context.clientOnly()
             ? "command"

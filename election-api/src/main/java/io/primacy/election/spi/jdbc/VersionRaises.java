@@ -35,10 +35,7 @@ public final class VersionRaises {
     this.rules = RaiseRules.of(RecoverySafety.CHECKS, note, recoveries, isRecovering);
   }
 
-  /**
-   * Returns whether a promoted server may be used without an operator if commits waited for a
-   * standby.
-   */
+  /** Returns whether a promoted synchronous standby may be used without an operator. */
   public static boolean trustsPromotion(Policy policy) {
     return RecoverySafety.CHECKS.trustsPromotion(policy);
   }
@@ -66,7 +63,7 @@ public final class VersionRaises {
   /**
    * Returns the raise to execute on a server that contains these records.
    *
-   * @return empty if tokens would reach 2^53
+   * @return empty if tokens would reach 2^53, beyond which JSON numbers lose precision
    */
   public Optional<Raise> next(
       String server, Map<String, StoredRecord> records, VersionClock clock) {
