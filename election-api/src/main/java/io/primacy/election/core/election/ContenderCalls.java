@@ -12,8 +12,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Calls a contender: {@code granted}, then {@code revoked}, once for each leadership, in order and
- * never at the same time. The event loop and the {@code LeaseGuard} submit the calls, and threads
- * for user code run them.
+ * never at the same time. The event loop and the {@code LeaseGuard}, which reports an expired lease
+ * even if that loop is blocked, submit the calls, and threads for user code run them.
  */
 final class ContenderCalls {
 

@@ -158,6 +158,8 @@ record HandoverRules(ElectionRules rules) {
               request, waiting.requestedAt(), until, waiting.recordIsFresh(), obstacle)
           : ended(request, obstacle.get());
     }
+    // Allow the drain limit for the work to stop, and two leases for the transfer and its
+    // confirmation.
     Timing timing = rules.timing();
     return new Handover.Stopping(
         request,

@@ -74,7 +74,8 @@ public final class HeldLeadership implements Leadership {
 
   /**
    * Sets the end reason unless one is set already, and returns the reason in effect. The event loop
-   * and the {@code LeaseGuard} can both report the end, and the work must see only one reason.
+   * and the lease's watchdog ({@code LeaseGuard}) can both report the end, and the work must see
+   * only one reason.
    */
   EndReason setEndReasonIfAbsent(EndReason reason) {
     synchronized (ending) { // Avoids "this", which user code could lock.

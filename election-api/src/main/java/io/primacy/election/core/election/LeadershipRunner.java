@@ -121,7 +121,8 @@ public final class LeadershipRunner {
 
   /*
    * Tells the contender that the lease has ended, in case the event loop is blocked. Runs on the
-   * LeaseGuard's loop. The event loop still ends the leadership when it continues.
+   * separate loop of the LeaseGuard, the lease's watchdog. The event loop still ends the leadership
+   * when it continues.
    */
   private void notifyContenderOfLoss(HeldLeadership leadership, EndReason reason) {
     EndReason reported = leadership.setEndReasonIfAbsent(reason);

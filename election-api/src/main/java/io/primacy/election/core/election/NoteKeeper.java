@@ -68,8 +68,8 @@ final class NoteKeeper {
   }
 
   /**
-   * Remembers whether a single run has succeeded. The candidacy carries that result, but the node
-   * may leave before the candidacy is written, so a note has to preserve it.
+   * Remembers whether one-off work, such as a migration, has succeeded. The candidacy carries that
+   * result, but the node may leave before the candidacy is written, so a note has to preserve it.
    */
   void candidacyChanged(Candidacy candidacy) {
     succeeded = candidacy.attributes().containsKey(ElectionDetails.SUCCEEDED);

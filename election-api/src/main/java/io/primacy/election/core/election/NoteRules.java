@@ -21,7 +21,7 @@ import java.util.stream.Stream;
  *
  * @param epoch the epoch of the node's current or last leadership
  * @param work the state of that leadership's work
- * @param succeeded whether that work was a single run, and has succeeded
+ * @param succeeded whether that work was a single run, such as a migration, and has succeeded
  * @param alwaysPublishes false if the node publishes its work only after an operator's request
  * @param policy the node's failback setting, if it publishes that
  * @param failedEpoch the node's last leadership whose work failed; 0 if there is none
@@ -60,6 +60,8 @@ record NoteRules(
     List<Candidate> candidates = new ArrayList<>(after.candidates());
     before.ifPresent(record -> candidates.addAll(record.candidates()));
     if (!candidates.isEmpty()) {
+      // An election is on demand if only single runs use it, so that it is normal to have no
+      // leader.
       boolean onDemand =
           candidates.stream().allMatch(each -> each.attributes().containsKey(ElectionDetails.ONCE))
               && before.filter(NoteRules::belongsToAService).isEmpty();

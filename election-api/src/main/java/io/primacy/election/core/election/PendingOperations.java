@@ -12,7 +12,7 @@ import java.util.function.Predicate;
 /** Operations of the application that complete when the store shows their result. */
 public final class PendingOperations {
 
-  /** The state that an operation wants this node to reach. */
+  /** The state that an operation wants this node to reach: a candidate, or out of the election. */
   public enum Result {
     CANDIDATE,
     OUT

@@ -40,7 +40,7 @@ public final class Publisher {
       nextLeadership; // Guarded by this; created on demand.
   private volatile @Nullable Seen seen;
   private volatile @Nullable HeldLeadership leadership;
-  private long publishedVersion = -1; // Confined to the event loop.
+  private long publishedVersion = -1; // -1 if no view is published. Confined to the event loop.
 
   Publisher(String name, CoreContext context) {
     this.name = name;
