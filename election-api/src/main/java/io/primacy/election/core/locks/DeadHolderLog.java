@@ -53,6 +53,7 @@ final class DeadHolderLog {
     }
     long lease = peer.session().map(SessionRecord::leaseMillis).orElse(holder.leaseMillis());
     long silenceMillis = millisSinceRenewal(peer);
+    // A live node renews several times per lease, so half a lease of silence is suspicious.
     boolean isOverdue = silenceMillis > lease / 2;
     if ((!isOverdue && peer.renewals() > 0)
         || !addIfNew(new Notice(holder, isOverdue ? peer.version() : 0))) {

@@ -226,7 +226,7 @@ final class GrantedLock implements HeldLock {
   /**
    * Removes the claims of the ended lock, unless a pin is still open. If a pin was abandoned, its
    * transaction may still be running, so the node also starts a new {@linkplain LockSession
-   * generation}.
+   * generation}, so that fences can reject the old one.
    */
   private void settle(Runnable done) {
     boolean abandonsGeneration;

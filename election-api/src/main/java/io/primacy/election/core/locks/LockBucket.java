@@ -30,8 +30,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Keeps one bucket in the store (a {@link LockRecord}) in sync with this node's lock requests, as
- * {@link LockRules} decide. Only one write is in flight at a time, and the next write batches all
- * changes made in the meantime. Confined to the event loop.
+ * {@link LockRules} decide. A bucket holds a queue of claims for each key that hashes to it. Only
+ * one write is in flight at a time, and the next write batches all changes made in the meantime.
+ * Confined to the event loop.
  */
 final class LockBucket implements RecordClient.Listener<LockRecord> {
 

@@ -45,7 +45,7 @@ final class LockHost {
     return new SessionWatch(listener);
   }
 
-  /** Watches the sessions of other nodes for one bucket. */
+  /** Watches the sessions of other nodes for one {@link LockBucket}. */
   final class SessionWatch implements Decider {
 
     private final Runnable listener;

@@ -21,8 +21,8 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * Builds the operator's view of a set of locks. Reads all of its buckets (see {@link LockRecord}),
- * and then the session of each node that holds or waits for a key.
+ * Builds the operator's view of a set of locks. Reads all of its buckets (the records into which
+ * its keys are hashed), and then the session of each node that holds or waits for a key.
  */
 public final class LockInspection {
 

@@ -16,7 +16,10 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 
-/** Validates the arguments of a lock request, on the caller's thread. */
+/**
+ * Validates the arguments of a lock request, on the caller's thread. Each key is stored as a
+ * <em>claim</em> in a <em>bucket</em>, a {@link LockRecord} of limited size.
+ */
 final class LockLimits {
 
   private static final int MAX_NODE_NAME_LENGTH = 120;

@@ -41,7 +41,7 @@ public record LockRecord(List<Claim> claims, Map<String, Long> lost, List<Line> 
   /**
    * The claim of one request on one key.
    *
-   * @param generation see {@link io.primacy.election.LockHolder}
+   * @param generation identifies the group of the node's locks that a fence rejects together
    * @param request the id of the request's attempt, unique within the session
    * @param requestedAt the wall-clock time of the request, for display only
    * @param rest unknown values written by a later release, which are preserved
@@ -105,6 +105,7 @@ public record LockRecord(List<Claim> claims, Map<String, Long> lost, List<Line> 
   public static int bytes(List<Claim> claims) {
     Line.Writer text = new Line.Writer();
     claims.forEach(claim -> claim.write(text));
+    // Exclude the record's header line and its line break.
     return text.toBytes().length - Line.FORMAT.length() - 1;
   }
 

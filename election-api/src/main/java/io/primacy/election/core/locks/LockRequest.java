@@ -18,10 +18,10 @@ import org.jspecify.annotations.Nullable;
  * One request for a lock, from its first claim until its last claim is removed. Created on any
  * thread, and confined to the event loop afterwards.
  *
- * <p>The keys can lie in several buckets (see {@link LockRecord}), and the lock is granted once the
- * request is first in all of them. The lowest-numbered bucket decides between requests for the same
- * keys. A request with a short wait claims its other buckets only once it is first there, while a
- * request with a long wait claims all buckets at once.
+ * <p>The keys can lie in several buckets, which are records with a queue of claims for each key,
+ * and the lock is granted once the request is first in all of them. The lowest-numbered bucket
+ * decides between requests for the same keys. A request with a short wait claims its other buckets
+ * only once it is first there, while a request with a long wait claims all buckets at once.
  *
  * <p>A request that must wait in a bucket withdraws from all higher buckets, and later enters them
  * one by one. So it never waits while it has a claim in a higher bucket, and requests cannot

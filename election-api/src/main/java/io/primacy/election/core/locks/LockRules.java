@@ -23,7 +23,10 @@ import java.util.stream.Collectors;
 record LockRules(
     LockSafety safety, LockRecord record, long version, Claimant self, Set<Holder> gone) {
 
-  /** The space for claims in a record. The rest is reserved for {@link LockRecord#lost}. */
+  /**
+   * The space for claims in a record. The rest is reserved for {@link LockRecord#lost}, which lists
+   * the holders that lost their locks.
+   */
   static final int MAX_CLAIM_BYTES = 52 * 1024;
 
   static final int MAX_LOST_ENTRIES = 64;
@@ -31,7 +34,8 @@ record LockRules(
   /**
    * This node, as its claims name it.
    *
-   * @param mayClaim false while it may only remove claims, see {@link LockSafety#isUsable}
+   * @param mayClaim false while its generation is not yet {@linkplain LockSafety#isUsable usable},
+   *     so that it may only remove claims
    */
   record Claimant(Holder holder, long generation, boolean mayClaim) {}
 

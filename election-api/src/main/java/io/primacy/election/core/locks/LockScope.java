@@ -8,7 +8,9 @@ import java.util.concurrent.atomic.AtomicInteger;
 /**
  * The state and services that all sets of locks of one node share.
  *
- * @param uses counts the locks and pins that the application has yet to close, even lost ones
+ * @param window limits the lock writes in flight
+ * @param uses counts the locks and pins (one per running transaction) that the application has yet
+ *     to close, even lost ones
  * @param onIdle called when a set has no request left
  */
 record LockScope(

@@ -21,7 +21,10 @@ public final class NodeLocks implements NodeScope.Part {
 
   private static final Logger LOG = System.getLogger(NodeLocks.class.getName());
 
-  /** Each set keeps 65 records in the store forever, so names must not be made from data. */
+  /**
+   * Each set keeps 65 records (64 buckets of keys and a {@link TurnRecord}) in the store forever,
+   * so names must not be made from data.
+   */
   static final int MAX_SETS = 100;
 
   private final LockScope scope;
@@ -131,7 +134,10 @@ public final class NodeLocks implements NodeScope.Part {
     return scope.uses().get() > 0;
   }
 
-  /** Returns false, because holding a lock does not shorten an adaptive lease. */
+  /**
+   * Returns false. An adaptive lease is shortened while the node leads, but not while it only holds
+   * locks.
+   */
   @Override
   public boolean leads() {
     return false;

@@ -17,7 +17,12 @@ import org.jspecify.annotations.Nullable;
  */
 final class WriteWindow {
 
-  /** One write that is in flight. */
+  /**
+   * One write that is in flight.
+   *
+   * @param weight the write's share of the window, which grows with the size of its record
+   * @param weightInFlight the total weight in flight when it was sent, including its own
+   */
   record Slot(int weight, int weightInFlight, long sentAt) {}
 
   private final LockHost host;

@@ -35,6 +35,7 @@ public final class Timer {
     if (one == NEVER || other == NEVER) {
       return one == NEVER ? other : one;
     }
+    // Compare by subtraction, because the monotonic clock can overflow.
     return one - other < 0 ? one : other;
   }
 

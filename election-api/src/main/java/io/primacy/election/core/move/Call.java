@@ -49,8 +49,8 @@ final class Call {
   record Limit(Duration length, TimeSource time, EventLoop loop, boolean trustsBackend) {
 
     /**
-     * Returns a multiple of this limit, for work that the core does not supervise. That limit is
-     * enforced even if a backend breaks its contract and never answers.
+     * Returns a multiple of this limit, for work on which no caller sets a timeout. The returned
+     * limit is enforced even if a backend breaks its contract and never answers.
      */
     Limit times(int factor) {
       return new Limit(length.multipliedBy(factor), time, loop, false);

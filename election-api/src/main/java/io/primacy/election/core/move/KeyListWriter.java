@@ -32,7 +32,7 @@ final class KeyListWriter {
 
   /**
    * Makes one attempt to list the key. The caller must retry unless {@link #lastSeen()} then
-   * contains the key or is closed.
+   * contains the key or is closed, which means that the move has begun.
    */
   CompletableFuture<Void> add(RecordKey key) {
     requestedKeys.add(key.toString());

@@ -9,7 +9,7 @@ import java.util.function.Function;
 /**
  * The dependencies shared by the classes that move elections between stores.
  *
- * @param limit the timeout of one {@link Call}
+ * @param limit runs each {@link Call}, a logical read or write, under the configured call timeout
  */
 record MoveContext(BackendContext backend, MoveSafety safety, Call.Limit limit) {
 
@@ -17,15 +17,22 @@ record MoveContext(BackendContext backend, MoveSafety safety, Call.Limit limit) 
     this(
         backend,
         safety,
+        // With trustsBackend = true, a call's first request relies on the backend's own timeout.
         new Call.Limit(backend.callTimeout(), backend.environment().time(), loop, true));
   }
 
-  /** Returns false in a command or a supervisor, whose reads must not cause any writes. */
+  /**
+   * Returns whether this process is a node, rather than the command-line tool or a supervisor. Only
+   * a node may write as a side effect of reading.
+   */
   boolean isNode() {
     return !backend.clientOnly();
   }
 
-  /** Runs a request or two that no single caller waits for. */
+  /**
+   * Runs work on behalf of the whole process, independently of any caller's deadline. The work gets
+   * twice the call timeout, because it can take two requests in a row.
+   */
   <T> CompletableFuture<T> inBackground(Function<Call, CompletableFuture<T>> work) {
     return limit.times(2).call(work);
   }
@@ -34,6 +41,7 @@ record MoveContext(BackendContext backend, MoveSafety safety, Call.Limit limit) 
     return limit.loop();
   }
 
+  /** Returns a random id for a store, or for a placeholder that reserves a key in the new store. */
   String newId() {
     return Long.toHexString(backend.environment().nonce());
   }

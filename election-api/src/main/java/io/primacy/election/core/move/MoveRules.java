@@ -118,8 +118,9 @@ public final class MoveRules {
   }
 
   /*
-   * Even a guarded reservation blocks if its source namespace is in the same store, because the
-   * same loss can have erased the source's proof that the move began.
+   * A reserved namespace (ARRIVING) is guarded if its nodes would detect an automatic recovery.
+   * Even then it blocks if its source namespace is in the same store, because the same loss can
+   * have erased the source's proof that the move began.
    */
   private static boolean blocksOtherNamespaces(StoreState state, Collection<StoreState> all) {
     return switch (state.phase()) {

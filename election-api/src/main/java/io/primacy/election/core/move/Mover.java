@@ -35,8 +35,12 @@ import java.util.function.IntConsumer;
  *
  * <p>The mover checks that the nodes are ready, creates placeholders, and marks the old store as
  * leaving, which is the point of no return. It then closes the {@link KeyList}s, transfers each
- * record, and marks the new store as home. {@link RecordTransfer} explains placeholders and
- * forwarding marks, and {@link MoveRules} the base and the ceiling.
+ * record, and marks the new store as the home of the elections.
+ *
+ * <p>A <em>placeholder</em> reserves a key in the new store, and a <em>forwarding mark</em>
+ * replaces a moved record in the old store (see {@link RecordTransfer}). To keep versions rising, a
+ * <em>base</em> is added to those of the new store. It lies above the <em>ceiling</em>, which
+ * bounds the versions that nodes have used in the old store.
  */
 public final class Mover {
 

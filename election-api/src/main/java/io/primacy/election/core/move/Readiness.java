@@ -51,8 +51,9 @@ final class Readiness {
   }
 
   /**
-   * Notes if a record of the old store is the session of a ready node that does not make the checks
-   * of {@link Reservation}. The next readiness check then withdraws the reservation's guard.
+   * Notes if a record of the old store is the session of a ready node that would not detect an
+   * automatic recovery of the new store. The next readiness check then forbids such recoveries, see
+   * {@link Reservation#withdrawGuard}.
    */
   void observe(RecordKey key, Optional<StoredRecord> found) {
     StoreState reserved = stores.next().state();

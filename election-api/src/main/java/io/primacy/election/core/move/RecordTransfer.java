@@ -39,6 +39,7 @@ record RecordTransfer(RawStore old, RawStore next, MoveContext context) {
       return CompletableFuture.failedFuture(BackendException.refused(MoveMessages.tooLarge(key)));
     }
     return (content.isPresent() ? reserve(call, key) : completedFuture(Optional.<String>empty()))
+        // An empty placeholder id means that there is nothing to copy.
         .thenApply(id -> MoveMark.forwarding(id.orElse(""), content.orElse(new byte[0])))
         .thenCompose(mark -> old.put(call, key, RawStore.version(found), mark.encode()))
         .thenCompose(present -> move(call, key, context.safety().toCarry(found, present)));

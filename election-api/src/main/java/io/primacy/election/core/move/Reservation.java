@@ -23,7 +23,10 @@ import java.util.concurrent.CompletableFuture;
  */
 record Reservation(TrackedStore old, TrackedStore next, MoveContext context) {
 
-  /** The record of a recovery that no operator has allowed. */
+  /**
+   * A recovery that ran without an operator: the version of its record, and its floor, above which
+   * all later versions lie.
+   */
   private record Unattended(long version, long floor) {}
 
   /** Fails if the new store may have lost records. Call it before a record is created there. */

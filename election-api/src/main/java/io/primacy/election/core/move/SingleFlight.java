@@ -10,6 +10,7 @@ import java.util.function.Supplier;
  */
 final class SingleFlight {
 
+  /** The running execution, or else the last one. */
   private final AtomicReference<CompletableFuture<Void>> latest = new AtomicReference<>(Call.DONE);
 
   /** Starts the work unless it is running. The result may be that of an earlier start. */

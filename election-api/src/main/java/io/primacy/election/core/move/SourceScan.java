@@ -70,6 +70,7 @@ record SourceScan(Map<RecordKey, StoredRecord> records, String destination) {
   private static LongStream counters(StoredRecord record) {
     return Stream.of("epoch", "incarnation")
         .flatMap(name -> References.values(record.value(), name))
+        // Up to 18 digits always fit into a long.
         .filter(number -> number.matches("\\d{1,18}"))
         .mapToLong(Long::parseLong);
   }

@@ -10,8 +10,9 @@ import io.primacy.election.spi.ElectionBackend.RecordKey;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * The two stores of a move. Pairing them gives each an id and lets the new one name the old one, so
- * that a process with a wrong address finds out before it does any harm.
+ * The old and the new store of a move of the elections. Pairing gives each store an id and records
+ * the old store's id in the new store, so that a process with a wrong address finds out before it
+ * does any harm.
  */
 record StorePair(TrackedStore old, TrackedStore next, MoveContext context) {
 

@@ -69,8 +69,8 @@ final class TrackedStore {
   }
 
   /**
-   * Returns whether the state has been loaded. Writing requires a confirmed state, because a stale
-   * base would produce a wrong token.
+   * Returns whether the state has been loaded. Writing requires a state that is confirmed to be the
+   * latest, because a stale base would produce a wrong token.
    */
   boolean isLoaded(boolean forWriting) {
     return forWriting ? isConfirmed : wasRead;
@@ -102,7 +102,8 @@ final class TrackedStore {
   }
 
   /**
-   * Returns whether {@link #reread} must precede the creation of a record, see {@link Reservation}.
+   * Returns whether {@link #reread} must precede the creation of a record, because an automatic
+   * recovery could have undone a move into this store.
    */
   boolean mustRecheck() {
     return context.safety().mustRecheck(state()) && canBeRecovered();
@@ -238,7 +239,7 @@ final class TrackedStore {
     return raw.write(call, key, rawVersion > 0 ? rawVersion : RawStore.NO_VERSION, value, purpose);
   }
 
-  /* A placeholder that nothing has replaced by now counts as no record. */
+  /* Creates a record, overwriting any placeholder with which a move has reserved its key. */
   private CompletableFuture<WriteOutcome> create(
       Call call, RecordKey key, long expectedRawVersion, byte[] value, WritePurpose purpose) {
     return raw.write(call, key, expectedRawVersion, value, purpose)
