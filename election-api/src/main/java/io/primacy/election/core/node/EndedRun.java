@@ -34,7 +34,10 @@ final class EndedRun {
 
   private static final Logger LOG = System.getLogger(NodeScope.LOGGER_NAME);
   private static final String FILE = "ended-run";
+
+  /** Captures the node name and the run id. */
   private static final Pattern CONTENT = Pattern.compile("(\\S+) ([0-9a-f]+)\\s*");
+
   private static final int MAX_BYTES = 1000;
 
   private final Supplier<List<Path>> directories;

@@ -8,8 +8,8 @@ import java.util.function.BooleanSupplier;
 /**
  * Tells a closing node that the other voters have stopped. The voter that is stopped last would
  * otherwise wait for the store until its lease expires. Giving up is as safe as a crash: the
- * session stays in the store, until it expires or {@link EndedRun} closes it. Confined to the event
- * loop.
+ * session stays in the store, until it expires or the node's next process closes it (see {@link
+ * EndedRun}). Confined to the event loop.
  */
 final class LastVoterWatch {
 

@@ -385,12 +385,14 @@ public record ElectionRecord(
               draft.answerOnLeaderChange(HandoverOutcome.OVERTAKEN);
               draft.holder = Optional.empty();
               draft.recreationWaitMillis = longest;
-              // No node writes an exhausted epoch, so the value is foreign and can be reset.
+              // No node writes an exhausted epoch, so the value comes from another program and can
+              // be reset.
               if (hasNoNextToken()) {
                 draft.epoch = 0;
               }
             });
-    // Unknown content that leaves no room for a leader is foreign too, so it is dropped.
+    // Unknown content that leaves no room for a leader cannot come from a node either, so it is
+    // dropped.
     return copy.isBlocked() ? copy.with(draft -> draft.unknown = UnknownContent.NONE) : copy;
   }
 

@@ -411,6 +411,7 @@ public final class ElectionText {
       HandoverRequest.Kind kind =
           Stream.of(HandoverRequest.Kind.values())
               .filter(each -> RecordFormat.word(each).equals(want))
+              // A handover must have a target, and the other kinds must not.
               .filter(each -> (each == HandoverRequest.Kind.HANDOVER) == target.isPresent())
               .findFirst()
               .orElseThrow(() -> line.invalidValue("want", "which does not fit this target"));

@@ -35,6 +35,7 @@ public final class FailureNotes {
   /** Returns the failure of a candidate, unless an operator has cleared it. */
   public static Optional<WorkFailure> failureOf(Notes notes, Candidate candidate) {
     return find(notes, candidate)
+        // Clearing a failure adds the operator's name to its line.
         .filter(line -> Notes.actor(line).isEmpty())
         .flatMap(FailureNotes::decode);
   }

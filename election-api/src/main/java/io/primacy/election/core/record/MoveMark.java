@@ -23,7 +23,7 @@ import java.util.regex.Pattern;
 @SuppressWarnings("ArrayRecordComponent") // Marks are not compared.
 public record MoveMark(boolean forwards, String placeholder, byte[] content) {
 
-  /** The largest record that fits into a forwarding mark. */
+  /** The largest record that fits into a forwarding mark, leaving 100 bytes for the header. */
   public static final int MAX_CONTENT_BYTES = StoredRecord.MAX_BYTES - 100;
 
   private static final String MOVED = "MOVED TO ANOTHER STORE: DO NOT REPAIR";
@@ -46,6 +46,7 @@ public record MoveMark(boolean forwards, String placeholder, byte[] content) {
     if (stored.isEmpty() || stored.get().value().length == 0 || stored.get().value()[0] != 'M') {
       return Optional.empty();
     }
+    // ISO 8859-1 maps each byte to one character, so any content survives the round trip.
     String text = new String(stored.get().value(), ISO_8859_1);
     Matcher head = HEADER.matcher(text);
     if (!head.lookingAt()) {

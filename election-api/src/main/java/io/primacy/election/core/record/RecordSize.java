@@ -17,6 +17,7 @@ final class RecordSize {
     int count = entryCount;
     byte[] bytes = encoder.apply(count);
     while (bytes.length > StoredRecord.MAX_BYTES && count > 0) {
+      // Entries vary in length, so a proportional cut may need several rounds.
       count = (int) ((long) count * StoredRecord.MAX_BYTES / bytes.length);
       bytes = encoder.apply(count);
     }

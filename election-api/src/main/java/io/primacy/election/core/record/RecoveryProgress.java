@@ -20,7 +20,7 @@ import java.util.stream.Collectors;
  * @param rememberedVersion the highest version that any process has reported seeing
  * @param evidence why no previous server can confirm a lease any more; once it is stored, the wait
  *     for the old leases begins
- * @param floor the floor; empty until that wait has ended
+ * @param floor the value above which all versions are raised; empty until that wait has ended
  * @param hasLoss whether a process or an operator has reported that writes really are missing
  */
 public record RecoveryProgress(

@@ -9,8 +9,8 @@ import java.util.Map;
  * Content from a newer release, which this release preserves.
  *
  * @param lines the lines whose first word is unknown
- * @param values the unknown values in known lines, by the identity of their line, see {@link
- *     ElectionText}
+ * @param values the unknown values in known lines, keyed by what their line describes, such as a
+ *     candidate's name and incarnation
  */
 record UnknownContent(List<Line> lines, Map<List<Object>, Map<String, String>> values) {
 

@@ -10,9 +10,10 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Tracks whether a recovery that satisfies the command {@code accept --force} has begun. {@link
- * RecoveryRules} defines the terms. Nodes can finish or restart a recovery between any two
- * inspections, so each inspection decides anew. A pure function.
+ * Tracks whether a recovery that satisfies the command {@code accept --force} has begun. A recovery
+ * stores <em>evidence</em> that the previous database server is out of use, and then raises all
+ * versions above a <em>floor</em>. Nodes can finish or restart a recovery between any two
+ * inspections of the store, so each inspection decides anew. A pure function.
  *
  * <p>A recovery satisfies the command, whoever began it, if:
  *
@@ -75,6 +76,7 @@ record ForcedRecovery(Set<Long> earlierFloorTimes, boolean hasBegun) {
   private static boolean hasSatisfiedCommand(StoredRecord recoveryRecord) {
     return SuspectRecords.decode(recoveryRecord.value(), JobUncertainty::decode)
         .filter(ended -> RecoveryProgress.isAcceptance(ended.recovery().evidence()))
+        // A recovery that assumes a loss declares no election's job history intact.
         .filter(ended -> ended.intact().isEmpty())
         .isPresent();
   }

@@ -36,7 +36,10 @@ record IntactJobs(RecoverySafety safety, SuspectRecords records, boolean isNothi
     return new IntactJobs(safety, records, isNothingMissing);
   }
 
-  /** Returns the value of {@link JobUncertainty#intact} for one namespace. */
+  /**
+   * Returns the intact elections of a namespace. Each maps to the time, in epoch milliseconds, of
+   * the last earlier recovery that may have lost one of its runs, or to 0.
+   */
   Map<String, Long> intactElections(String namespace) {
     String path = namespace + "/" + RecoveryRecord.KEY;
     StoredRecord stored = records.stored().get(path);

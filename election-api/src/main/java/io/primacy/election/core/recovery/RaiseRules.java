@@ -18,9 +18,9 @@ import java.util.TreeMap;
 /**
  * Decides how to <em>raise</em> the record versions on a new database server that should have every
  * commit, such as a promoted standby after synchronous replication. Nothing proves that no commit
- * was lost, so all versions, and with them future tokens, jump above the floor that a {@linkplain
- * RecoveryRules recovery} would choose. Unlike a recovery, a raise changes no content and waits for
- * nothing. A pure function.
+ * was lost, so all versions, and with them future tokens, jump above a <em>floor</em>: a bound on
+ * any lost version, chosen as in a {@linkplain RecoveryRules recovery}. Unlike a recovery, a raise
+ * changes no content and waits for nothing. A pure function.
  *
  * @param lastRaise the stored record of earlier raises
  * @param recoveries a number that changes with each recovery of the store
@@ -87,7 +87,7 @@ public record RaiseRules(
    * Returns the record of a raise that takes place now.
    *
    * @param stored all records, by path
-   * @return empty if tokens would reach 2^53
+   * @return empty if tokens would reach 2^53, beyond which JSON numbers lose precision
    */
   public Optional<RaiseRecord> next(
       String server, Map<String, StoredRecord> stored, VersionClock clock) {

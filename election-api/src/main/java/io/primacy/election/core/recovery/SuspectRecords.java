@@ -207,8 +207,8 @@ public record SuspectRecords(
 
   /**
    * Returns when the last of these records was written, according to their own timestamps, but no
-   * later than now. A {@linkplain RaiseRules raise} counts as a write, although it changes no
-   * timestamp.
+   * later than now. A {@linkplain RaiseRules raise} of all versions counts as a write, although it
+   * changes no timestamp.
    */
   long lastWriteMillis(long nowMillis, Optional<Instant> raisedAt) {
     long latest =
