@@ -192,7 +192,10 @@ public final class CommandConfig {
     return file.isPresent();
   }
 
-  /** Returns the file in which the node records renewals and pauses for {@code doctor}. */
+  /**
+   * Returns the file in which the node records renewal times and process pauses for {@code primacy
+   * doctor}.
+   */
   public Optional<Path> statistics() {
     return file.flatMap(NodeConfig::statistics);
   }

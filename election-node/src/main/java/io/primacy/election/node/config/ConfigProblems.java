@@ -39,6 +39,7 @@ final class ConfigProblems implements Section.Problems {
 
   // Matches an overlong word, such as an invalid name, which is shortened in messages.
   private static final Pattern LONG_WORD = Pattern.compile("\\S{200,}");
+  // Matches a list index in a key, such as [0].
   private static final Pattern INDEXES = Pattern.compile("\\[\\d+]");
 
   /** Advice for a file that is valid both as HOCON and as properties. */

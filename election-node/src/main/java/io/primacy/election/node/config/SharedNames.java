@@ -15,9 +15,10 @@ import java.util.TreeMap;
 
 /**
  * The names that determine who leads: those of the node, the namespace, the elections and the
- * store. If two nodes read the same file differently, both can lead. During an upgrade, one of them
- * may run the first release, so every later version must read these names as that release did. For
- * example, HOCON reads the unquoted name 0100 as the number 100, so the name must remain 100.
+ * store. If two nodes read the same file differently, both can lead. During an upgrade, one node
+ * may still run Primacy's first release, so every later version must read these names as that
+ * release did. For example, HOCON reads the unquoted name 0100 as the number 100, so the name must
+ * remain 100.
  *
  * @param values the names by their keys
  * @param elections the elections in which the node is a candidate

@@ -40,7 +40,12 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Reads a configuration file and the files that it includes. Left to itself, the HOCON library
- * would ignore an unreadable include, and garble one in another encoding.
+ * would ignore an unreadable include, and garble one in another encoding. This class also keeps
+ * each file's original spelling and line numbers, as {@link WrittenText}, for messages.
+ *
+ * <p>Primacy's first release ignored some includes, and may still run on other nodes during an
+ * upgrade. This class can emulate it, so that callers can check that both releases read the same
+ * {@link SharedNames}.
  */
 final class SourceFiles implements ConfigIncluder, ConfigIncluderFile {
 
@@ -48,7 +53,7 @@ final class SourceFiles implements ConfigIncluder, ConfigIncluderFile {
    * A place in one of the files.
    *
    * @param file the number of the file, in the order in which they are read
-   * @param name the file as messages name it
+   * @param name the file name to show in messages
    * @param line -1 if unknown
    */
   record Place(int file, String name, int line) {
@@ -158,8 +163,8 @@ final class SourceFiles implements ConfigIncluder, ConfigIncluderFile {
   }
 
   /**
-   * Returns where a key's value is written. A value from an environment variable is located where a
-   * file uses the variable.
+   * Returns where a key's value is written. If the library reports no line, as for an environment
+   * variable, searches the files for the one line that assigns the key.
    *
    * @param key the full key, without list indexes
    */
@@ -172,6 +177,8 @@ final class SourceFiles implements ConfigIncluder, ConfigIncluderFile {
     List<Place> found = new ArrayList<>();
     for (String name : comesFromFile ? List.of(place.name()) : names) {
       for (WrittenText.Value value : texts.getOrDefault(name, WrittenText.NONE).values()) {
+        // A suffix matches too, because an included file's keys are relative to where it is
+        // included.
         boolean matchesKey = key.equals(value.key()) || key.endsWith("." + value.key());
         if (matchesKey && (comesFromFile || value.text().contains("${"))) {
           found.add(new Place(names.indexOf(name), name, value.line()));
@@ -407,7 +414,8 @@ final class SourceFiles implements ConfigIncluder, ConfigIncluderFile {
 
   /*
    * Appended to errors about an included file. The first release ignored unreadable includes, so
-   * nodes may still be running without the names in them.
+   * nodes may still be running with other node, namespace, election or store names than that file
+   * sets.
    */
   private static final String CAUTION =
       " If it contains the name of a node, namespace, election or store, stop all nodes first.";

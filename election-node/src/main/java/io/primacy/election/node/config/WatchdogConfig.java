@@ -50,7 +50,7 @@ public record WatchdogConfig(
 
   static WatchdogConfig read(Section primacy, Duration lease) {
     Section section = primacy.section("watchdog", "for example { stall-limit = 2s }");
-    // Invalid values have already been reported. Check the others anyway.
+    // readAll reports invalid values without throwing, so the range checks below still run.
     Settings settings =
         section.readAll(
             List.of(
@@ -90,9 +90,9 @@ public record WatchdogConfig(
   /**
    * The restart policy. The supervisor restarts a node after a pause, which doubles each time.
    *
-   * @param firstPause the pause before the first restart, and after the node has run for {@code
-   *     within}
-   * @param longestPause the limit of the pause
+   * @param firstPause the initial pause. The backoff is reset to it once the node has stayed up for
+   *     a whole window
+   * @param longestPause the maximum pause
    * @param maxRestarts the supervisor gives up after this many restarts within the window
    * @param within the length of that window
    */

@@ -24,6 +24,7 @@ public final class EventPrinter implements EventSink {
   private final boolean json;
   private final PrintWriter out;
   private final Clock clock;
+  // Adds --namespace to the commands that an event suggests.
   private final Advice advice;
   private final OutputQueue<String> lines;
 
