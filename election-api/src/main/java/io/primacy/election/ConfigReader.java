@@ -203,6 +203,7 @@ final class ConfigReader {
         keys.remove(key);
         continue;
       }
+      // Leave general settings, even misspelt ones, for the caller to check.
       if (dot < 0 || general.contains(key) || Nearest.to(key, general).isPresent()) {
         continue;
       }

@@ -25,7 +25,7 @@ public record Interruptions(Duration longest, Duration observed) {
 
   /**
    * A renewal is due after each quarter of a lease, so a lease survives an interruption of three
-   * quarters. This factor therefore gives a safety margin of 2.25.
+   * quarters. This factor therefore gives a safety margin of 3 * 3/4 = 2.25.
    */
   private static final int LEASE_PER_INTERRUPTION = 3;
 

@@ -39,6 +39,7 @@ public final class Names {
     return name;
   }
 
+  /** Guesses the indefinite article. A leading "u" gets "a", as in "a user". */
   private static String article(String noun) {
     return "aeio".indexOf(noun.charAt(0)) >= 0 ? "an " : "a ";
   }

@@ -9,7 +9,8 @@ import java.util.List;
  *
  * @param from describes the old store, without secrets
  * @param to describes the new store
- * @param records how many records move; 0 when the move is complete
+ * @param records the total number of records to move, including those already moved; 0 when the
+ *     move is complete
  * @param readyNodes the nodes with an open session that can use the new store
  * @param unreadyNodes the other nodes with an open session; a move would end their leaderships
  */

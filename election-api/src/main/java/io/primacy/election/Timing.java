@@ -236,6 +236,8 @@ public record Timing(
       return duration.toSeconds() + "s";
     }
     boolean wholeMillis = duration.toNanosPart() % NANOS_PER_MILLI == 0;
+    // A duration beyond all valid settings keeps its ISO form, because converting it could
+    // overflow.
     return isBetween(MAX_DRAIN_LIMIT.negated(), duration, MAX_DRAIN_LIMIT)
         ? wholeMillis ? duration.toMillis() + "ms" : duration.toNanos() + "ns"
         : duration.toString();
