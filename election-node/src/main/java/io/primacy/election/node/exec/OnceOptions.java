@@ -20,8 +20,8 @@ public record OnceOptions(
     long startedAt) {
 
   /**
-   * Returns whether the job includes the processes that outlive its script. A job with {@code
-   * --no-wait}, {@code --timeout} or {@code --min-hold} is assumed to use Primacy in place of
+   * Returns whether the node also waits for child processes that outlive the program. A user who
+   * passes {@code --no-wait}, {@code --timeout} or {@code --min-hold} is assumed to be replacing
    * {@code flock}, which holds its lock until all children have ended.
    */
   boolean waitsForChildren() {

@@ -14,7 +14,10 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 
-/** Runs a program once, and then ends the node with the program's exit code. */
+/**
+ * The policy of {@code primacy exec --once}: runs a program once, and then exits with its exit
+ * code.
+ */
 final class OncePolicy implements RunPolicy {
 
   /** The exit code if the program never started: the same as after SIGTERM. */

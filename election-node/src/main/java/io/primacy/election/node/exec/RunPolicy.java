@@ -19,7 +19,7 @@ interface RunPolicy {
 
   StopMode defaultStopMode();
 
-  /** Returns whether the program includes the processes that outlive its main process. */
+  /** Returns whether the node waits for child processes that outlive the program's main process. */
   boolean waitsForChildren();
 
   /** Returns whether this exit code counts as a crash in {@link StopRules#killedAfterExit}. */

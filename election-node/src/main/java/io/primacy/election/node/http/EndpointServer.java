@@ -236,6 +236,7 @@ final class EndpointServer implements AutoCloseable {
             Endpoint.Response.BAD_REQUEST, "The only parameter is ?" + ELECTION + "=NAME.");
       }
       List<String> queryElections = query.getValuesOrEmpty(ELECTION);
+      // The path and the query together may specify at most one election.
       if (queryElections.size() + path.size() > 3) {
         return Endpoint.Response.problem(Endpoint.Response.BAD_REQUEST, "Specify one election.");
       }
