@@ -41,7 +41,7 @@ public final class CommandOptions {
 
   private static final String LOG_LEVEL_PROPERTY = "primacy.log";
 
-  /** The commands for which {@link CronNamespace} does not choose a namespace. */
+  /** The commands that always consider all namespaces; see {@link #namespaces(CommandConfig)}. */
   private static final Set<String> ALL_NAMESPACE_COMMANDS = Set.of("status", "locks", "move");
 
   private static final int DEFAULT_WAIT_SECONDS = 10;
@@ -63,6 +63,8 @@ public final class CommandOptions {
   private @Nullable CommandSpec spec;
 
   private @Nullable PrintWriter out;
+
+  /** Adds {@code --namespace} to the commands that the output suggests to the operator. */
   private volatile Advice advice = Advice.UNCHANGED;
 
   CommandOptions() {
@@ -76,8 +78,8 @@ public final class CommandOptions {
   }
 
   /**
-   * Returns the configuration of the store that the command line or the environment names. Reads
-   * none of its records.
+   * Validates the options, limits the log to errors, and loads the store's configuration from the
+   * command line or the environment.
    */
   CommandConfig store() {
     if (wait < 1 || wait > MAX_WAIT_SECONDS) {
@@ -92,6 +94,11 @@ public final class CommandOptions {
     return namespaces(store());
   }
 
+  /**
+   * Finds the store's namespaces. If the operator has not chosen one, and the store holds just one
+   * application plus jobs under {@code primacy exec}, narrows them to the namespace that the
+   * command's arguments refer to; see {@link CronNamespace}.
+   */
   Namespaces namespaces(CommandConfig config) {
     Namespaces all = Namespaces.find(config, Duration.ofSeconds(wait));
     if (config.hasNamespace() || spec == null || ALL_NAMESPACE_COMMANDS.contains(spec.name())) {
@@ -135,7 +142,7 @@ public final class CommandOptions {
     return failure;
   }
 
-  /** Opens the only namespace with locks. */
+  /** Opens the namespace that contains locks. If several do, the operator must have chosen one. */
   OperatorSession openWithLocks() {
     Namespaces all = namespaces();
     OperatorSession operator = all.openWithLocks();
@@ -143,12 +150,15 @@ public final class CommandOptions {
     return operator;
   }
 
-  /** Opens the elections of one namespace, without a candidacy and without a session. */
+  /** Connects to the elections of one namespace, without joining them. */
   OperatorSession open() {
     return namespaces().openWithElections();
   }
 
-  /** Like {@link #namespaces}, but if the store does not answer, the error names lost voters. */
+  /**
+   * Like {@link #namespaces}, but if the store does not answer, the error message lists its
+   * unavailable voters.
+   */
   Namespaces namespacesForDiagnosis() {
     CommandConfig config = store();
     try {

@@ -93,7 +93,8 @@ public final class DrainCommand extends DirectiveCommand {
   private static void awaitHandovers(
       OperatorSession operator, List<SuccessionPreview> previews, String name) {
     try {
-      // Skip idle elections: nobody takes them over, so they may name a dead leader for ever.
+      // Skip elections that need no leader, such as retired ones. Nobody takes them over, so a dead
+      // node may stay recorded as their leader.
       previews.stream()
           .map(SuccessionPreview::election)
           .filter(election -> election.idle().isEmpty())
@@ -199,8 +200,8 @@ public final class DrainCommand extends DirectiveCommand {
   }
 
   /**
-   * Returns whether the command repeats an earlier drain, which keeps this node from work that it
-   * could do.
+   * Returns whether an earlier drain has already taken effect, and the node could otherwise work.
+   * The command then checks the current leader's work instead of waiting for a new leader.
    */
   private static boolean isRepeatedDrain(SuccessionPreview preview, String name) {
     return !preview.isLedBy(name)

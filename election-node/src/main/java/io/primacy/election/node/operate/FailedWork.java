@@ -11,7 +11,13 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** Describes the failed work in one election, in the same words for all commands. */
+/**
+ * Describes the failed work in one election, in the same words for all commands.
+ *
+ * <p>When a leader's work fails, the node publishes a {@link WorkFailure} and backs off: it is
+ * ineligible for a cool-down, and may then try again. Failback to the node is also delayed for a
+ * while. The failure is cleared once the node has worked for a minute.
+ */
 record FailedWork(ElectionSnapshot election) {
 
   /**
@@ -21,8 +27,8 @@ record FailedWork(ElectionSnapshot election) {
   private static final int CRASH_LOOP_FAILURES = 3;
 
   /**
-   * How long a failure counts as recent: the longest backoff, plus the minute of work that clears a
-   * failure.
+   * How long a failure counts as recent: the longest cool-down, plus the minute of work that clears
+   * a failure.
    */
   private static final Duration RECENT = Duration.ofMinutes(2);
 
@@ -32,8 +38,8 @@ record FailedWork(ElectionSnapshot election) {
   }
 
   /**
-   * Like {@link #describeAll}, but only for the other nodes that must be expected to fail if they
-   * take over.
+   * Like {@link #describeAll}, but only for the other nodes whose last start failed, and which
+   * would therefore probably fail again.
    */
   List<String> describeSuccessors(String node) {
     return withRemedy(
@@ -118,12 +124,13 @@ record FailedWork(ElectionSnapshot election) {
             node,
             failure.count() == 1 ? "" : failure.count() + " times in a row, most recently ",
             Texts.duration(age(failure)),
+            // Drop a final full stop, but keep an ellipsis.
             failure.error().replaceFirst("(?<!\\.)\\.$", ""));
   }
 
   private String describeEffect(Candidate candidate, WorkFailure failure) {
     if (isOutage()) {
-      return ""; // Name no end of the wait, because each retry moves it.
+      return ""; // Omit the failback delay, which each retry extends.
     }
     if (leads(candidate)) {
       return " A minute of work clears this.";
@@ -131,6 +138,7 @@ record FailedWork(ElectionSnapshot election) {
     if (!failure.delaysFailback()) {
       return " It has not worked for a minute since.";
     }
+    // The command stop-check does not count a node whose start failed as a usable standby.
     return " Until %s, %sany failback to it waits."
         .formatted(
             Texts.timestamp(failure.waitsUntil().getAsLong()),
@@ -142,6 +150,7 @@ record FailedWork(ElectionSnapshot election) {
    * one node or on several in turn.
    */
   Optional<String> crashLoop() {
+    // A failure whose failback delay has ended no longer counts against its node.
     long recentFailures =
         election.view().candidates().stream()
             .flatMap(each -> election.failure(each).stream())

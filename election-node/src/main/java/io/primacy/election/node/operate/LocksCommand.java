@@ -15,7 +15,10 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
-/** Shows the holders and waiters of a set of locks, or lists the sets. */
+/**
+ * Shows the holders and waiters of a set of locks, or lists the sets. Here, a <em>claim</em> is a
+ * node's request for a key.
+ */
 @Command(
     name = "locks",
     description = {
@@ -41,6 +44,7 @@ public final class LocksCommand implements Callable<Integer> {
         listSets(operator);
       } else {
         LockSetView stored = LockSets.read(operator, set);
+        // Reread the sessions, because a single read may not show whether a node still renews.
         Map<String, NodeView> sessions =
             operator.snapshots().sessions(stored.sessions().keySet(), OperatorSession::rethrow);
         LockReport report =

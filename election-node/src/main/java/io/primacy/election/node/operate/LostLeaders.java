@@ -47,6 +47,7 @@ record LostLeaders(ElectionSnapshot election) {
   /** Returns the age of each of the node's consecutive early losses, the latest first. */
   private List<Duration> lossesInARow(String node) {
     List<Transition> history = election.view().transitions();
+    // The history shows a loss only at the successor's claim, about one lease after the crash.
     Duration earlyLossWindow = PROVEN_AFTER.plus(lease(node));
     List<Duration> ages = new ArrayList<>();
     for (int i = history.size() - 1; i >= 0; i--) {

@@ -9,7 +9,10 @@ import io.primacy.election.service.LeaderState;
 import io.primacy.election.service.internal.ElectionSnapshot;
 import java.util.Optional;
 
-/** Explains why a candidate that outranks the leader is a standby. */
+/**
+ * Explains why a candidate that outranks the leader is still a standby. Failback, if enabled, waits
+ * until the candidate has been eligible for a configured time, the <em>hold-off</em>.
+ */
 final class PendingFailback {
 
   private PendingFailback() {}

@@ -269,6 +269,7 @@ public final class RecoveryCommands {
 
     private String confirmationPrompt(DamagedRecordException damaged, Duration waitTime) {
       String text = new String(damaged.stored().value(), StandardCharsets.UTF_8);
+      // A record's first line states its format version. This release writes version 1.
       String newer =
           text.startsWith("primacy/") && !text.startsWith("primacy/1\n")
               ? " A newer version of Primacy wrote it: use the commands of that version if you can."

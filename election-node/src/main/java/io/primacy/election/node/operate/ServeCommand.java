@@ -77,7 +77,8 @@ public final class ServeCommand implements Callable<Integer> {
                 .put("event", "http")
                 .put("namespace", namespace)
                 .put("address", http.address()));
-        // Blocks until the process is stopped, unless the elections fail first.
+        // Serve until the process is stopped. failed() completes only after a fatal error, with the
+        // exception as its value.
         throw operator.elections().failed().toCompletableFuture().join();
       } finally {
         server.close();
@@ -90,8 +91,7 @@ public final class ServeCommand implements Callable<Integer> {
       return StatusPageServer.open(
           http, operator.elections(), operator.commandConfig().elections(), () -> names(operator));
     } catch (ConfigurationException e) {
-      // The server's errors name file settings, but this command has options instead, so translate
-      // them.
+      // Replace the configuration keys in the messages with this command's options.
       throw new ConfigurationException(
           e.problems().stream()
               .map(

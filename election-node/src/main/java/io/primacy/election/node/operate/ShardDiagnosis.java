@@ -11,7 +11,10 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 
-/** The checks of {@code doctor} for shard groups. */
+/**
+ * The checks of {@code doctor} for shard groups. A group's <em>plan</em> assigns each shard an
+ * owner and a standby from among the group's member nodes.
+ */
 final class ShardDiagnosis {
 
   private static final int MAX_SHARD_FINDINGS = 20;

@@ -24,8 +24,8 @@ import java.util.stream.Stream;
 record ShardDrain(String node, List<String> groups, long sinceMillis) {
 
   /**
-   * When drain is run again, it ignores failures older than this, because a minute of work clears a
-   * failure.
+   * When drain is run again, it ignores failures older than this, because a node's failure is
+   * cleared once it has worked for a minute.
    */
   private static final Duration MAX_LOOK_BACK = Duration.ofMinutes(1);
 
@@ -51,7 +51,7 @@ record ShardDrain(String node, List<String> groups, long sinceMillis) {
         Math.max(sinceMillis, now - MAX_LOOK_BACK.toMillis()));
   }
 
-  /** Names a shard whose work fails on another node. */
+  /** Describes the first shard whose work fails on another node. */
   Optional<String> failure(ClusterSnapshot snapshot) {
     List<String> failures =
         snapshot.troubledShards().stream().flatMap(shard -> failure(shard).stream()).toList();
@@ -102,7 +102,7 @@ record ShardDrain(String node, List<String> groups, long sinceMillis) {
     return warnings;
   }
 
-  /** Names a shard that does not work on another node yet. */
+  /** Describes the first shard that does not work on another node yet. */
   Optional<String> pending(ClusterSnapshot snapshot) {
     return Stream.concat(
             snapshot.troubledShards().stream()

@@ -20,7 +20,8 @@ record ShardStopCheck(ShardGroupSnapshot group, String node) {
   /**
    * Returns a verdict that lets the node stop even if it is the group's last possible
    * <em>planner</em>, the node that assigns the shards. This applies if no shard works and starts
-   * have failed on this node: stopping then ends no work, and a rollback requires it.
+   * have failed on this node: stopping then ends no work, and is necessary to roll back a bad
+   * release.
    */
   Optional<StopVerdict> verdictIfNoShardWorks() {
     boolean failsHere =
