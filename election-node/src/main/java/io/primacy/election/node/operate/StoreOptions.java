@@ -182,8 +182,8 @@ public final class StoreOptions {
   private CommandConfig configFromUrl(
       String address, Map<String, String> environment, String prompt) {
     StoreUrl store = parse(address, environment);
-    // Tell the backend if the TLS mode is implied, so that it can warn. readNode omits this,
-    // because a node logs all warnings of its store anyway.
+    // Tell the backend if MysqlTlsMode chose the TLS mode rather than the user, so that it can
+    // warn. readNode omits this, because a node logs all warnings of its store anyway.
     store = store.with(UnlistedSettings.IMPLIED_TLS.name(), store.urlWithImpliedTls());
     Providers providers = InstalledBackends.providers();
     Console terminal = terminal();

@@ -71,8 +71,8 @@ record SuccessionPreview(ElectionSnapshot election) {
   }
 
   /**
-   * Returns the candidate that would continue the work if a node stopped. Does not consider a pause
-   * of that node.
+   * Returns the first candidate in the takeover order whose last start has not failed. Callers must
+   * check separately whether a pause blocks any takeover from {@code node}.
    */
   Optional<Candidate> successorOf(String node) {
     return followersOf(node).stream().filter(next -> !election.failedToStart(next)).findFirst();
@@ -91,8 +91,9 @@ record SuccessionPreview(ElectionSnapshot election) {
   }
 
   /**
-   * Returns whether a candidate would keep the work running. A node of {@code exec --once} in a
-   * service's election does not, because it leaves after its run.
+   * Returns whether a candidate would keep the work running. A node started by {@code primacy exec
+   * --once} leaves after one run of its program, so it counts only in an on-demand election, which
+   * exists for such runs.
    */
   boolean continuesTheWork(Candidate candidate) {
     return election.details().onDemand()
@@ -100,8 +101,8 @@ record SuccessionPreview(ElectionSnapshot election) {
   }
 
   /**
-   * Returns an active pause that prevents this node from taking over, and others from taking over
-   * from it.
+   * Returns the operator's pause directive that blocks changes of leader to or from this node. A
+   * pause covers either the whole election or a single node.
    */
   Optional<Directive> pause(String node) {
     return succession().pause(node);
@@ -204,7 +205,7 @@ record SuccessionPreview(ElectionSnapshot election) {
                     + howToEndCoolDown(candidate));
   }
 
-  /** Returns no advice after a failure, because {@link FailedWork} suggests the same command. */
+  /** Suggests the command that ends a cool-down, unless {@link FailedWork} already suggests it. */
   private String howToEndCoolDown(Candidate candidate) {
     return election.failure(candidate).isPresent()
         ? ""
@@ -221,9 +222,9 @@ record SuccessionPreview(ElectionSnapshot election) {
   }
 
   /**
-   * Returns a warning against restarting the nodes if all have stopped renewing their sessions.
-   * They also stop when they suspect that the store has lost writes, and a restart would erase that
-   * knowledge.
+   * If all nodes have stopped renewing their sessions, returns a warning not to restart them
+   * blindly. They may have stopped because they suspect that the store has lost writes, and a
+   * restart would erase that knowledge.
    */
   Optional<String> restartWarning() {
     return election.needsLeader()

@@ -28,8 +28,8 @@ public final class Texts {
   private static final Duration WEEK = Duration.ofDays(7);
 
   /**
-   * The observation time needed before a lease is recommended. With less, an adaptive lease stays
-   * near its maximum, whatever was observed.
+   * How long renewals must have been observed before a lease is recommended. Until then, an
+   * adaptive lease ({@code lease = auto}) stays near its maximum anyway.
    */
   private static final Duration MIN_OBSERVATION = Duration.ofMinutes(10);
 

@@ -39,8 +39,8 @@ record UnknownNames(
   }
 
   /**
-   * Points to another namespace that contains the node. A command does not choose a namespace with
-   * only locks by itself while another one has elections.
+   * Suggests another namespace that contains the node. Commands prefer a namespace with elections,
+   * so they can miss a node that uses only locks.
    */
   private static String otherNamespaceHint(String node, StoreContents store) {
     return store.namespacesWithNodes().stream()

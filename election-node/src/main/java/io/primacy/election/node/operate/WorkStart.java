@@ -119,6 +119,7 @@ record WorkStart(
         node,
         result,
         millis,
+        // The reason is a failed health check, or else the error that ended this leadership.
         health(view, node)
             .or(
                 () ->
@@ -240,6 +241,7 @@ record WorkStart(
           announced = true;
           options.printProgress(start.node() + " leads. Waiting for its work to start ...");
         }
+        // Poll often at first, and less often the longer the start takes.
         Thread.sleep(Math.min(500, 20 + millis / 20));
       }
     }

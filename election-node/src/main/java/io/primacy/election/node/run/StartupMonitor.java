@@ -102,6 +102,7 @@ final class StartupMonitor {
         .orElse("");
   }
 
+  /** Reports a refused session once, and each new reason why opening a session takes too long. */
   private void checkSession() throws InterruptedException {
     SessionView session = node.session();
     long now = System.nanoTime();

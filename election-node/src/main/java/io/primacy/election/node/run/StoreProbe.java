@@ -133,6 +133,7 @@ public final class StoreProbe {
       for (RecordKey key : records) {
         Optional<StoredRecord> found = await(backend.read(key), timeout);
         if (found.isPresent()) {
+          // Version 0 tests the right to create, and the impossible version the right to replace.
           for (long expected : new long[] {0, Long.MAX_VALUE}) {
             // Write the record's own content, so that it is restored if an operator has just
             // deleted it.

@@ -51,7 +51,10 @@ public final class WitnessProcess {
   private final ElectionsConfig config;
   private final ElectionBackend backend;
   private final EventSink events;
+
+  /** The handle that closes the HTTP port. */
   private final Registration port;
+
   private final EventLoop loop = Environment.system().newLoop("witness");
   private final VoterMonitor voters;
   private final CountDownLatch stopped = new CountDownLatch(1);
@@ -93,6 +96,7 @@ public final class WitnessProcess {
       backend.close();
       throw e;
     }
+    // Log Primacy's version.
     Release.log();
     witness.logStoreWarnings();
     NodeThreads.onShutdown(witness::stop);
@@ -132,6 +136,7 @@ public final class WitnessProcess {
             });
   }
 
+  /** Returns the store's voters as a single group, which is marked as in use. */
   private CompletionStage<List<VoterGroup>> askForVoters() {
     return backend
         .voters()
@@ -139,8 +144,8 @@ public final class WitnessProcess {
   }
 
   /**
-   * Returns why the local voter is not ready. A successful read does not rule that out, because the
-   * other voters can serve it even if this voter has left the group.
+   * Returns why the local voter is not ready. Reading a record is not a sufficient test, because
+   * the other voters can serve the read even if this voter has left the group.
    */
   private Optional<String> whyNotReady() {
     return voters.latest().stream()

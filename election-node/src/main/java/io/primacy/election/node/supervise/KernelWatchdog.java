@@ -21,7 +21,9 @@ import java.util.Optional;
  */
 final class KernelWatchdog {
 
+  /** Any write resets the timer, which is known as petting the watchdog. */
   private static final byte[] PET = {'.'};
+
   private static final byte[] MAGIC_CLOSE = {'V'};
 
   private final Path device;

@@ -53,8 +53,9 @@ final class SessionCloser implements AutoCloseable {
   }
 
   /**
-   * Opens a connection that never inspects the store for a recovery. An inspection loads all
-   * records, and those of a large store would not fit into the supervisor's heap.
+   * Opens a connection that leaves it to the nodes to inspect a store that may have lost writes. An
+   * inspection loads all records, and those of a large store would not fit into the supervisor's
+   * heap.
    */
   static Elections connect(ElectionsConfig clientConfig) {
     Elections opened = Elections.open(clientConfig);
