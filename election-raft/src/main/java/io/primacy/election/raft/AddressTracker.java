@@ -57,7 +57,7 @@ final class AddressTracker {
    *
    * @throws UnknownHostException if the voter has to wait until its host name resolves to a usable
    *     address
-   * @throws BackendException if it must not or cannot listen there
+   * @throws BackendException if it must not or cannot listen at the resolved address
    */
   OwnAddress update() throws UnknownHostException {
     OwnAddress resolved = stack.ownAddress(current);
@@ -135,6 +135,7 @@ final class AddressTracker {
     }
   }
 
+  /* Returns whether check() could find a reason to leave. If not, it is not worth a thread. */
   private boolean mayLeave(OwnAddress addressInUse, boolean hasLeader) {
     boolean hasName = OwnAddress.isMachineName(stack.self().host());
     return hasLeader

@@ -45,7 +45,8 @@ final class Admission {
 
   /**
    * Returns whether this voter, not yet admitted, voted in the term in which the cluster wrote its
-   * first entry. Only that exact term counts, because new clusters begin at random terms.
+   * first entry. Only that exact term counts, because each new cluster begins at a {@linkplain
+   * ClusterId#randomTerm random term}.
    */
   boolean isFounderOf(ClusterId cluster) {
     return !admitted && cluster.isFirstLogEntry() && termsVotedIn.contains(cluster.term());

@@ -18,6 +18,10 @@ import org.jspecify.annotations.Nullable;
  * Drops all messages of voters whose log belongs to another cluster. It sits directly above the
  * transport, so to Raft such a voter is behind a network partition: it cannot vote, raise the term,
  * confirm an entry or receive one.
+ *
+ * <p>This filter adds a {@link LogOrigin}, which identifies the sender's cluster, to each outgoing
+ * message, and checks the origin of each incoming one. <em>Legacy</em> voters run an earlier
+ * release that sends no origin, and are judged by their Raft term instead.
  */
 final class ClusterFilter extends Protocol {
 
@@ -25,7 +29,7 @@ final class ClusterFilter extends Protocol {
   private final ForeignVoters foreignVoters;
   private final short electionProtocolId;
 
-  /** The processes that send no {@link LogOrigin} but have passed the term check, by voter name. */
+  /** The legacy voters that {@link #passesByTerm} has accepted, by name. */
   private final Map<String, Address> verifiedLegacyVoters = new ConcurrentHashMap<>();
 
   ClusterFilter(
@@ -75,11 +79,14 @@ final class ClusterFilter extends Protocol {
     return !conflicts;
   }
 
-  /*
-   * Decides on a message from an earlier release, which sends no origin but must be able to join
-   * after a rollback. If this cluster began at a random term, a sender that has counted its terms
-   * from 1 belongs to another cluster. The sender would adopt this cluster's term as soon as it
-   * joined, so only its discovery messages pass until it has reported its own term.
+  /**
+   * Returns whether to accept a legacy voter's message. Such a voter must be able to join, because
+   * an operator may downgrade a member of this cluster.
+   *
+   * <p>This release starts a new cluster at a {@linkplain ClusterId#randomTerm random term}, far
+   * above any that is reached by counting from 1. In such a cluster, a low term reveals a foreign
+   * log. The sender would adopt this cluster's term on joining, so only its discovery messages pass
+   * until it has reported its own term.
    */
   private boolean passesByTerm(Message message, LogOrigin local) {
     Address sender = message.getSrc();
@@ -98,6 +105,7 @@ final class ClusterFilter extends Protocol {
       askForTerm(sender);
       return message.getHeaders().values().stream().anyMatch(PingHeader.class::isInstance);
     }
+    // A voter at term 0 has not taken part in any cluster yet.
     boolean termMatchesCluster =
         response.currTerm() == 0 || ClusterId.isRandom(response.currTerm());
     if (termMatchesCluster) {

@@ -14,14 +14,13 @@ import org.jspecify.annotations.Nullable;
  * The formats of the commands in the log and of snapshots. Both share one format number, and a
  * voter reads all formats up to its newest one.
  *
- * <p>A voter announces its newest format in the address with which it joins the others. The
- * announcement therefore lasts only as long as the process, and a voter that restarts with a
- * different release announces that release's format. Nothing else is stored: the log itself shows
- * whether a format is in use.
+ * <p>A voter announces its newest format as an attribute of its JGroups address, an {@link
+ * ExtendedUUID} that all other voters see. The announcement therefore lasts only as long as the
+ * process, and a voter that restarts with a different release announces that release's format.
+ * Nothing else is stored: the log itself shows whether a format is in use.
  *
- * <p>A new format needs a higher {@link #NEWEST}, and code in {@link Command} and {@link
- * ReplicatedRecords} that writes what is new only from this format on. A new kind of command is a
- * new format, too.
+ * <p>To add a format, raise {@link #NEWEST}, and make {@link Command} and {@link ReplicatedRecords}
+ * omit the new fields when they write an older format. A new kind of command is a new format, too.
  */
 final class Formats {
 
@@ -73,6 +72,7 @@ final class Formats {
     return format == null || format.length == 0 ? UNANNOUNCED : format[0];
   }
 
+  /* Returns the format attribute of a voter's address, or null if the voter announces none. */
   private static byte @Nullable [] announcement(Address voter) {
     return voter instanceof ExtendedUUID known ? known.get(ANNOUNCEMENT_KEY) : null;
   }

@@ -74,7 +74,6 @@ final class LogFile {
     }
   }
 
-  /** Writes an entry. */
   static void put(ByteBuffer out, long index, LogEntry entry) {
     out.put((byte) 1).putInt(HEADER_BYTES + entry.length()).putLong(entry.term()).putLong(index);
     out.put((byte) (entry.internal() ? 1 : 0)).putInt(entry.length());
@@ -83,7 +82,6 @@ final class LogFile {
     }
   }
 
-  /** Reads an entry. */
   static LogEntry entry(ByteBuffer in) {
     long term = in.getLong(1 + Integer.BYTES);
     boolean internal = in.get(HEADER_BYTES - Integer.BYTES - 1) == 1;

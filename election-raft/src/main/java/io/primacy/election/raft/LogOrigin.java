@@ -25,6 +25,7 @@ record LogOrigin(Optional<ClusterId> id, long committed) {
    */
   static final short HEADER_ID = 1521;
 
+  /** Returns the cluster id, if the log entry that contains it is committed. */
   Optional<ClusterId> committedId() {
     return id.filter(found -> found.index() <= committed);
   }

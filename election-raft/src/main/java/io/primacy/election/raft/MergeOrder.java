@@ -16,10 +16,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * Chooses the coordinator when JGroups merges views (membership lists) after a network partition.
  *
- * <p>A coordinator excludes the voters that it cannot reach. If only the link between voters A and
- * B is down, the view is therefore stable only if its coordinator is a <em>bridge</em>: a voter
- * that reaches both. JGroups chooses by address instead, so A and B could keep pulling the bridge
- * out of each other's view forever.
+ * <p>The coordinator is the first member of a view, and excludes the voters that it cannot reach.
+ * If only the link between voters A and B is down, the view is therefore stable only if its
+ * coordinator is a <em>bridge</em>: a voter that reaches both. JGroups chooses by address instead,
+ * so A and B could keep pulling the bridge out of each other's view forever.
  *
  * <p>The coordinator only starts Raft elections. This class has no influence on who wins them.
  */
@@ -58,12 +58,14 @@ final class MergeOrder extends Protocol {
   }
 
   /**
-   * Returns the members of the merged view, with its coordinator first. The order prefers a group
-   * that starts with a bridge, then one that has lost no members, then the larger one, and finally
-   * one without the leader of the merge.
+   * Concatenates the groups into the merged view, whose first member becomes the coordinator. The
+   * order prefers a group that starts with a bridge, then one that has lost no members, then the
+   * larger one. A tie goes against the initiator's group.
    *
-   * @param views what some of the voters saw before the merge
-   * @param self the leader of the merge
+   * @param groups the voters that take part in the merge, one group for each side of the partition.
+   *     A group can be smaller than the view that its members had
+   * @param views the view that each voter had before the merge, where known
+   * @param self the voter that runs the merge, which JGroups calls the merge leader
    */
   static List<Address> merge(
       Collection<Collection<Address>> groups, Map<Address, View> views, Address self) {
@@ -81,8 +83,9 @@ final class MergeOrder extends Protocol {
   }
 
   /*
-   * Returns whether the group's first member is a bridge: it reaches both this voter and a
-   * coordinator that this voter cannot reach.
+   * Returns whether the group's first member is a bridge. It takes part in the merge, so it reaches
+   * the initiator. If its own coordinator is absent, it also reaches a voter that the initiator
+   * does not.
    */
   private static boolean startsWithBridge(
       Collection<Address> group, Map<Address, View> views, List<Address> reachable) {
@@ -90,8 +93,9 @@ final class MergeOrder extends Protocol {
   }
 
   /*
-   * Returns whether the group lacks members of its previous view. The side that has just lost the
-   * bridge must not take it back, even if that side has more voters.
+   * Returns whether the group lacks members of its previous view, as A's group does after the
+   * bridge has moved to B. That group must not come first even if it is larger: as the coordinator,
+   * A would exclude B again.
    */
   private static boolean hasLostMembers(Collection<Address> group, Map<Address, View> views) {
     return viewOf(group, views).filter(view -> !group.containsAll(view.getMembers())).isPresent();

@@ -26,10 +26,10 @@ final class NoDuplicates extends NO_DUPES {
   private volatile @Nullable Address lastReportedDuplicate;
 
   /*
-   * Removes lone duplicates from a merge. A duplicate that started during a network partition
-   * arrives by a merge, not by a join. If it were merged, both processes would leave the view, and
-   * a voter that was replaced could rejoin ahead of its successor. Views with several members still
-   * merge, because each may have a Raft leader.
+   * Keeps a duplicate that is alone in its view out of a merge. A duplicate that started during a
+   * network partition arrives by a merge, not by a join. If it were merged, both processes would
+   * leave the view, and a voter that was replaced could rejoin ahead of its successor. Views with
+   * several members still merge, because each may have a Raft leader.
    */
   @Override
   public @Nullable Object up(Event event) {

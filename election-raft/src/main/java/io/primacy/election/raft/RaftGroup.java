@@ -43,8 +43,8 @@ final class RaftGroup {
   private static final String CLUSTER_SUFFIX = "/2";
 
   /**
-   * How many times in a row tick() may find this voter on the same task before it counts as stuck.
-   * This takes at least as long as the others wait for a silent voter.
+   * How many times in a row tick() may find this voter in the same disk operation before it counts
+   * as stuck. This takes at least as long as the others wait for a silent voter.
    */
   private static final int MAX_OBSERVATIONS = 3;
 
