@@ -17,7 +17,13 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** The settings of the Raft store, whose keys begin with {@code primacy.election.raft.}. */
+/**
+ * The settings of the Raft store, whose keys begin with {@code primacy.election.raft.}.
+ *
+ * <p>A process is either a voter, listed in {@code members}, or a <em>client</em>, which keeps no
+ * log and sends its requests to a voter. A voter listens on two ports: the configured one for other
+ * voters, and the next higher one for clients.
+ */
 final class RaftSettings {
 
   static final Setting<List<VoterAddress>> MEMBERS =
@@ -103,8 +109,9 @@ final class RaftSettings {
   }
 
   /**
-   * Returns whether the configured node is a voter. This can be true although this process is a
-   * client, because an operator command can run with a voter's configuration.
+   * Returns whether the configuration is a voter's. Unlike {@link #localVoter}, this ignores how
+   * the current process runs: an operator command is a client even if it uses a voter's
+   * configuration.
    */
   static boolean isNodeVoter(BackendContext context) {
     Settings settings = context.settings();
@@ -125,8 +132,8 @@ final class RaftSettings {
   }
 
   /**
-   * Returns the addresses of the voters in {@code members}, or their client addresses if only
-   * {@code connect} is set.
+   * Returns each voter's {@code host:port}, which the {@code doctor} command counts to tell how
+   * many voters may fail. Falls back to {@code connect} if {@code members} is not set.
    */
   static Set<String> servers(Settings settings) {
     List<VoterAddress> members = settings.find(MEMBERS).orElse(List.of());

@@ -354,8 +354,9 @@ final class ReplicatedRecords {
   }
 
   /**
-   * Records which certificate wrote each record line that names a person (with {@code by=}).
-   * Bounded, and identical on every voter.
+   * Remembers who really wrote each line of a record that attributes an action to a person (with
+   * {@code by=}). The <em>author</em> is the subject of the writing client's certificate. Bounded,
+   * and identical on every voter.
    *
    * <p>Lines that voters write themselves are not recorded, because a leader that carries out
    * someone's request repeats that person's name.

@@ -326,6 +326,10 @@ final class SafeElection extends ELECTION2 {
     }
   }
 
+  /*
+   * Returns whether another voter has refused to vote in the current round. It does so by sending
+   * its term without a leader; see sendCurrentTerm().
+   */
   private boolean isRefusalOfRound(Message message, RaftHeader header) {
     return header instanceof LeaderElected answer
         && answer.leader() == null

@@ -369,6 +369,7 @@ final class SafeRaft extends RAFT {
         return currentTerm(); // The log may belong to the next channel by now.
       }
       if (log_impl.lastAppended() == 0 && !ClusterId.isRandom(currentTerm())) {
+        // A new cluster must not reuse the terms of an earlier attempt to found it.
         currentTerm(ClusterId.randomTerm());
       }
       return super.createNewTerm();

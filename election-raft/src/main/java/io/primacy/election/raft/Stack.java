@@ -42,8 +42,8 @@ import org.jgroups.stack.ProtocolStack;
 import org.jgroups.util.Responses;
 
 /**
- * Builds the JGroups protocol stack through which the voters communicate. All timeouts are
- * proportional to the failure timeout.
+ * Builds the JGroups protocol stack through which the voters communicate. Most timeouts are
+ * fractions of the failure timeout.
  *
  * @param self this voter
  * @param failureTimeout how long a voter can be silent before the others exclude it
@@ -62,6 +62,7 @@ record Stack(
     raft.resendInterval(RESEND_MILLIS).maxLogSize(settings.get(RaftSettings.SNAPSHOT_AFTER));
     election.voteTimeout(Math.max(200, timeoutMillis(0.5)));
     Optional<String> configFile = settings.find(RaftSettings.CONFIG_FILE);
+    // Either stack gets a protocol that withdraws false suspicions of failure.
     return Suspicions.addTo(
         configFile.isPresent()
             ? StackFile.read(configFile.get()).protocols(raft, election)
@@ -105,6 +106,7 @@ record Stack(
             .setMaxJoinAttempts(3);
     protocols.add(MergeOrder.installIn(membership));
     protocols.add(membership);
+    // This protocol fragments large messages, in place of JGroups' FRAG2.
     protocols.add(new PlainMessages());
     protocols.add(election);
     protocols.add(raft);
@@ -193,6 +195,8 @@ record Stack(
         List<Protocol> created =
             new ArrayList<>(
                 Configurator.createProtocolsAndInitializeAttrs(others, new ProtocolStack()));
+        // read() has checked that these three come in this order, so inserting them one by one puts
+        // each at its position in the file.
         created.add(indexOf(NO_DUPES), new NoDuplicates());
         created.add(indexOf(ELECTION), election);
         created.add(indexOf(RAFT_NAME), raft);
@@ -299,7 +303,7 @@ record Stack(
    */
   static final class MemberDiscovery extends CountingDiscovery {
 
-    /** Bounds the former addresses that are still tried; each restart of a pod adds one. */
+    /** Limits how many addresses discovery remembers, because each restart of a pod adds one. */
     private static final int ADDRESSES_PER_VOTER = 3;
 
     private final List<VoterAddress> others;

@@ -26,7 +26,7 @@ final class StorageUsage {
   }
 
   /**
-   * Returns the virtual record, which holds a whole percentage as text.
+   * Returns the virtual record, which holds a whole percentage as text and always has version 1.
    *
    * @param used the fraction of the storage limit that the records use
    */

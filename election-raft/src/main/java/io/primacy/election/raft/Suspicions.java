@@ -45,7 +45,9 @@ final class Suspicions extends Protocol {
 
   @Override
   public @Nullable Object up(Event event) {
-    // The event is passed up first, so that an UNSUSPECT cannot overtake its SUSPECT.
+    // The event is passed up first, so that GMS (the membership protocol) receives a SUSPECT before
+    // its UNSUSPECT. A busy GMS can still apply them in reverse order, because it queues a SUSPECT
+    // but applies an UNSUSPECT at once.
     Object result = up_prot.up(event);
     if (event.getType() == Event.SUSPECT) {
       suspects.addAll(
@@ -71,8 +73,8 @@ final class Suspicions extends Protocol {
   }
 
   /**
-   * Reports the sender of each message. It sits below the failure detector, which consumes
-   * heartbeats, because two followers exchange nothing else.
+   * Withdraws any suspicion of a message's sender. Two followers exchange only heartbeats, which
+   * the failure detector consumes, so this protocol must sit below that detector.
    */
   private final class SignsOfLife extends Protocol {
 

@@ -18,18 +18,19 @@ import org.jgroups.stack.IpAddress;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Speeds up failure detection by also probing a suspected voter's ports. JGroups asks the voter
- * whether it is alive and waits for the answer, even if the connection has just ended. When a
- * process dies, the kernel closes its ports and refuses connections to them; in that case there is
- * no need to wait. Any other result proves nothing, so the wait continues.
+ * Speeds up failure detection by also probing a suspected voter's ports. Before JGroups excludes a
+ * suspect from the view (its list of live members), it pings the suspect and waits for a timeout.
+ * When a process dies, the kernel closes its ports and refuses connections to them; in that case
+ * there is no need to wait. Any other result proves nothing, so the wait continues.
  *
  * <p>Both the voter port and the client port must refuse the connection, so that a firewall that
- * closes one of them does not exclude a working voter. The exclusion of a working voter only costs
- * an election and a merge: the view decides which voter can lead next, not which entries are
- * committed.
+ * closes one of them does not exclude a working voter. Even a wrong exclusion is safe, because the
+ * view does not decide which entries are committed. It only costs a Raft election, and the voter
+ * has to rejoin.
  *
- * <p>Each suspected voter gets the whole timeout, by the monotonic clock. JGroups waits for all of
- * them together, and by the wall clock, so it would wait longer if the clock were set back.
+ * <p>Each suspected voter gets the whole timeout, by the monotonic clock. This replaces the
+ * superclass's shared timer, which uses the wall clock and so waits longer if that clock is set
+ * back.
  */
 final class VerifyByPort extends VERIFY_SUSPECT2 {
 

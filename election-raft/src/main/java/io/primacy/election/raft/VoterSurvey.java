@@ -48,9 +48,9 @@ final class VoterSurvey {
   }
 
   /**
-   * Corrects a probed status with the JGroups view of a serving voter. A probe alone can mislead:
-   * an isolated voter still serves reads for a moment, and a firewall may block only the client
-   * port of a healthy voter.
+   * Corrects a probed status with the JGroups view (the list of live members) of a serving voter. A
+   * probe alone can mislead: an isolated voter still serves reads for a moment, and a firewall may
+   * block only the client port of a healthy voter.
    */
   static VoterStatus correctByView(VoterStatus status, boolean isInView) {
     if (status.state() == State.UP_TO_DATE && !isInView) {
