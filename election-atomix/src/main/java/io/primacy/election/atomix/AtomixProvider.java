@@ -39,8 +39,9 @@ public final class AtomixProvider implements ElectionProvider {
   }
 
   /**
-   * Returns capabilities that include {@link Capability#SURVIVES_OPERATOR_DELETION}: this backend
-   * deletes no record, but a program that uses Atomix's own client can.
+   * Returns capabilities that include {@link Capability#SURVIVES_OPERATOR_DELETION}: versions are
+   * Raft log indexes, so they keep increasing after a record is deleted. This backend deletes no
+   * record, but a program that uses Atomix's own client can.
    */
   @Override
   public Set<Capability> capabilities() {
@@ -78,8 +79,8 @@ public final class AtomixProvider implements ElectionProvider {
   static final class JavaAccess {
 
     /**
-     * The classes whose fields the serializer reads. Depending on Guava's version, the entry class
-     * is Guava's own or the JDK's.
+     * The classes whose fields the serializer reads. Depending on Guava's version, {@code
+     * Maps.immutableEntry} returns an instance of a Guava class or of a JDK class.
      */
     private static final List<Class<?>> REFLECTED_CLASSES =
         List.of(AtomicBoolean.class, Maps.immutableEntry("key", "value").getClass());
@@ -100,6 +101,7 @@ public final class AtomixProvider implements ElectionProvider {
               .filter(type -> !type.getModule().isOpen(type.getPackageName(), library)));
     }
 
+    /** Throws if any class is inaccessible, naming the JVM flags that would open its package. */
     static void require(Stream<Class<?>> inaccessible) {
       String flags =
           inaccessible

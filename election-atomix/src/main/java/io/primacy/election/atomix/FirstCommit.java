@@ -16,7 +16,10 @@ final class FirstCommit {
 
   private FirstCommit() {}
 
-  /** Checks once per heartbeat, until the server's state changes from ACTIVE to READY. */
+  /**
+   * Checks once per heartbeat while the server is ACTIVE, which in Atomix means that it has started
+   * but not yet applied its first commit.
+   */
   static void watch(RaftContext raft) {
     raft.getThreadContext()
         .schedule(
@@ -34,7 +37,7 @@ final class FirstCommit {
   private static void advance(RaftContext raft) {
     long lastIndex = raft.getLogWriter().getLastIndex();
     if (raft.getCommitIndex() >= lastIndex) {
-      // Atomix would not apply the entry that this class appended.
+      // By itself, Atomix would not apply the entry that this class appended.
       raft.getServiceManager().applyAll(lastIndex);
     } else if (isOnMajority(raft, lastIndex)) {
       raft.getLogWriter().append(new InitializeEntry(raft.getTerm(), System.currentTimeMillis()));

@@ -6,6 +6,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Measures how far this voter lags behind the Raft leader. It measures time instead of entries,
  * because a healthy follower of a busy leader may never have the latest entry. Thread-safe.
+ *
+ * <p>A voter that is behind samples the leader's commit index as its target, and takes the next
+ * sample once it has stored the log up to there. The lag is the age of the last sample reached.
  */
 final class FollowerLag {
 
@@ -31,7 +34,7 @@ final class FollowerLag {
     }
   }
 
-  /** Returns whether this voter has all that the leader had committed less than maxLag ago. */
+  /** Returns whether the lag is known and less than {@code maxLag}. */
   synchronized boolean isBelow(Duration maxLag, long now) {
     return reached != null && now - reached.seenAtNanos() < maxLag.toNanos();
   }

@@ -31,13 +31,17 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Detects that the Raft leader's process has died. Atomix would wait until the leader has been
- * silent for the failure timeout. Here each follower sends the leader a long poll, a request that
- * is never answered. When the connection ends and the leader's port refuses a new one, the follower
- * starts an election. The followers start one after the other, so that they do not split the votes.
+ * silent for the failure timeout, which it calls the election timeout. Here each follower sends the
+ * leader a long poll, a request that is never answered. When the connection ends and the leader's
+ * port refuses a new one, the follower starts a Raft election. The followers start one after the
+ * other, so that they do not split the votes.
  *
  * <p>A false positive is harmless; see {@link EarlyElection}. An interrupted connection starts no
  * election, because the port still accepts connections. A voter starts at most one election in this
  * way within a failure timeout.
+ *
+ * <p>The polling runs on the backend's event loop. Elections start on the Raft thread, the single
+ * thread on which Atomix changes its Raft state.
  */
 final class LeaderWatch {
 
@@ -226,7 +230,9 @@ final class LeaderWatch {
 
     try {
       probeThread.start();
-    } catch (OutOfMemoryError e) { // An error on the loop would end the elections of this process.
+      // An uncaught error on the event loop would take this node out of the application's
+      // elections.
+    } catch (OutOfMemoryError e) {
       LOG.log(Level.WARNING, "No thread can be created to look for {0}: {1}", target.leader, e);
       loop.schedule(RETRY_DELAY, () -> probePort(target));
     }
@@ -257,9 +263,7 @@ final class LeaderWatch {
             });
   }
 
-  /*
-   * Runs on the voter's thread. Another leader may have been elected in the meantime.
-   */
+  /* Runs on the Raft thread. Another leader may have been elected in the meantime. */
   private void startElectionIfStillNeeded(MemberId deadLeader, long term) {
     RaftMember leader = raft.getLeader();
     boolean stillFollows =
@@ -316,8 +320,9 @@ final class LeaderWatch {
     }
 
     /**
-     * Lifts the hold-back when the first leader becomes known, because that leader may be stopped
-     * right after its election.
+     * Lifts the hold-back left by the election at startup, so that it does not delay a failover
+     * right afterwards. Later calls do nothing, which keeps the limit of one election per failure
+     * timeout.
      */
     synchronized void leaderKnown(long now) {
       if (!hasKnownLeader) {
@@ -342,9 +347,9 @@ final class LeaderWatch {
    * current term to find out whether it would be elected. If not, it does not raise the term, so
    * the other voters are not affected.
    *
-   * <p>Atomix does the same when a member is removed, but there it does not stop the failure timer,
-   * which then starts an election against the next leader. The necessary fields are private; their
-   * names are those of Atomix 3.1.12, the last release.
+   * <p>Atomix does the same when a member is removed, but there it does not stop the heartbeat
+   * timer, which then starts an election against the next leader. The necessary fields are private;
+   * their names are those of Atomix 3.1.12, the last release.
    */
   static final class EarlyElection {
 
@@ -367,7 +372,7 @@ final class LeaderWatch {
 
     private EarlyElection() {}
 
-    /** Starts the election. Must be called on the voter's thread. */
+    /** Starts the election. Must be called on the Raft thread. */
     static void begin(RaftContext raft, FollowerRole follower) {
       Scheduled failureTimer = (Scheduled) HEARTBEAT_TIMER.get(follower);
       if (failureTimer != null) {

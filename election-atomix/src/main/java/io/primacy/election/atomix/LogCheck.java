@@ -74,6 +74,7 @@ final class LogCheck {
     return Segments.files(logDir, name).isEmpty();
   }
 
+  /* Checks and cleans up the log. Returns whether it has a snapshot but no entry. */
   private boolean check() throws IOException {
     List<Segment> segments = segments();
     boolean hasEntries = !segments.isEmpty() && requireIntact(segments) > 0;

@@ -16,7 +16,7 @@ import java.util.Collection;
  * stop applying entries.
  *
  * <p>The readers are private, so this class relies on the field names of Atomix 3.1.12, the last
- * release. Like the readers, it is confined to the voter's thread.
+ * release. Like the readers, it is confined to Atomix's Raft thread.
  */
 final class LogReaders {
 

@@ -23,6 +23,7 @@ final class MapOperations {
 
   /** Writes if the entry has the expected version, where 0 means that there is no entry. */
   static PrimitiveOperation writeOperation(String path, long expected, byte[] value) {
+    // The last argument of putIfAbsentWithTtl is the time to live; 0 means no expiry.
     return expected == 0
         ? command("putIfAbsentWithTtl", path, value, 0L)
         : command("replaceVersion", path, expected, value);

@@ -55,7 +55,7 @@ import org.jspecify.annotations.Nullable;
  * which earlier versions of this backend use.
  *
  * <p>Atomix's own connections look up host names on the threads that serve all connections, and on
- * the voter's thread. A name server that does not answer, or a client without a reverse DNS entry,
+ * the Raft thread. A name server that does not answer, or a client without a reverse DNS entry,
  * could cost the leader its lease. They also wait for a greeting without a timeout, accept messages
  * of any size, and need two seconds to close.
  */

@@ -57,11 +57,12 @@ final class Network implements AutoCloseable {
   }
 
   /**
-   * Starts to listen. Does not wait for other voters.
+   * Creates a network that listens on the local address {@code bind}. Does not wait for other
+   * voters.
    *
    * @param tls empty for plain connections
    * @param defaultTimeout the time limit for an answer
-   * @throws BackendException if it cannot listen there
+   * @throws BackendException if it cannot bind the port
    */
   static Network open(
       String cluster,
@@ -80,7 +81,11 @@ final class Network implements AutoCloseable {
     return network;
   }
 
-  /** Like {@link #open}, but does not listen yet. */
+  /**
+   * Like {@link #open}, but does not listen yet.
+   *
+   * @param tap lets tests intercept messages; {@link Tap#NONE} in production
+   */
   static Network create(
       String cluster,
       StaticMembership membership,
@@ -171,13 +176,13 @@ final class Network implements AutoCloseable {
         && otherVoters().allMatch(voter -> connections.tlsProblem(voter.address()).isPresent());
   }
 
-  /** Describes why connections to a voter are refused, as a clause about that voter. */
+  /** Returns why connections to a voter fail, such as "its name db1 has no address", if known. */
   Optional<String> problem(MemberId voter) {
     Address at = requireNonNull(membership.getMember(voter)).address();
     return connections.tlsProblem(at).or(() -> connections.mismatch(at));
   }
 
-  /** See {@link StoppedVoters#haveTooManyStopped}. */
+  /** Checks whether so many voters' ports are closed that no majority can be running. */
   CompletionStage<Boolean> haveTooManyStopped() {
     return StoppedVoters.areTooMany(
         otherVoters().map(voter -> connections.isPortClosed(voter.address())).toList(),
@@ -378,7 +383,9 @@ final class Network implements AutoCloseable {
     }
 
     /**
-     * @param name a name that no other run of a client uses
+     * Creates a client's membership. Its member id is {@code name@host:port}.
+     *
+     * @param name unique among all clients, even across restarts
      */
     static StaticMembership ofClient(String name, VoterAddress at, List<VoterAddress> voters) {
       return new StaticMembership(

@@ -43,7 +43,8 @@ record NewestSegment(long index, long term) {
   /** Writes the marker. Its log entry and the segment's directory entry must already be synced. */
   void store(Path logDir) throws IOException {
     if (index == 1) {
-      delete(logDir); // The loss of the only segment is noticed anyway.
+      // The first segment needs no marker, because LogCheck detects a log without segments.
+      delete(logDir);
     } else if (!of(logDir).equals(this)) {
       DataDirectory.replace(
           logDir, FILE, (index + " " + term + "\n").getBytes(StandardCharsets.UTF_8));
@@ -51,9 +52,10 @@ record NewestSegment(long index, long term) {
   }
 
   /**
-   * Returns whether a log with this last entry has lost the segment. Earlier releases do not update
-   * the file, so a shorter log is accepted if it ends in a later term: a leader may have truncated
-   * it during a downgrade.
+   * Returns whether a log with the given last entry has lost the marked segment.
+   *
+   * <p>A log that ends before the marker but in a later term is intact. A new leader has truncated
+   * it while this voter was downgraded to a release that does not update the marker.
    */
   boolean isLostFrom(long lastIndex, long lastTerm) {
     return lastIndex < index && lastTerm <= term;

@@ -249,7 +249,7 @@ final class Readmission {
     }
   }
 
-  /* Polls until the log has caught up. Checks on the voter's thread, which writes the log. */
+  /* Polls until the log has caught up. Checks on the Raft thread, which writes the log. */
   private void awaitEntries(RaftContext raft) {
     if (requiredIndex == 0) {
       usable.complete(null);

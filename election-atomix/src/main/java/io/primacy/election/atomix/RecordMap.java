@@ -31,11 +31,13 @@ import org.jspecify.annotations.Nullable;
  * Reads, writes and watches the records, which are entries of Atomix's {@code AtomicMap}. The
  * version of an entry is the Raft index of the command that wrote it.
  *
- * <p>Answers can arrive out of order, so one that is older than the last answer for the same record
- * is discarded. Answers are ordered by their log index, so this also works for deleted records.
+ * <p>Responses can arrive out of order, so one that is older than the last response for the same
+ * record is discarded. Their log indexes are compared, because a deleted record has no version.
  *
- * <p>An event contains the committed record, so it can answer the read that its hint causes. A
- * query takes two or three round trips, and needs the voters' leader, which may be shutting down.
+ * <p>Atomix pushes an <em>event</em> with the committed record after each change. This class then
+ * sends a hint to the record's watchers, which react by reading the record. That read is served
+ * from the event if possible, because a query takes two or three round trips and needs the Raft
+ * leader, which may be shutting down.
  */
 final class RecordMap implements VoterClient.Listener {
 
@@ -79,7 +81,11 @@ final class RecordMap implements VoterClient.Listener {
     return read(path, () -> takeFromEvent(path));
   }
 
-  @SuppressWarnings("OptionalMapToOptional") // An unknown answer is not a missing record.
+  /*
+   * The Optionals are nested on purpose: an empty outer one is a cache miss, and an empty inner one
+   * means that the record does not exist.
+   */
+  @SuppressWarnings("OptionalMapToOptional")
   private CompletableFuture<Optional<StoredRecord>> read(
       String path, Supplier<Optional<StoredRecord>> known) {
     return client.queryUnlessKnown(
@@ -90,11 +96,11 @@ final class RecordMap implements VoterClient.Listener {
   }
 
   /*
-   * Returns the record from its latest event, if that is as good as a query. While no event is
-   * missing, the latest event shows the record as of the latest log entry that this client knows
-   * of. So it is at least as new as every earlier answer and hint, even those for other records.
-   * Only the voters can tell that a record has not changed, so an event never repeats a version
-   * that a read or write has returned.
+   * Returns the record from its latest event, or empty if a query is needed. There are two
+   * conditions. First, no event may be missing, so that the record is at least as recent as every
+   * earlier response and hint, even those for other records. Second, the version must be new to
+   * this client. Returning a version again would claim that the record has not changed since, which
+   * only the voters can confirm.
    */
   private Optional<StoredRecord> takeFromEvent(String path) {
     Optional<StoredRecord> found =
@@ -110,6 +116,7 @@ final class RecordMap implements VoterClient.Listener {
   CompletableFuture<Set<String>> paths() {
     return client.query(
         MapOperations.query("keySet"),
+        // Any response is recent enough for a listing.
         (index, answer) -> true,
         answer ->
             SERIALIZER.<Set<String>>decode(requireNonNull(answer)).stream()
@@ -179,7 +186,7 @@ final class RecordMap implements VoterClient.Listener {
     while (pathsToPoll.hasNext() && paths.size() < POLL_BATCH_SIZE) {
       paths.add(pathsToPoll.next());
     }
-    // Query even if nothing is watched, because the answer's index lets the voters discard old
+    // Query even if nothing is watched, because the response's index lets the voters discard old
     // events.
     client
         .query(
@@ -188,6 +195,7 @@ final class RecordMap implements VoterClient.Listener {
               hintChanged(paths, value);
               return true;
             },
+            // The query's result is unused, because the callback above has sent the hints.
             value -> paths)
         .whenComplete((answer, error) -> loop.schedule(pollInterval, this::poll));
   }

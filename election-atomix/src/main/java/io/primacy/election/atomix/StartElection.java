@@ -11,11 +11,12 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Elects a Raft leader as soon as the last voter has started. Atomix would first wait for one or
- * two failure timeouts.
+ * The Raft election at startup, which begins as soon as the last voter has started. Atomix would
+ * first wait for one or two failure timeouts.
  *
- * <p>Atomix's voters grant a pre-vote even while they follow a leader, and a lost pre-vote restarts
- * the election timer. Therefore this class begins an election only if every voter answers that it
+ * <p>A needless attempt does harm. It can depose a healthy leader, because Atomix's voters grant a
+ * pre-vote even while they follow one. If it fails, it restarts the election timer, which delays
+ * the regular election. Therefore this class begins an election only if every voter answers that it
  * has no leader. In all other cases it changes nothing, and the timers decide.
  */
 final class StartElection {
@@ -75,7 +76,8 @@ final class StartElection {
   }
 
   /*
-   * A voter that is refilling an empty log cannot stand, but needs a leader in order to catch up.
+   * A voter that is refilling an empty log cannot be a candidate, but needs a leader in order to
+   * catch up.
    */
   private static boolean isRefilling(Report report) {
     return report.status().detail().equals(Report.REFILLING);
