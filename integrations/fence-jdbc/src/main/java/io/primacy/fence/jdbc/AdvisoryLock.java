@@ -45,7 +45,8 @@ final class AdvisoryLock {
   /**
    * Takes the lock in shared mode until the transaction ends, waiting for a new leader that is
    * entering. If a stranger holds the lock too, the transaction fails after 10 s, which is longer
-   * than a new leader needs by default.
+   * than a new leader needs by default. The last two branches set that timeout for this wait only,
+   * unless the session has its own. Their null tests only serve to call the functions in order.
    */
   static final String SHARE =
       "case when "

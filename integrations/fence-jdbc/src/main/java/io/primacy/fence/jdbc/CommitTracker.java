@@ -14,8 +14,8 @@ import java.util.concurrent.atomic.AtomicReference;
  * application appears to commit without the fence.
  *
  * <p>This is a heuristic: a retry after a rollback looks the same. It never affects the checks of
- * {@code guard} and {@code commit}, only the protection of commits inside the work, and it is
- * logged. {@code transact} and {@code guardUntilReleased} do not depend on it.
+ * {@code guard} and {@code commit}, only the protection of implicit commits by stored procedures or
+ * DDL, and it is logged. {@code transact} and {@code guardUntilReleased} do not depend on it.
  */
 final class CommitTracker {
 

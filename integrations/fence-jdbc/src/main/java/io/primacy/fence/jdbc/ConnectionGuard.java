@@ -21,9 +21,12 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Tracks the transactions of one {@link FencedConnection}, and decides when to {@linkplain
- * FenceEntry#guard guard} each: before its first {@linkplain StatementKind#isWork work}, and again
- * at its commit if the guard may be missing. A guard checks the leader's token, and keeps a later
- * leader out until the transaction ends.
+ * FenceEntry#guard guard} each. A guard is a query that checks the leader's token, and takes a lock
+ * that keeps a later leader out until the transaction ends.
+ *
+ * <p>The guard runs before the first <em>work</em>: a statement that can read or write data (see
+ * {@link StatementKind}). In MySQL, it runs again before the commit, because a deadlock or DDL
+ * silently ends the transaction, which loses the guard.
  *
  * <p>This class never begins or commits a transaction itself, so it does not change a program's
  * results while the node leads.
@@ -51,6 +54,7 @@ final class ConnectionGuard {
   private final Supplier<@Nullable Caller> callers;
 
   private GuardedTransaction transaction;
+  // Whether a BEGIN statement has opened a transaction while the driver is in autocommit mode.
   private boolean isBegunInSql;
   private boolean isReadOnly;
   private boolean hasFailed;
@@ -71,9 +75,13 @@ final class ConnectionGuard {
     transaction.enlist(caller, readOnly);
   }
 
+  /**
+   * Passes the state on to the inner of two stacked {@linkplain ConnectionHandler wrappers}. That
+   * includes the read-only flag, which a proxy between them may use only to choose a replica.
+   */
   void handOverTo(ConnectionGuard inner) {
     transaction.handOverTo(inner.transaction);
-    inner.isReadOnly |= isReadOnly; // A lazy data source does not pass this on to a replica.
+    inner.isReadOnly |= isReadOnly;
   }
 
   void guardNow() throws SQLException {
@@ -134,10 +142,15 @@ final class ConnectionGuard {
         && !transaction.isGuardRequired();
   }
 
+  /* Returns whether the SQL may contain DDL or a procedure call, which can commit in MySQL. */
   private boolean canCommitInside(List<StatementKind> kinds) throws SQLException {
     return canLoseGuard() && kinds.contains(OTHER);
   }
 
+  /*
+   * Guards the transaction before work, and before a COMMIT of work. A mandatory guard also
+   * precedes SET ROLE and LOCK (the kind PREPARATION).
+   */
   private void beforeExecution(Caller caller, List<StatementKind> kinds, boolean inTransaction)
       throws SQLException {
     boolean hasWork = kinds.stream().anyMatch(StatementKind::isWork);
@@ -146,6 +159,7 @@ final class ConnectionGuard {
     }
     if (!inTransaction || (!transaction.isRefused() && mustRunBeforeGuard(kinds))) {
       if (hasWork) {
+        // No guard is possible here, so only check that this node still leads.
         requireLeading(caller, !inTransaction && !kinds.equals(List.of(QUERY)));
       }
     } else if (kinds.contains(COMMIT) && (hasWork || transaction.hasWork())) {
@@ -156,7 +170,9 @@ final class ConnectionGuard {
   }
 
   /*
-   * Returns whether a guard would make these statements fail, or would itself fail before they ran.
+   * Returns whether BEGIN, SET TRANSACTION or a rollback comes before any work or COMMIT. No guard
+   * may precede those: SET TRANSACTION fails after a query, and the guard itself would fail in an
+   * aborted transaction that awaits its rollback.
    */
   private static boolean mustRunBeforeGuard(List<StatementKind> kinds) {
     for (StatementKind kind : kinds) {
@@ -216,6 +232,10 @@ final class ConnectionGuard {
     }
   }
 
+  /*
+   * Throws if a lease of the caller has ended. For an entry that does not know its leadership, this
+   * compares the token in the database instead, if mayQueryToken is set.
+   */
   private void requireLeading(Caller caller, boolean mayReadFence) throws SQLException {
     for (FenceEntry entry : caller.entries()) {
       try {
@@ -236,8 +256,9 @@ final class ConnectionGuard {
 
   /**
    * Hands out an object of the driver, for example for {@code COPY}. Unless a transaction is known
-   * to be under way, its guard waits for the next statement or the commit: beginning one now would
-   * hold back notifications, and make {@code setReadOnly} fail.
+   * to be under way, its guard waits for the next statement or the commit: a guard would begin a
+   * transaction, which would delay PostgreSQL's {@code LISTEN} notifications, and make {@code
+   * setReadOnly} fail.
    */
   @Nullable Object expose(Call call) throws Throwable {
     isExposed = true;

@@ -39,9 +39,7 @@ final class ConnectionHandler implements InvocationHandler {
     this.guard = new ConnectionGuard(target, callers);
   }
 
-  /**
-   * @param isShared whether code that knows nothing of the fence uses the connection, too
-   */
+  /** Returns a proxy that guards the transactions of {@code target}. */
   static FencedConnection wrap(
       Connection target, Supplier<@Nullable Caller> callers, boolean isShared) {
     return (FencedConnection)

@@ -10,16 +10,16 @@ import java.util.concurrent.locks.ReentrantLock;
  * A mutex that lets one thread at a time run the database statements of {@link LockFence#enter}.
  *
  * <p>The waiting threads may hold every connection of the pool, while the entering thread needs one
- * more. So the timeout counts from when the mutex was acquired, not from the start of each wait.
- * Once it has passed, all other threads fail at once and return their connections, until the mutex
- * is released. With a timeout per wait, new threads would keep the pool exhausted.
+ * more. So the timeout counts from when the current holder acquired the mutex, not from the start
+ * of each wait. Once it has passed, all other threads fail at once and return their connections,
+ * until the mutex is released. With a timeout per wait, new threads would keep the pool exhausted.
  */
 final class EntryTurn {
 
   private final Duration timeout;
   private final ReentrantLock lock = new ReentrantLock();
   private final Condition released = lock.newCondition();
-  private boolean isTaken; // Guarded by the lock, as is takenAt.
+  private boolean isTaken; // Guarded by the lock, as is takenAtNanos.
   private long takenAt;
 
   EntryTurn(Duration timeout) {

@@ -82,7 +82,10 @@ interface FenceTable {
     UNKNOWN
   }
 
-  /** Whether the open transaction of a connection can be guarded. */
+  /**
+   * Whether the open transaction of a connection can be guarded. {@code NONE} means that the
+   * connection cannot use the fence, for example because it leads to another database.
+   */
   enum Access {
     FULL,
     /** The transaction cannot be guarded, but the database keeps it from writing. */
@@ -166,7 +169,10 @@ interface FenceTable {
   /** Like {@link #release}, for a transaction that may still be open. */
   default void abandon(Connection connection, Row ownRow) {}
 
-  /** Removes the {@link MysqlMark}s from a connection whose transaction has ended. */
+  /**
+   * Removes the {@link MysqlMark}s, by which a new leader finds guarded connections, after the
+   * transaction has ended.
+   */
   default void release(Connection connection, Row ownRow) {}
 
   /** Like {@link #guard}, for a transaction whose end the fence may never see. */

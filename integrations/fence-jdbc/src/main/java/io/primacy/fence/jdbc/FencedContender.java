@@ -45,7 +45,7 @@ public final class FencedContender implements Contender {
   private boolean granted; // Confined to the callbacks of the election, which never overlap.
 
   /**
-   * Creates a contender for one campaign.
+   * Creates a contender for one {@linkplain LeaderElection#campaign campaign}.
    *
    * @param election the election of the campaign
    * @param fence the fence of the database that the code writes to

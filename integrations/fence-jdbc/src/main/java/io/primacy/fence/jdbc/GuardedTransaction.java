@@ -12,10 +12,11 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The fencing state of one transaction on a {@link FencedConnection}. The transaction must be
- * {@linkplain FenceEntry#guard guarded} under every {@link FenceEntry} whose code has used it.
- * These entries are kept until it ends, so after a refusal, every later statement and the commit
- * are refused too.
+ * The fencing state of one transaction on a {@link FencedConnection}. Each {@link Caller} that uses
+ * the transaction brings one {@link FenceEntry} per election that it leads, and the transaction
+ * must be {@linkplain FenceEntry#guard guarded} under all of these entries. They are kept until it
+ * ends, so once the fence has refused an entry, every later statement and the commit are refused
+ * too.
  */
 final class GuardedTransaction {
 
@@ -32,10 +33,13 @@ final class GuardedTransaction {
   // The entries whose guard was attempted, and must be released.
   private final Set<FenceEntry> guarded = new HashSet<>();
 
+  // Whether a framework has declared the transaction as fenced; see enlist().
   private boolean isEnlisted;
+  // Whether a transaction that cannot be guarded fails. Otherwise it only causes a warning.
   private boolean isGuardRequired;
   private boolean isDeclaredReadOnly;
   private boolean isModeSetInSql;
+  // Whether a statement may have read or written data.
   private boolean hasWork;
   private boolean hasWorkBeforeGuard;
   private boolean isRefused;
@@ -44,6 +48,7 @@ final class GuardedTransaction {
     this.connection = connection;
   }
 
+  /** Records that a caller uses this transaction, so that the next guard covers its entries. */
   void join(@Nullable Caller caller) {
     if (caller != null) {
       caller.entries().forEach(entry -> callers.put(entry, caller));
@@ -51,16 +56,19 @@ final class GuardedTransaction {
     }
   }
 
+  /** Adds a caller and makes the guard mandatory, for {@link FencedConnection#enlist}. */
   void enlist(Caller caller, boolean readOnly) {
     if (!isEnlisted) {
       isEnlisted = true;
       isGuardRequired = true;
       isDeclaredReadOnly = readOnly;
+      // Entries that passed without a guard while it was optional must be checked again.
       checked.retainAll(guarded);
     }
     join(caller);
   }
 
+  /** Enlists the callers with the inner of two stacked {@linkplain ConnectionHandler wrappers}. */
   void handOverTo(GuardedTransaction inner) {
     callers.values().forEach(caller -> inner.enlist(caller, isDeclaredReadOnly));
   }
@@ -104,11 +112,13 @@ final class GuardedTransaction {
   }
 
   void sawRollbackToSavepoint() {
+    // The savepoint may be older than the guard, in which case the rollback undoes the guard.
     if (hasWorkBeforeGuard) {
       requireRecheck();
     }
   }
 
+  /** Makes the next {@code guard} call repeat the earlier guards, whose locks may be gone. */
   void requireRecheck() {
     checked.removeAll(guarded);
   }
@@ -142,12 +152,15 @@ final class GuardedTransaction {
     if (isDeclaredReadOnly && table != null && table.forbidWrites(connection)) {
       return Access.READ_ONLY;
     }
+    // A refused transaction must stay refused. Otherwise, a read-only one can go unguarded.
     boolean mustReachFence = isRefused || (isGuardRequired && !readOnly);
     SQLException cause = null;
     if (table != null) {
       try {
-        // Checking access costs a round trip, but avoids a failed guard, which can abort the
-        // transaction.
+        // A failed guard can abort the transaction, so first check whether a guard is possible.
+        // Save that round trip when repeating a guard in MySQL, or if the transaction would fail
+        // without a guard anyway. After SET TRANSACTION, the check is needed to detect read-only
+        // mode.
         boolean isRecheck = table.canLoseGuard() && guarded.contains(entry);
         boolean mustCheckAccess = !isRecheck && (isModeSetInSql || !mustReachFence);
         Access access = mustCheckAccess ? entry.access(table, connection) : Access.FULL;

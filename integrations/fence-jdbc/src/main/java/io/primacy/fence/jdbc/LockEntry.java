@@ -168,6 +168,7 @@ public final class LockEntry {
      */
     @Override
     public void close() {
+      // Give up the lock unless the transaction has certainly ended.
       if (!isCommitted && !(Jdbc.tryRollback(connection) && (!isInDoubt || isOver()))) {
         abandonInDoubt(pin);
       }

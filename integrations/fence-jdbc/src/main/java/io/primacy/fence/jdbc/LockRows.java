@@ -97,6 +97,7 @@ record LockRows(DataSource source, Duration gracePeriod, MysqlDurability durabil
     // Read the floor only after writing this node's row. A node that raises the floor concurrently
     // then either finds that row, or its floor is seen here.
     String namespaceRow = namespaceRowName(holder.namespace());
+    // (token - 1) / 2 is the highest generation that a token shuts out.
     Optional<Row> floor =
         read(namespaceRow).filter(row -> (row.token() - 1) / 2 >= holder.generation());
     if (floor.isPresent()) {

@@ -23,8 +23,8 @@ final class MysqlDemotion {
 
   /**
    * Borrows a connection, and skips those that a pool has kept to a read-only server. Otherwise
-   * each of them would fail one leadership. If even a new connection reaches a read-only server,
-   * this returns it.
+   * each such connection would make one new leader fail to enter the fence. If even a new
+   * connection reaches a read-only server, this returns it.
    */
   static Connection borrow(DataSource source) throws SQLException {
     Connection connection = source.getConnection();

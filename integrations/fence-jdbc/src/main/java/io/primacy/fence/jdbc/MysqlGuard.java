@@ -65,6 +65,11 @@ final class MysqlGuard {
     return lockingQuerySql(ifAccepted, EVER_GUARDED.takeSql(0));
   }
 
+  /*
+   * Builds the query that locks the row. Its columns are (1-3) the stored entry, (4) the result of
+   * taking the ROW mark, (5) ifAccepted, evaluated only if the entry is this leader's, (6)
+   * everGuarded, and (7-8) the ids of the connection and the server.
+   */
   private static String lockingQuerySql(String ifAccepted, String everGuarded) {
     return ("select token, node, process, %s, if(token = ? and process = ?, %s, null), %s, connection_id(),"
             + " @@server_id from primacy_fence where election = ? lock in share mode")

@@ -45,6 +45,7 @@ final class MysqlProxy {
 
   /* Returns empty for an unknown driver, and for a pool that hides the driver. */
   private static OptionalLong handshakeId(Connection connection) throws SQLException {
+    // The driver may be in another class loader than this library.
     ClassLoader[] loaders = {
       connection.unwrap(Connection.class).getClass().getClassLoader(),
       Thread.currentThread().getContextClassLoader(),

@@ -61,6 +61,10 @@ final class MysqlTable implements FenceTable {
   private static final String CREATE_ROW =
       "insert into primacy_fence (election, token, node, process) values (?, 0, " + EMPTY + ", ?)";
 
+  /*
+   * Stores a higher token, or the same token again for the same process. The process column keeps
+   * its prefix, by which the new leader finds the marks of former leaders.
+   */
   private static final String ENTER =
       ("update primacy_fence set token = ?, node = coalesce(?, %1$s),"
               + " process = concat(left(process, %2$s), ?), since = current_timestamp(6) where"
@@ -151,7 +155,10 @@ final class MysqlTable implements FenceTable {
     return MysqlGuard.peek(connection, election, ownRow);
   }
 
-  /* This id survives a restart or a restore in place, so only another server begins a new run. */
+  /*
+   * The server id survives a restart or a restore in place, so the run changes only with the
+   * server.
+   */
   @Override
   public String serverRun(Connection connection) throws SQLException {
     return Jdbc.queryString(connection, "select @@server_id");
@@ -180,7 +187,7 @@ final class MysqlTable implements FenceTable {
   @Override
   public Access access(Connection connection, String election, Row ownRow) throws SQLException {
     if (!ownRow.location().schema().startsWith("`")) {
-      return Access.NONE; // The fence is in PostgreSQL.
+      return Access.NONE; // Without MySQL's quotes, the schema is PostgreSQL's.
     }
     try (PreparedStatement statement = connection.prepareStatement("select " + USER);
         ResultSet rows = statement.executeQuery()) {

@@ -120,6 +120,7 @@ final class Postgres {
    * transaction is aborted.
    */
   static boolean isOutcomeUnknown(SQLException e) {
+    // 08: connection exception. 57P: shutdown or termination. 58, XX: system or internal error.
     String state = e.getSQLState();
     return state == null
         || state.isEmpty()

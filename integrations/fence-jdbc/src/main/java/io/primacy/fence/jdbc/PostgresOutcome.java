@@ -18,8 +18,9 @@ import java.time.Duration;
 final class PostgresOutcome {
 
   /*
-   * Identifies a server run, and changes with each recovery. When a single backend crashes, the
-   * server restarts the others and keeps its start time, but resets its statistics.
+   * Identifies a server run: the time between two restarts or crashes of PostgreSQL. The start time
+   * alone is not enough. After one server process crashes, PostgreSQL keeps its start time, but
+   * resets its statistics.
    */
   static final String SERVER_RUN =
       "extract(epoch from pg_postmaster_start_time()) || ' '"
@@ -31,8 +32,9 @@ final class PostgresOutcome {
   private static final String RESOLUTION_UNKNOWN = "08007";
 
   /*
-   * After a crash recovery, the server can reuse a lost transaction's id, so "committed" counts
-   * only within the same server run.
+   * Selects (1) the transaction's status, (2) whether the server run is the same, and (3) whether
+   * there is a synchronous standby. After a crash, the server can reuse a lost transaction's id, so
+   * "committed" counts only within the same run.
    */
   private static final String STATUS =
       "select txid_status(?), coalesce("
@@ -54,7 +56,8 @@ final class PostgresOutcome {
 
   /**
    * Commits, and fails if the server warns, as it does when the wait for a standby is cancelled.
-   * The warning may be translated, or come from a trigger, so {@link #of} must decide.
+   * That warning's text may be translated, so it cannot be told from a trigger's harmless warning.
+   * The caller must therefore get the real outcome from {@link #of}.
    */
   static void commit(Connection connection) throws SQLException {
     connection.clearWarnings();
@@ -72,6 +75,7 @@ final class PostgresOutcome {
     }
   }
 
+  /** Queries the outcome. A commit counts only if the synchronous standby, if any, has it too. */
   static Outcome of(
       Connection connection, Transaction transaction, String election, FenceLocation location)
       throws SQLException {

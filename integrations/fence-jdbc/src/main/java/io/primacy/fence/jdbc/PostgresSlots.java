@@ -12,12 +12,14 @@ import java.sql.SQLException;
  * joins. A slot has one holder, so it needs no MultiXact.
  *
  * <p>A slot is as safe as the row. Only the transaction that writes the row creates slots, and a
- * trigger deletes them whenever the row changes, which waits for their holders. So if a transaction
- * can lock a slot of its snapshot, the row in that snapshot is the current one, and stays so until
- * the transaction ends. The trigger also works for library versions that predate slots.
+ * trigger deletes them whenever the row changes, which waits for their holders. A deleted slot
+ * cannot be locked. So locking a slot proves that the row which the transaction sees is current,
+ * and keeps the row from changing until the transaction ends. The trigger also works for library
+ * versions that predate slots.
  *
- * <p>A transaction that gets no slot locks the row. A transaction with a slot always shares the
- * {@link AdvisoryLock}, because that is how a new leader of any version finds its connection.
+ * <p>A transaction that gets no slot locks the row. A transaction with a slot always holds the
+ * {@link AdvisoryLock} in shared mode too, because that is how a new leader of any version finds
+ * its connection.
  */
 final class PostgresSlots {
 
@@ -32,9 +34,9 @@ final class PostgresSlots {
   /**
    * SQL for a row {@code f} of {@code primacy_fence}: 1 if it has locked a slot, otherwise null. It
    * never waits. The statement must also contain a query of {@code primacy_fence} with {@code for
-   * share}, even one that is not executed: only its lock on the table tells a new leader that this
-   * transaction is a participant (see {@link AdvisoryLock}). The {@code order by} makes the planner
-   * use the index.
+   * share}, which takes a table-level lock even if that query is never evaluated. Any role can take
+   * the {@link AdvisoryLock}, so a new leader ignores holders that lack this table lock. The {@code
+   * order by} makes the planner use the index.
    */
   static final String TAKE =
       "case when "

@@ -22,6 +22,9 @@ import java.util.UUID;
  * <p>The {@link AdvisoryLock} is taken before the lock on the row, and makes it fair. A transaction
  * takes both locks either at its beginning, or at its end in one round trip with its commit. If it
  * can, it locks one of the {@link PostgresSlots} instead of the row.
+ *
+ * <p>Statements named {@code TRY_} never wait for the advisory lock. Those named {@code IN_ORDER}
+ * queue for it behind a new leader that is entering.
  */
 final class PostgresTable implements FenceTable {
 
@@ -68,8 +71,8 @@ final class PostgresTable implements FenceTable {
           + " and has_table_privilege(c.oid, 'select') and has_table_privilege(c.oid, 'update')";
 
   /*
-   * The usual case, in as small a plan as possible: true if the entry is the last one and a slot is
-   * locked. The unused query is never planned, but takes the lock on the table that TAKE requires.
+   * The fast path of a guard: true if the row holds this leader's entry and a slot is locked. The
+   * unused WITH query only takes the table lock that PostgresSlots.TAKE requires.
    */
   private static final String TRY_SLOT =
       "with participant as (select from primacy_fence for share) select "
@@ -106,15 +109,19 @@ final class PostgresTable implements FenceTable {
   private static final String GUARD_IN_ORDER =
       GUARD.formatted(", " + AdvisoryLock.SHARE) + " for share";
 
-  /* Without a row that contains its own token, this divides by zero. That aborts the transaction, so
-  that it cannot commit. PostgreSQL evaluates the filter before it locks the row, and again if the
-  row changed while it waited for the lock. The result is 1 with the advisory lock, 0 without it. */
+  /*
+   * Checks the token and commits. If no row holds this leader's token, the query divides by zero.
+   * That aborts the transaction, so that it cannot commit. PostgreSQL evaluates the filter before
+   * it locks the row, and again if the row changed while it waited for the lock. The result is 1
+   * with the advisory lock, 0 without it.
+   */
   private static final String COMMIT =
       "select 1 / coalesce(%s(select case when %s then 1 else 2 end from primacy_fence f"
           + " where election = ? and token = ? and process = ?"
           + AND_LOADED
           + " for share), 0); commit";
 
+  /* A first argument for the coalesce in COMMIT, so that the row is locked only if no slot is. */
   private static final String SLOT_FIRST =
       "(select "
           + PostgresSlots.TAKE
@@ -181,6 +188,9 @@ final class PostgresTable implements FenceTable {
           + AdvisoryLock.HOLDERS
           + " l where f.election = ? and f.token < ?) holders";
 
+  /*
+   * True if each statement gets a new snapshot, or the transaction is younger than the given age.
+   */
   private static final String SEES_COMMITS =
       "select current_setting('transaction_isolation') like 'read %' or clock_timestamp() - now() < ? * interval '1 millisecond'";
 

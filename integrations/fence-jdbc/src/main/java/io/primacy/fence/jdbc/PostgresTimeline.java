@@ -14,6 +14,7 @@ record PostgresTimeline(String cluster, long number) {
 
   private static final Logger LOG = System.getLogger(PostgresTimeline.class.getName());
 
+  /* The first eight hex digits of a WAL file's name are the timeline number. */
   private static final String QUERY =
       "select system_identifier || ' ' || left(pg_walfile_name(pg_current_wal_lsn()), 8) from pg_control_system()";
 

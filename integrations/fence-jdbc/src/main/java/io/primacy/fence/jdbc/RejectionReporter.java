@@ -11,7 +11,8 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
 
 /**
- * Tells the election when the database rejects a leadership's token or transactions.
+ * Tells the election when the database rejects a leadership's token or transactions, and ends the
+ * leadership if it needs a higher token.
  *
  * @param election looked up only after a rejection, because a node keeps watching every election
  *     that it has looked up, even the election of a shard that it has since lost

@@ -24,6 +24,7 @@ final class ShutOuts {
   /** The cache is cleared above this size, which only costs extra queries. */
   private static final int MAX_CACHED_ROWS = 10_000;
 
+  /** A completed shut-out: the highest generation it covers, and the server run that stored it. */
   private record Done(long generation, String run) {}
 
   private final LockRows rows;

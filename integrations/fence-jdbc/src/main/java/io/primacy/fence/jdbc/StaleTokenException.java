@@ -4,14 +4,15 @@ import io.primacy.election.FencingToken;
 
 /**
  * Thrown when the database rejects a fencing token because a leader with a higher token has
- * {@linkplain JdbcFence entered the fence}. The transaction has no effect; after a guard, the
- * caller must roll it back.
+ * {@linkplain JdbcFence entered the fence}. The transaction has no effect; if {@link
+ * FenceEntry#guard} threw this exception, the caller must roll the transaction back.
  *
  * <p>If {@link #highest} is below {@link #token}, the database has instead lost this leader's
  * entry, in a failover or a restore. A new leadership must enter the fence.
  *
- * <p>From a {@link LockFence}, it means that the lock has ended or its holder has been shut out.
- * The election and the tokens are then those of a row in {@code primacy_fence}.
+ * <p>From a {@link LockFence}, it means that the lock has ended or its holder has been {@linkplain
+ * LockFence#enter shut out} in favour of a later holder. {@link #election} and the tokens then
+ * describe the row of {@code primacy_fence} that fences the holder's node or namespace.
  */
 public final class StaleTokenException extends Exception {
 
@@ -58,7 +59,7 @@ public final class StaleTokenException extends Exception {
   /**
    * Returns whether the database has lost a write of the fence. For an election, this is the same
    * as {@code highest < token}, which other modules test. For a lock, the tokens can be equal,
-   * because the lost write may be in another node's row.
+   * because the lost write may be the one that shut out a former holder (see {@link ShutOuts}).
    */
   boolean isOfLoss() {
     return isOfLoss;
