@@ -13,7 +13,7 @@ import java.util.Set;
 
 /**
  * The {@code kubernetes} provider, which keeps election records in Lease objects. A pod needs no
- * settings: its service account names the API server.
+ * settings: it finds the API server through its environment, and logs in with its service account.
  */
 public final class KubernetesProvider implements ElectionProvider {
 

@@ -82,6 +82,7 @@ public record Answer(int status, JsonNode body, Duration retryAfter, String date
     return switch (status) {
       case 200, 201 -> body.has("metadata") ? Kind.DONE : Kind.UNKNOWN;
       case 404 ->
+          // A 404 that names no object means a wrong URL, not a missing object.
           !reason.equals("NotFound") || !body.path("details").has("name")
               ? Kind.REFUSED
               : isCreation ? Kind.REFUSED : Kind.MISSING;

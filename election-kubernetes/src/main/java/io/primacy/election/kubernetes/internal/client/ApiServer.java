@@ -22,7 +22,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends requests to the API server. Each one is sent at most once, and not after its deadline.
+ * The client for the Kubernetes API server. It parses each HTTP response into an {@link Answer}.
+ * Each request is sent at most once, and not after its deadline.
  *
  * <p>The state is confined to the event loop, where all futures complete. Requests are prepared on
  * other threads, because getting the credentials can block.
@@ -48,7 +49,10 @@ public final class ApiServer {
   private long backoffEndNanos; // The server has asked us to back off until then.
   private volatile boolean closed;
 
-  /** A request in flight in the JDK's HTTP client. Compared by identity. */
+  /**
+   * A pending response, to a request or a stream, that {@code close} must cancel. Compared by
+   * identity.
+   */
   private static final class Sent {
 
     final CompletableFuture<HttpResponse<byte[]>> response;
@@ -89,7 +93,8 @@ public final class ApiServer {
     this.time = time;
     this.maxBackoff = maxBackoff;
     this.backoffEndNanos = time.nanoTime();
-    // The watch and a renewal each block one thread, and the HTTP client needs one to answer them.
+    // SharedHttpClient blocks a thread per request. In case the system runs out of threads, reserve
+    // one for ChangeWatch, one for renewing the node's session, and one for the JDK client's tasks.
     this.reservedThreads =
         List.of(KubernetesThreads.SHARED.reserve(2), KubernetesThreads.HTTP.reserve(1));
   }

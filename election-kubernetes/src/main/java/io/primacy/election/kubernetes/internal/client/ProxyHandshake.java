@@ -33,6 +33,7 @@ final class ProxyHandshake {
 
   static void connect(Socket socket, URI proxy, String host, int port) throws IOException {
     String user = proxy.getUserInfo();
+    // Both protocols need a user and a password, so a missing password becomes an empty one.
     String login = user == null || user.contains(":") ? user : user + ":";
     if (proxy.getScheme().startsWith("socks")) {
       socksLogin(socket, login);
@@ -79,7 +80,8 @@ final class ProxyHandshake {
             login == null
                 ? new byte[] {SOCKS_VERSION, 1, AUTH_NONE}
                 : new byte[] {SOCKS_VERSION, 2, AUTH_NONE, AUTH_PASSWORD});
-    // The reply is the version and the chosen method. With another version, no method matches.
+    // The reply has two bytes: the version and the chosen method. Subtracting the expected version
+    // leaves the method, or an invalid number if the version is wrong.
     int method = in.readUnsignedShort() - (SOCKS_VERSION << 8);
     boolean isAccepted = method == AUTH_NONE;
     if (method == AUTH_PASSWORD && login != null) {
@@ -90,6 +92,7 @@ final class ProxyHandshake {
         writeLengthPrefixed(request, part);
       }
       request.writeTo(socket.getOutputStream());
+      // The reply is a version byte, which is ignored, and a status byte, where 0 means success.
       isAccepted = (in.readUnsignedShort() & 0xff) == 0;
     }
     if (!isAccepted) {
@@ -113,6 +116,8 @@ final class ProxyHandshake {
     request.write(port);
     request.writeTo(socket.getOutputStream());
     DataInputStream in = new DataInputStream(socket.getInputStream());
+    // The reply starts with four bytes: version (ignored), result, reserved (ignored), address
+    // type.
     int result = in.readUnsignedShort() & 0xff;
     if (result != 0) {
       throw new IOException("the proxy cannot reach it (SOCKS error " + result + ")");

@@ -54,6 +54,7 @@ public final class KubeYaml {
    * @throws IOException with a message fragment that never quotes the input, which contains secrets
    */
   public static JsonNode parse(byte[] bytes) throws IOException {
+    // The byte order mark is FE FF or FF FE.
     boolean hasUtf16Bom =
         bytes.length > 1 && (bytes[0] & 0xfe) == 0xfe && (bytes[0] ^ bytes[1]) == 1;
     String text = new String(bytes, hasUtf16Bom ? UTF_16 : UTF_8).replaceFirst("^\\x{FEFF}", "");

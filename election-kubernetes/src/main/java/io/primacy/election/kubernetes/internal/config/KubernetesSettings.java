@@ -9,7 +9,10 @@ import io.primacy.election.spi.StoreRecovery.Policy;
 import java.util.List;
 import java.util.Optional;
 
-/** The settings below {@code election.kubernetes.}. */
+/**
+ * The settings below {@code election.kubernetes.}. A <i>context</i> is an entry of a kubeconfig
+ * file that selects a cluster, a user and a Kubernetes namespace.
+ */
 public final class KubernetesSettings {
 
   static final Setting<String> NAMESPACE =

@@ -51,6 +51,7 @@ public record KubernetesTls(String authorities, String certificate, String key) 
   private static final int OCTET_STRING = 4;
   private static final int PARAMETERS = 0xa0;
 
+  /** Builds the context. In error messages, "it" is the PEM text, which the caller introduces. */
   public SSLContext context() throws IOException, GeneralSecurityException {
     TrustManager[] trustManagers = null;
     if (!authorities.isEmpty()) {
@@ -91,6 +92,7 @@ public record KubernetesTls(String authorities, String certificate, String key) 
     List<String> blocks = CERTIFICATE.matcher(pem).results().map(MatchResult::group).toList();
     List<X509Certificate> found = new ArrayList<>();
     String problem = "it contains no certificate in PEM format";
+    // Without a CERTIFICATE block, let the JDK try the whole text: it reads other formats too.
     for (String block : blocks.isEmpty() ? List.of(pem) : blocks) {
       try {
         factory

@@ -30,7 +30,10 @@ public record Route(URI server, Optional<URI> proxy, Optional<String> serverName
     return server.getScheme().equals("https");
   }
 
-  /** Returns whether the JDK's HTTP client needs a {@code Tunnel} to use this route. */
+  /**
+   * Returns whether this route needs a {@code Tunnel}, a local relay for what the JDK's HTTP client
+   * does not support: a different certificate name, SOCKS, or a proxy with TLS or a password.
+   */
   public boolean needsTunnel() {
     return serverName.isPresent()
         || proxy.filter(p -> !p.getScheme().equals("http") || p.getUserInfo() != null).isPresent();
@@ -77,6 +80,7 @@ public record Route(URI server, Optional<URI> proxy, Optional<String> serverName
             .orElseGet(
                 () ->
                     JvmProxy.describe(
+                        // A tunnel opens a plain socket, so the JVM's SOCKS proxy applies.
                         needsTunnel() ? "socket://" + server.getAuthority() : server.toString()));
   }
 }

@@ -22,8 +22,8 @@ import org.jspecify.annotations.Nullable;
  * Watches all records of a Primacy namespace with a single Kubernetes watch, and turns its events
  * into hints. It gets its first resourceVersion from a list request, and each later watch request
  * resumes from the last event. It lists again only if the watch failed or was refused, for example
- * because Kubernetes has discarded the events since then, or if a restored cluster was recovered;
- * all watchers are then told that they may have missed something.
+ * because Kubernetes has discarded the events since then, or after a recovery. All watchers are
+ * then told that they may have missed something.
  *
  * <p>The state is confined to the event loop. Hints run on other threads.
  */

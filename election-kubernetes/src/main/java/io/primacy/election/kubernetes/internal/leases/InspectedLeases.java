@@ -59,10 +59,10 @@ record InspectedLeases(
   }
 
   /**
-   * Returns the floor that all versions were raised above, either by a recovery or by the manual
-   * command that earlier releases print; 0 if there is no evidence of either. That command raises
-   * the offset, waits for the last leader, and then deletes the records, so it counts only once no
-   * older record is left.
+   * Returns the floor that all versions were raised above, either by a recovery or by the command
+   * that earlier releases tell an operator to run after a restore; 0 if there is no evidence of
+   * either. That command raises the offset, waits for the last leader, and then deletes the
+   * records, so it counts only once no older record is left.
    */
   long completedFloor() {
     long annotated = offsetLease.filter(OffsetLease::wasRaised).map(LeaseObject::offset).orElse(0L);

@@ -18,10 +18,15 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Implements the steps that recover one Primacy namespace after etcd was restored from a backup.
- * {@link StoreRecovery} describes the steps, and {@link VersionHistory} the offset by which they
- * raise versions. They need no permissions beyond a node's Role. All responses are handled on the
- * event loop.
+ * Recovers one Primacy namespace after etcd was restored from a backup, so that no fencing token is
+ * granted twice. The election core drives the steps; see {@link StoreRecovery}.
+ *
+ * <p>A recovery raises every record's version above a <i>floor</i>, a number higher than all lost
+ * versions. A version is the resourceVersion plus an offset, so this class increases that offset.
+ * Besides the records, it writes two Kubernetes Lease objects: the {@link OffsetLease} holds the
+ * offset, and the {@link RecoveryMarker} holds the recovery's progress.
+ *
+ * <p>A node's Role has all the permissions needed. All responses are handled on the event loop.
  */
 public final class KubernetesRecovery implements StoreRecovery {
 
@@ -76,8 +81,8 @@ public final class KubernetesRecovery implements StoreRecovery {
   }
 
   /*
-   * Returns the server's time. Rounds up, because the Date header has only whole seconds and the
-   * recovery's time must not be too early.
+   * Returns the server's time, from which the floor is derived. Rounds up, because the Date header
+   * has only whole seconds, and an earlier time would give a lower floor.
    */
   private Instant serverTime(Answer answer) {
     return answer
@@ -102,6 +107,8 @@ public final class KubernetesRecovery implements StoreRecovery {
         "Kubernetes",
         records.recoveryReason(),
         leases.marker().progress(),
+        // The UID serves as both id and name. A changed UID means an unknown previous cluster. No
+        // other servers are known, read-only or writable, and this one is not a replica.
         new Servers(
             cluster,
             cluster,
@@ -112,6 +119,7 @@ public final class KubernetesRecovery implements StoreRecovery {
         leases.records(),
         records.highestVersion(),
         new VersionClock(now, Instant.EPOCH, VersionHistory.VERSIONS_PER_MILLI),
+        // No permission is missing, and the marker does not keep out nodes of earlier releases.
         Optional.empty(),
         false);
   }
@@ -121,7 +129,8 @@ public final class KubernetesRecovery implements StoreRecovery {
   }
 
   /*
-   * Losing a race is not a failure: the next inspection shows what the winner wrote.
+   * Writes an object conditionally, or creates it if resourceVersion is 0. A conflict is not a
+   * failure: the next inspection shows what the other process wrote.
    */
   private CompletableFuture<Void> write(String url, long resourceVersion, byte[] body) {
     boolean creates = resourceVersion == 0;
@@ -136,6 +145,7 @@ public final class KubernetesRecovery implements StoreRecovery {
             });
   }
 
+  /** The result of one inspection, and the conditional writes that can follow from it. */
   private final class Steps implements Inspection {
 
     private final InspectedLeases leases;
@@ -157,7 +167,8 @@ public final class KubernetesRecovery implements StoreRecovery {
     }
 
     /*
-     * Only rewrites the session, because there is no previous server to stop using.
+     * StoreRecovery also requires a backend to stop using all other servers here. This backend has
+     * only one, so rewriting the session record is enough.
      */
     @Override
     public CompletionStage<Void> checkIn(Rewrite session) {
@@ -169,7 +180,10 @@ public final class KubernetesRecovery implements StoreRecovery {
       return RECORDS_PER_STEP;
     }
 
-    /* Writes the first record before all others, because it sets the time of the recovery. */
+    /*
+     * Writes the first record before all others. The core puts the recovery's own record first: if
+     * the recovery must start again, that record's timestamp tells when the others were raised.
+     */
     @Override
     public CompletionStage<Void> raise(long floor, List<Rewrite> rewrites) {
       long offset = leases.offsetFor(floor);

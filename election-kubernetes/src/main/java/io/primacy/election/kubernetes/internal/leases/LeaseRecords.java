@@ -38,7 +38,7 @@ public final class LeaseRecords {
   private final VersionHistory history = new VersionHistory();
   private final MarkerFreshness freshness;
   private final OffsetLease offsetLease;
-  // Set when the marker shows a recovery in progress. Only an inspection clears it.
+  // Set when the marker shows a recovery in progress. Only onInspected() clears it.
   private volatile boolean isRecovering;
   private @Nullable CompletableFuture<Void> markerRead;
   private @Nullable CompletableFuture<Answer> namespaceCheck;

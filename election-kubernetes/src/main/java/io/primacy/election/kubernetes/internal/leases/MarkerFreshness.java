@@ -20,6 +20,7 @@ final class MarkerFreshness {
   private long invalidations = 1;
   private long invalidationsAtRead;
   private long unchangedAt;
+  // The range of resourceVersions that the current watch has reported.
   private long watchedFrom = Long.MAX_VALUE;
   private long watchedTo;
   // The resourceVersion of a write that the watch has yet to report; 0 if there is none.
