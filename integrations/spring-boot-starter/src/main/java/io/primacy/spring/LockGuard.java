@@ -92,6 +92,7 @@ public final class LockGuard {
     private final HeldLock lock;
     private LockEntry.@Nullable Transaction transaction;
     private boolean isGuarded;
+    // Set for a read-only PostgreSQL transaction, which skips the fence.
     private boolean isUnguardedReader;
     private boolean isCommitting;
 

@@ -108,6 +108,7 @@ public final class LeaderOnlyAnnotations {
         .isEmpty();
   }
 
+  /** Returns whether an annotation on the bean's class applies to the method. */
   private static boolean isCoveredByClass(Method method, Class<?> bean) {
     EventListener listener =
         AnnotatedElementUtils.findMergedAnnotation(method, EventListener.class);

@@ -20,7 +20,10 @@ public final class MessageListeners {
           "org.springframework.kafka.annotation.KafkaListener",
           "org.springframework.kafka.annotation.KafkaHandler");
 
-  /* For example @RabbitListener, @SqsListener and @PulsarListener. */
+  /*
+   * Matches annotations such as @RabbitListener and @SqsListener, but not those for application
+   * events, such as @EventListener.
+   */
   private static final Pattern ANNOTATION =
       Pattern.compile(
           ".*((?<!Event|Module)Listener|MessageMapping|ServiceActivator|PulsarReader|SqsHandler)");

@@ -36,17 +36,21 @@ import org.springframework.core.env.Environment;
 /**
  * Reads {@code primacy.elections}, whose entries are names or objects.
  *
- * <p>Spring takes a whole list from one property source. A machine with {@code
+ * <p>Spring's own binding takes a whole list from one property source. A machine with {@code
  * PRIMACY_ELECTIONS_0_PRIORITY=10} would thus lose the name in {@code application.yaml}, and lead
- * an election of its own. So only the names come from one source, and the other settings are
- * merged.
+ * an election of its own.
+ *
+ * <p>This class therefore binds the list itself. The names come from the highest-precedence source
+ * that has any, and the other settings of each election are merged from all sources.
  */
 final class CandidacyProperties {
 
   private static final ConfigurationPropertyName LIST =
       ConfigurationPropertyName.of("primacy.elections");
 
-  /** The position of the list index among the elements of a property name. */
+  /**
+   * The position of the index among the parts of a key such as {@code primacy.elections[0].name}.
+   */
   private static final int INDEX = LIST.getNumberOfElements();
 
   private static final String NAME = "name";
@@ -57,7 +61,7 @@ final class CandidacyProperties {
   private final Environment environment;
   private final List<String> warnings = new ArrayList<>();
 
-  /** The settings of each election, by its index. */
+  /** The settings of each election by its index, merged from the sources read so far. */
   private final Map<Integer, Map<String, String>> entries = new TreeMap<>();
 
   CandidacyProperties(Environment environment) {
@@ -102,6 +106,7 @@ final class CandidacyProperties {
         requireValid(entry.get(NAME));
       }
     }
+    // The name may be omitted only if there is a single election.
     if (entries.size() <= 1) {
       flat.computeIfAbsent(element(0) + "." + NAME, absent -> defaultName.get());
     }
@@ -120,6 +125,11 @@ final class CandidacyProperties {
     }
   }
 
+  /**
+   * Merges a source over those of lower precedence. If the source names elections, its list
+   * replaces theirs, and an election in both lists keeps the settings that are not overridden.
+   * Otherwise the source only overrides settings by index.
+   */
   private void overrideWith(ConfigurationPropertySource source) {
     Map<Integer, Map<String, String>> overrides = read(source);
     if (source.getConfigurationProperty(LIST) != null
@@ -141,6 +151,7 @@ final class CandidacyProperties {
         .orElse(Map.of());
   }
 
+  /** Returns the settings that one source contains, by the index of their election. */
   private Map<Integer, Map<String, String>> read(ConfigurationPropertySource source) {
     Binder binder =
         new Binder(List.of(source), new PropertySourcesPlaceholdersResolver(environment));
@@ -154,8 +165,11 @@ final class CandidacyProperties {
       if (setting.equals(NAME)) {
         PropertyWarnings.misreadNumber(key.toString(), value, yamlText).ifPresent(warnings::add);
       } else if (yamlText != null && !setting.equals("eligible")) {
-        value = yamlText; // As on a standalone node, 010 is not octal.
+        // YAML has converted the value, for example 010 to 8, so restore the text as written. The
+        // flag "eligible" keeps YAML's conversion, such as that of "yes" to true.
+        value = yamlText;
       }
+      // An "attributes:" key with nothing below it arrives as an empty string, and sets nothing.
       if (!(setting.equals(ATTRIBUTES) && value.isEmpty())) {
         entry(found, Integer.parseInt(key.getElement(INDEX, Form.ORIGINAL))).put(setting, value);
       }

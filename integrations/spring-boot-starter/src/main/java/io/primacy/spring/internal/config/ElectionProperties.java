@@ -31,6 +31,8 @@ final class ElectionProperties {
 
   private static final String PREFIX = "primacy.election.";
   private static final String CORE_PREFIX = "election.";
+
+  /** The section that describes the old store while the elections move to another store. */
   private static final String MOVE_FROM = "move-from.";
 
   /**
@@ -39,11 +41,16 @@ final class ElectionProperties {
    */
   private static final Pattern ELEMENT = Pattern.compile("(.+?)[.\\[](\\d+)]?");
 
+  /** Keeps the original text of unquoted values that YAML has converted, such as 010 to 8. */
   private final YamlNumbers numbers = new YamlNumbers();
+
   private final Map<String, String> asWritten;
   private final Map<String, String> declaredNames = new HashMap<>();
 
-  /** The settings in which every character counts, such as passwords, each followed by a dot. */
+  /**
+   * The names of the verbatim settings, such as passwords, whose values must be used exactly as
+   * written. A dot is appended to each name, so that it also serves as the prefix of nested keys.
+   */
   private final Set<String> verbatimPrefixes = new HashSet<>();
 
   /**
@@ -116,6 +123,7 @@ final class ElectionProperties {
 
   private void copy(String key, String value, ElectionsConfig.Builder config) {
     String name = declaredName(key);
+    // The original text is null unless YAML has converted the value.
     String yamlText = numbers.originalTexts().get(PREFIX + key);
     boolean verbatim = isVerbatim(name);
     PropertyWarnings.aboutValue(PREFIX + name, value, verbatim).ifPresent(PropertyWarnings::log);
@@ -124,6 +132,7 @@ final class ElectionProperties {
       return;
     }
     config.set(CORE_PREFIX + name, verbatim ? value : value.strip());
+    // Timing settings and the flag "shared" are not text, so a conversion needs no warning.
     if (!name.startsWith("timing.") && !name.equals(GeneralSettings.SHARED.name())) {
       PropertyWarnings.misreadNumber(PREFIX + name, value, yamlText)
           .ifPresent(PropertyWarnings::log);
@@ -152,6 +161,7 @@ final class ElectionProperties {
         .map(asWritten::get);
   }
 
+  /** Returns the declared spelling of a key, or the key itself if it matches no setting. */
   private String declaredName(String key) {
     Matcher element = ELEMENT.matcher(key);
     String list = element.matches() ? declaredNames.get(lettersAndDigits(element.group(1))) : null;

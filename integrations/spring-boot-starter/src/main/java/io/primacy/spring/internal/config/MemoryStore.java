@@ -18,9 +18,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Keeps the elections in this process, for local development. Every instance leads, so this
- * provider is not registered with {@code ServiceLoader}, and only {@code
- * primacy.election.provider=memory} selects it.
+ * Keeps the elections in this process, for local development. Every instance then leads, so this
+ * store must never be chosen automatically. It is not registered with {@code ServiceLoader}, and
+ * only {@code primacy.election.provider=memory} selects it.
  */
 public final class MemoryStore implements ElectionProvider {
 
@@ -31,8 +31,8 @@ public final class MemoryStore implements ElectionProvider {
           + " this application leads. Use this only for local development.";
 
   /*
-   * Kept in the provider, so that tokens keep increasing when a context restarts. Guarded by
-   * itself.
+   * Kept in the provider, so that tokens keep increasing when Spring's application context
+   * restarts. Guarded by itself.
    */
   private final Map<RecordKey, StoredRecord> records = new HashMap<>();
 
@@ -56,6 +56,7 @@ public final class MemoryStore implements ElectionProvider {
     return new Records();
   }
 
+  /** The backend, which reads and writes the provider's map. */
   private final class Records implements ElectionBackend {
 
     private final Watchers watchers = new Watchers();

@@ -130,7 +130,7 @@ final class PropertyWarnings {
   /**
    * Returns a warning if a setting's value is probably not what was meant.
    *
-   * @param isVerbatim whether every character counts
+   * @param isVerbatim whether the value is used exactly as written, as a password is
    */
   static Optional<String> aboutValue(String key, String value, boolean isVerbatim) {
     if (UNRESOLVED.matcher(value).find()) {

@@ -69,6 +69,7 @@ final class DaylightSaving {
                 + ". Choose another time of day, or set zone = \"UTC\" in @Scheduled.");
   }
 
+  /** Describes the run that one clock change skips or repeats; empty if there is none. */
   private static Optional<String> effect(
       CronExpression cron, ZoneId zone, ZoneOffsetTransition change) {
     Duration shift = change.getDuration().abs();

@@ -235,6 +235,7 @@ final class Job {
           .handle((stored, cause) -> cause == null || reportUnrecorded(cause.getMessage()));
     }
 
+    /** Warns that the outcome was not stored. Always returns false, for "not recorded". */
     private boolean reportUnrecorded(@Nullable String cause) {
       LOG.log(
           Level.WARNING,

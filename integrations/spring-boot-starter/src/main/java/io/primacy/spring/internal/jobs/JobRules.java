@@ -90,6 +90,7 @@ record JobRules(JobSchedule schedule, boolean makesUpMissed, boolean repeatsUnfi
   record Notice(boolean warning, String text) {}
 
   Decision decide(Moment moment, Optional<JobRun> stored, Optional<Memory> memory) {
+    // This process's memory overrides the store if it is from this leadership, or is newer.
     Optional<JobRun> remembered =
         memory
             .filter(
@@ -210,6 +211,7 @@ record JobRules(JobSchedule schedule, boolean makesUpMissed, boolean repeatsUnfi
     return run.result() == Result.RUNNING || run.result() == Result.REPEATING;
   }
 
+  /** Returns whether the schedule is a fixed delay, which counts from the end of a run. */
   private boolean countsFromEnd() {
     return schedule instanceof Every every && every.afterEnd();
   }
@@ -442,6 +444,8 @@ record JobRules(JobSchedule schedule, boolean makesUpMissed, boolean repeatsUnfi
     private Decision decideInterval(Every every, JobRun run) {
       long next = every.next(run.settledAt());
       if (Math.max(next, notBefore) > now) {
+        // A leader without this job has cleared its next run (see RemovedJobs), so restore that
+        // time.
         boolean wasRemoved = run.nextAt() == 0 && !run.schedule().isEmpty();
         return waitUntil(
             wasRemoved ? settle(run, 0, run.settledAt()) : run, Math.max(next, notBefore));

@@ -230,6 +230,7 @@ public final class JobRunner implements Component, JobHost {
     }
   }
 
+  /** Starts the leadership's first read of the last runs, or retries it after a failure. */
   private void readStore(Term currentTerm) {
     CompletableFuture<Optional<Instant>> previousRead = currentTerm.firstRead;
     if (previousRead != null

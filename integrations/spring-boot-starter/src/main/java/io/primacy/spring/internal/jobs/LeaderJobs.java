@@ -203,6 +203,7 @@ public final class LeaderJobs
           return job.get();
         }
       }
+      // A cron expression can match no date at all, such as 30 February.
       boolean isNeverDue =
           trigger instanceof CronTrigger cron
               && Cron.of(cron, ZoneOffset.UTC).next(0) == JobSchedule.NEVER;

@@ -30,8 +30,8 @@ final class SpringLogBridge {
 
   /*
    * A filter does the forwarding, because java.util.logging, which Primacy uses by default, removes
-   * all handlers at JVM shutdown but keeps the filters. That is just when the elections and Spring
-   * close.
+   * all handlers at JVM shutdown but keeps the filters. A handler would miss the messages of the
+   * final handover.
    */
   private static void setLogFilter(@Nullable Filter filter) {
     LogManager manager = LogManager.getLogManager();
