@@ -28,6 +28,11 @@ final class DirectConnections {
 
   private static final int SOCKET_TIMEOUT_MILLIS = 30_000;
 
+  /*
+   * These queries return a fingerprint that must be equal on pooled and direct connections: the
+   * user, the database, and whether the server is a replica or read-only. PostgreSQL's also covers
+   * the fence table and the commit durability.
+   */
   private static final String POSTGRES_IDENTITY =
       "select row(current_user, current_database(), to_regclass('primacy_fence')::oid,"
           + " pg_is_in_recovery(), current_setting('synchronous_commit'))::text";

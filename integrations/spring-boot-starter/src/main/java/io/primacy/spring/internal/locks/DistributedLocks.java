@@ -42,6 +42,8 @@ final class DistributedLocks {
               if (method.getName().equals("equals")) {
                 return proxy == arguments[0];
               }
+              // The only methods that a plain Lock lacks are version 7's overloads with a time to
+              // live.
               return method.getDeclaringClass().isInstance(lock)
                   ? AopUtils.invokeJoinpointUsingReflection(lock, method, arguments)
                   : invokeIgnoringTimeToLive(lock, method.getName(), arguments);

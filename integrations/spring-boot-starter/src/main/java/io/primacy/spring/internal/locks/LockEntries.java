@@ -26,6 +26,7 @@ public final class LockEntries {
 
   private static final Logger LOG = System.getLogger("io.primacy.spring.LockEntries");
 
+  /* Lets the fence's data source find the call of enter() that needs a connection. */
   private static final ThreadLocal<@Nullable Attempt> ATTEMPT = new ThreadLocal<>();
 
   private final DataSource pool;

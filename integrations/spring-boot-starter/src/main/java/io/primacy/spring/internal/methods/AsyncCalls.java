@@ -28,7 +28,12 @@ final class AsyncCalls implements MethodInterceptor {
 
   private final Function<MethodInvocation, Optional<Origin>> admission;
 
-  /** The part of a call that happens on the executor. */
+  /**
+   * A call that has moved to the executor.
+   *
+   * @param origin what was decided about the call before it was queued
+   * @param end completes when the call has run, or the executor has rejected it
+   */
   record Moved(Origin origin, CompletableFuture<Boolean> end) {
 
     @Nullable Object run(Callable<@Nullable Object> work) throws Exception {

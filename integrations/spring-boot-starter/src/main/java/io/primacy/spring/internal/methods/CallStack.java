@@ -30,6 +30,7 @@ final class CallStack {
             TASKS.contains(frame.getClassName()) || frame.getMethodName().equals("runAndReset"));
   }
 
+  /** Returns whether this thread runs a method with the annotation {@code @Scheduled}. */
   static boolean hasScheduledMethod() {
     return hasFrame(frame -> frame.getClassName().equals(SCHEDULED_METHOD));
   }

@@ -14,10 +14,10 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One run of a job, which is a scheduled method whose runs are recorded in the store. It ends when
- * the method has returned and its asynchronous work is done, or when Primacy interrupts it. An
- * interrupted run counts as unfinished even if the method returns normally, because many methods
- * respond to an interrupt that way.
+ * Tracks the method call that makes up one run of a job. A job is a scheduled method whose runs are
+ * recorded in the store. The run ends when the method has returned and its asynchronous work is
+ * done, or when Primacy interrupts it. An interrupted run counts as unfinished even if the method
+ * returns normally, because many methods respond to an interrupt that way.
  */
 public final class JobCall {
 
@@ -29,7 +29,10 @@ public final class JobCall {
     INTERRUPTED
   }
 
-  /* Carries the run from the scheduler's call of the task to the proxy, on the same thread. */
+  /*
+   * The run that this thread is starting. Spring's task takes no arguments, so this is how the run
+   * reaches LeaderOnlyInterceptor.
+   */
   private static final ThreadLocal<@Nullable JobCall> CALLING = new ThreadLocal<>();
 
   private final Leadership leadership;

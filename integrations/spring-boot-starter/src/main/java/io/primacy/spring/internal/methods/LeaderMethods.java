@@ -147,6 +147,7 @@ public final class LeaderMethods {
         });
   }
 
+  /** Classifies the caller. A request counts as new only until its first call is admitted. */
   private Source source(RunningWork runningWork) {
     return ControllerDetector.isInController()
             && !runningWork.leadership().token().equals(ControllerDetector.admittedToken(election))

@@ -31,6 +31,10 @@ import org.springframework.util.ClassUtils;
 /**
  * Ties each call of a {@link LeaderOnly} method, and any asynchronous work it returns, to the
  * leadership.
+ *
+ * <p>{@link LeaderCalls} routes the call to the {@link LeaderMethods} of its election, which runs,
+ * skips or rejects it. An {@code @Async} call is seen twice: by {@link AsyncCalls} before it is
+ * queued, and by this interceptor on the executor's thread.
  */
 public final class LeaderOnlyInterceptor implements MethodInterceptor {
 
@@ -79,8 +83,8 @@ public final class LeaderOnlyInterceptor implements MethodInterceptor {
   }
 
   /*
-   * The bean is cached, because the application's threads may still call methods while the context
-   * is destroying its beans.
+   * Caches the LeaderCalls bean, because the application's threads may still call methods while the
+   * context is destroying its beans.
    */
   private LeaderCalls calls() {
     LeaderCalls cached = calls;
@@ -91,6 +95,10 @@ public final class LeaderOnlyInterceptor implements MethodInterceptor {
     return cached;
   }
 
+  /**
+   * Decides whether an {@code @Async} call may run, before it is queued. Returns empty on a
+   * standby, or if the method lacks {@link LeaderOnly}.
+   */
   private Optional<Origin> admit(MethodInvocation call) {
     Method method = methodOf(call);
     return annotationOf(call, method)
@@ -124,6 +132,9 @@ public final class LeaderOnlyInterceptor implements MethodInterceptor {
       return ReactiveWork.deferred(
           methods, method, () -> proceed(((ProxyMethodInvocation) call).invocableClone()));
     }
+    // The origin holds what is already known about the call. An @Async call was admitted or refused
+    // before it moved to this thread. A direct call may belong to a job's run, but has neither an
+    // admission ticket (null) nor a refusal (false) yet.
     AsyncCalls.Moved moved = AsyncCalls.attachedTo(call);
     Origin origin = moved != null ? moved.origin() : new Origin(JobCall.take(), null, false);
     Callable<@Nullable Object> work =
@@ -174,8 +185,8 @@ public final class LeaderOnlyInterceptor implements MethodInterceptor {
   }
 
   /*
-   * This is only a warning, because the method may have committed already and only be waiting for a
-   * message.
+   * Warns that the fence does not cover asynchronous work. This is not an error, because that work
+   * may not use the database at all.
    */
   private void warnIfFenced(Method method, LeaderOnly annotation) {
     if (annotation.fenced() && reported.add(method)) {

@@ -16,7 +16,11 @@ import org.springframework.context.event.ContextRefreshedEvent;
 import org.springframework.context.event.EventListener;
 import org.springframework.core.annotation.AnnotatedElementUtils;
 
-/** Warns once for each {@link LeaderOnly} method whose caller cannot tell that it was skipped. */
+/**
+ * Warns once for each {@link LeaderOnly} method whose caller cannot tell that it was skipped. A
+ * standby skips only {@code void} methods; a method with a result throws instead. Calls by a
+ * scheduler get no warning, because skipping those is the purpose of the annotation.
+ */
 final class SkippedCalls {
 
   private static final Logger LOG = System.getLogger("io.primacy.spring.SkippedCalls");
@@ -51,8 +55,8 @@ final class SkippedCalls {
   }
 
   /**
-   * Returns whether a scheduler calls the method, other than through a different {@code @Scheduled}
-   * method, which would then count as the caller.
+   * Returns whether the method itself is being run on a schedule. Returns false if it is only a
+   * helper that a {@code @Scheduled} method calls.
    */
   static boolean isCalledByScheduler(Method method) {
     return CallStack.hasScheduler()

@@ -183,6 +183,9 @@ public final class TaskOwners
             });
   }
 
+  /**
+   * Returns a task's name, with {@code Reports$$SpringCGLIB$$0.run} reduced to {@code Reports.run}.
+   */
   private static String withoutProxySuffix(Runnable task) {
     return task.toString().replaceFirst("\\$\\$[^.]*(?=[.][^.]*$)", "");
   }
@@ -205,6 +208,10 @@ public final class TaskOwners
     }
   }
 
+  /**
+   * Returns whether every bean with this method is guarded, so that a task's name proves that it
+   * calls a {@link LeaderOnly} method. Warns if not.
+   */
   private boolean canTellApart(List<LeaderOnlyMethod> methods) {
     Class<?> type = declaringType(methods.get(0)).orElseThrow();
     boolean guardsAllBeans =

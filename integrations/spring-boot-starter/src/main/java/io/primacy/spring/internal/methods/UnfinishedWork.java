@@ -57,8 +57,10 @@ final class UnfinishedWork {
   }
 
   /**
-   * Cancels and forgets all work. There is nothing to wait for, because a cancelled future does not
-   * report when its task stops.
+   * Cancels and forgets all work. This cannot wait for the tasks to stop, because a cancelled
+   * future counts as done while its task still runs.
+   *
+   * @param reason the text that follows "because" in the warning, including its full stop
    */
   void cancel(String reason) {
     for (Entry entry : List.copyOf(entries)) {

@@ -63,6 +63,7 @@ final class DataSourceProxy implements MethodInterceptor {
     return proxy;
   }
 
+  /** Throws if the class is final, or has a member whose use would bypass a subclass proxy. */
   private static void requireOverridable(Class<?> type) {
     if (Modifier.isFinal(type.getModifiers())) {
       throw new IllegalArgumentException(type.getName() + " is final");

@@ -37,6 +37,7 @@ public final class FenceScope implements FencedConnection.Caller {
    */
   private static final Supplier<FencedConnection.@Nullable Caller> CALLER = FenceScope::caller;
 
+  /* Bounds the search, because a chain of causes can be circular. */
   private static final int MAX_CAUSES = 20;
 
   private final Leadership leadership;
@@ -103,6 +104,7 @@ public final class FenceScope implements FencedConnection.Caller {
     }
   }
 
+  /** Returns a {@link NotLeadingException} if the fence caused the failure, or else the failure. */
   private Exception translate(Exception failure) {
     if (fence != null && hasLostConnection) {
       return fence.stop.afterLostConnection(leadership, failure, mayHaveCommitted);

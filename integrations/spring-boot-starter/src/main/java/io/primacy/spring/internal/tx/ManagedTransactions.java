@@ -20,10 +20,13 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
 import org.springframework.transaction.support.TransactionTemplate;
 
 /**
- * Makes sure that no transaction of the default transaction manager commits without a guard once a
- * fenced method has taken part in it, even if its data source could not be wrapped. To
- * <em>guard</em> a transaction is to check the leader's token against the fence inside that
- * transaction.
+ * Guards each transaction of the default transaction manager in which a fenced method takes part.
+ * To <em>guard</em> a transaction is to check the leader's token against the fence inside that
+ * transaction. A {@link FenceScope} represents the fenced method that a thread is running.
+ *
+ * <p>Normally {@link DataSourceFences} has wrapped the data source, so the commit passes through a
+ * {@link FencedConnection}. Otherwise this listener wraps the connection itself, and checks the
+ * fence before Spring commits.
  */
 final class ManagedTransactions implements TransactionExecutionListener {
 
@@ -31,7 +34,9 @@ final class ManagedTransactions implements TransactionExecutionListener {
 
   private final PlatformTransactionManager manager;
   private final DataSource source;
+  // False if development or a test uses a database such as H2.
   private final boolean hasFence;
+  // Whether the data source may choose a database or schema for each connection.
   private final boolean mayRoute;
   private final boolean isLazy;
 
@@ -73,8 +78,9 @@ final class ManagedTransactions implements TransactionExecutionListener {
       return;
     }
     boolean readOnly = TransactionSynchronizationManager.isCurrentTransactionReadOnly();
-    // The active transaction may not be open in the fence's database: it may be reading a second
-    // database, or be over and calling its listeners.
+    // Two kinds of transaction are guarded only if they are really open in the fence's database. A
+    // read-only transaction may belong to another database. A transaction without synchronization
+    // may be over, and only calling its listeners.
     boolean mayBeAbsent = readOnly || !TransactionSynchronizationManager.isSynchronizationActive();
     if (!mayBeAbsent || isOpen(readOnly)) {
       guard(scope, readOnly);
@@ -96,6 +102,9 @@ final class ManagedTransactions implements TransactionExecutionListener {
   private void guard(FenceScope scope, boolean readOnly) throws SQLException {
     ConnectionHolder holder = holder();
     Connection connection = holder.getConnection();
+    // The guard can be deferred if the data source connects lazily, or if the connection is itself
+    // fenced and so sees the first statement. A lazy connection is then not unwrapped, because that
+    // would make it connect.
     boolean deferGuard = mayRoute && (isLazy || connection instanceof FencedConnection);
     FencedConnection fenced =
         deferGuard && !(connection instanceof FencedConnection)
@@ -147,8 +156,8 @@ final class ManagedTransactions implements TransactionExecutionListener {
     try {
       guard(scope, transaction.isReadOnly());
     } catch (NotLeadingException refusal) {
-      // Both the exception and the rollback would resume a suspended transaction, so roll back and
-      // throw only if no transaction is suspended.
+      // Spring resumes a suspended outer transaction both after a rollback and after an exception
+      // from this listener. To avoid resuming it twice, only abort if there is such a transaction.
       if (transaction instanceof DefaultTransactionStatus status
           && status.getSuspendedResources() == null) {
         manager.rollback(status);

@@ -43,7 +43,7 @@ public final class StandbyResponse implements HandlerExceptionResolver, Ordered 
       response.sendError(HttpServletResponse.SC_SERVICE_UNAVAILABLE);
       return new ModelAndView();
     } catch (IOException e) {
-      return null; // The client is gone. Spring reports the first failure.
+      return null; // The client is gone. Spring reports the original exception.
     }
   }
 }
