@@ -19,9 +19,10 @@ public interface Component {
   String name();
 
   /**
-   * Starts the component and returns within the start limit. The thread is interrupted when the
-   * limit expires or the leadership ends, and should then throw an exception. Code that cannot be
-   * interrupted must check {@link Activation#isCancelled}.
+   * Starts the component and returns within the {@linkplain LifecycleSettings#startLimit() start
+   * limit}. The thread is interrupted when the limit expires or the leadership ends, and should
+   * then throw an exception. Code that cannot be interrupted must check {@link
+   * Activation#isCancelled}.
    *
    * @param activation the leadership; pass its fencing token to every resource that checks it
    * @throws Exception if the component cannot start. This ends the leadership: the other components
@@ -30,11 +31,12 @@ public interface Component {
   void start(Activation activation) throws Exception;
 
   /**
-   * Stops the component and returns within the stop limit. The thread is interrupted shortly before
-   * the limit expires. If the reason {@linkplain EndReason#isOrderly() is orderly}, this node still
-   * leads, at most for the drain limit, and can finish its work. Otherwise another node may already
-   * lead: release all resources and abandon unfinished work. If an orderly end has run out of time
-   * before this call, the reason is {@link EndReason#LEASE_EXPIRED}.
+   * Stops the component and returns within the {@linkplain LifecycleSettings#stopLimit() stop
+   * limit}. The thread is interrupted shortly before the limit expires. If the reason {@linkplain
+   * EndReason#isOrderly() is orderly}, this node still leads, at most for the drain limit, and can
+   * finish its work. Otherwise another node may already lead: release all resources and abandon
+   * unfinished work. If the leadership began to end in an orderly way, but ran out of time before
+   * this call, the reason is instead {@link EndReason#LEASE_EXPIRED}.
    *
    * @throws Exception if stopping fails. The exception is logged, and the component counts as
    *     stopped

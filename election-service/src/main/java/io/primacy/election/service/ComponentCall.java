@@ -23,7 +23,9 @@ final class ComponentCall {
     void run() throws Exception;
   }
 
+  /** Completes when the call returns, with what it has thrown, or with null on success. */
   private final CompletableFuture<@Nullable Throwable> result = new CompletableFuture<>();
+
   private final ThreadFactory threads;
   private final String name;
   private final Thread thread;
@@ -86,7 +88,10 @@ final class ComponentCall {
     return Optional.ofNullable(result.getNow(null));
   }
 
-  /** Runs an action on another thread when the call returns, or at once if it has returned. */
+  /**
+   * Runs an action on a new thread as soon as the call has returned. This serves to clean up after
+   * an abandoned call that returns late.
+   */
   void whenReturned(Consumer<Optional<Throwable>> action) {
     result.thenRunAsync(() -> action.accept(thrown()), this::runOnNewThread);
   }

@@ -199,6 +199,7 @@ final class ComponentRunner implements LeaderWork {
     }
     if (!awaitReturn(call, beforeInterrupt, activation)) {
       call.interrupt();
+      // The wait ends before its timeout only if the lease is about to expire.
       boolean leaseEnds = System.nanoTime() - startNanos < beforeInterrupt.toNanos();
       boolean returned = awaitReturn(call, limit.minus(beforeInterrupt), activation);
       boolean late = System.nanoTime() - startNanos >= limit.toNanos();
@@ -332,6 +333,7 @@ final class ComponentRunner implements LeaderWork {
     return call.await(Duration.ZERO);
   }
 
+  /** Gives up waiting for a call, and reports its component as stuck until the call returns. */
   private void abandon(
       ComponentCall call,
       Component component,

@@ -20,6 +20,7 @@ final class StateBoard {
 
   private record Change(LifecycleState before, LifecycleState now, @Nullable Throwable cause) {}
 
+  /** The published state, with the leadership whose lease decides whether it is still valid. */
   private record Shown(LifecycleState state, @Nullable Leadership leadership) {}
 
   private final String election;
