@@ -25,11 +25,11 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Stands in for elections that are not open yet. Opening them connects to the store, but Guice
- * needs an object to inject long before that.
+ * Stands in for an {@link Elections} instance that is not open yet. Opening it connects to the
+ * store, but Guice needs an object to inject long before that.
  *
- * <p>Dynamic proxies also forward the default methods that the interfaces gain in future, which a
- * hand-written wrapper would silently miss.
+ * <p>The stand-ins are dynamic proxies, because a hand-written wrapper would silently fail to
+ * forward any default method that is added to the interfaces.
  */
 final class DeferredElections {
 
@@ -104,6 +104,7 @@ final class DeferredElections {
         (method, arguments) -> method.equals("name") ? name : null);
   }
 
+  /** Creates a proxy whose calls go to {@code early} until {@link #connect}, then to the target. */
   private <T> T proxy(Class<T> type, Function<Elections, T> target, EarlyCall early) {
     InvocationHandler handler =
         (proxy, method, arguments) -> {

@@ -15,9 +15,12 @@ import java.util.Set;
 import java.util.function.Consumer;
 
 /**
- * Refers to components, a contender, a health check or extensions that the application has bound
- * through {@link PrimacyBinder}. Parts are records, so that Guice merges equal ones from different
- * modules, and {@code Modules.override} can replace a contender or a check.
+ * A note that the application has bound something through {@link PrimacyBinder}, such as a health
+ * check. {@link ServiceParts} uses these notes to find the bound objects and add them to the
+ * service.
+ *
+ * <p>Parts are records, so Guice's set binder drops duplicates. If {@code Modules.override} binds a
+ * contender or a check again, the replacement is therefore added only once.
  */
 sealed interface Part {
 

@@ -29,8 +29,9 @@ import java.util.Set;
  * primacy.addHealthCheck("disk").to(DiskSpace.class);
  * }</pre>
  *
- * <p>Each object is created once, with the injector, and serves all leaderships. If other classes
- * inject it too, make its class a {@code @Singleton}, or they get a copy that is never started.
+ * <p>Each object is created once, when the injector is created, and serves all leaderships. If
+ * other classes inject it too, make its class a {@code @Singleton}, or they get a copy that is
+ * never started.
  */
 public final class PrimacyBinder {
 

@@ -38,8 +38,8 @@ import java.util.Optional;
  *
  * <p>The module also uses these types if the application binds them: an {@link ElectionProvider},
  * which replaces the configured store, an {@link Environment}, {@link LifecycleSettings} and a
- * {@link DatabaseConfig}. The last two conflict with the sections {@code primacy.lifecycle} and
- * {@code primacy.database}.
+ * {@link DatabaseConfig}. It is an error to bind one of the last two and also configure its
+ * section, {@code primacy.lifecycle} or {@code primacy.database}.
  */
 public final class PrimacyModule extends AbstractModule {
 
@@ -68,7 +68,8 @@ public final class PrimacyModule extends AbstractModule {
     bind(ServiceParts.class).asEagerSingleton();
     try {
       ServiceConfig.electionNames(settings).forEach(this::bindElection);
-      // Check now: if a wrong name leaves a binding missing, Guice stops before it calls config().
+      // Validate the candidacies now. An invalid election name gets no binding, and Guice would
+      // report only that missing binding, without ever calling config() to reveal the cause.
       ServiceConfig.parseCandidacies(settings);
     } catch (ConfigurationException e) {
       e.problems().forEach(problem -> addError("%s", problem));

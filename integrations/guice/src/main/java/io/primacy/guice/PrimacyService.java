@@ -12,10 +12,16 @@ import org.jspecify.annotations.Nullable;
 /**
  * Starts and closes an injector's elections. Thread-safe.
  *
- * <p>Before {@link #start}, constructors can already call {@code config}, {@code node}, {@code
- * election}, {@code locks} and {@code failed} on the injected {@link Elections}, and {@code name},
- * {@code leadership}, {@code view}, {@code observe} and {@code raiseAbove} on a {@link
- * LeaderElection}. No returned stage completes before the start, and all other methods throw {@link
+ * <p>These methods work before {@link #start}, so the application's constructors can call them:
+ *
+ * <ul>
+ *   <li>on the injected {@link Elections}: {@code config}, {@code node}, {@code election}, {@code
+ *       locks} and {@code failed};
+ *   <li>on a {@link LeaderElection}: {@code name}, {@code leadership}, {@code view}, {@code
+ *       observe} and {@code raiseAbove}.
+ * </ul>
+ *
+ * <p>No returned stage completes before the start, and all other methods throw {@link
  * IllegalStateException}.
  */
 public final class PrimacyService implements AutoCloseable {
@@ -81,8 +87,8 @@ public final class PrimacyService implements AutoCloseable {
 
   /**
    * Stops the components, hands over, and closes the store, the health checks and the extensions.
-   * Idempotent, and closes nothing before {@link #start}. The elections also {@linkplain
-   * Elections#open hand over by themselves} when the JVM shuts down.
+   * Idempotent. Before {@link #start}, it closes nothing, and only prevents a later start. The
+   * elections also {@linkplain Elections#open hand over by themselves} when the JVM shuts down.
    */
   @Override
   public void close() {
@@ -94,8 +100,8 @@ public final class PrimacyService implements AutoCloseable {
     if (before == State.RUNNING) {
       opened.close();
     } else {
-      // A concurrent start() or an earlier close() closes the service. Close the elections here
-      // too, so that this caller also waits for the handover.
+      // A concurrent start() or an earlier close() closes the service. Close its Elections instance
+      // (which only the status exposes) here too, so that this caller also waits for the handover.
       opened.status().elections().close();
     }
   }

@@ -9,7 +9,10 @@ final class Addresses {
 
   private static final int MAX_PORT = 65_535;
 
-  /* java.net.URI is not used, because it rejects host names that contain '_' or end with ".1a". */
+  /*
+   * Matches a host name or a bracketed IPv6 address, and a port. java.net.URI is not used, because
+   * it rejects host names that contain '_' or end with ".1a".
+   */
   private static final Pattern HOST_AND_PORT =
       Pattern.compile("([\\w.-]+|\\[[0-9a-fA-F:.]+(?:%[\\w.-]+)?]):([0-9]{1,5})");
 

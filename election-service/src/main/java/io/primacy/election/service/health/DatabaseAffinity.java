@@ -36,7 +36,8 @@ public final class DatabaseAffinity implements AutoCloseable {
   // All confined to the loop.
   private Decision decision = Decision.UNKNOWN;
   private Instant since;
-  // Tells a promotion of a near server from the mere discovery, at startup, that it is the primary.
+  // Whether the previous poll showed that no nearby server was the only primary. This distinguishes
+  // a promotion from the discovery of a nearby primary at startup.
   private boolean wasKnownNotNear;
   private boolean isReporting; // Stays set if a report runs out of memory, so that it is repeated.
 

@@ -45,7 +45,10 @@ public record JdbcAccess(
   private static final Setting<String> PROPERTIES =
       Setting.passThrough("properties", "properties of the driver");
 
-  /** Extracts the hosts of a URL for messages, because its other parts can contain a password. */
+  /**
+   * Extracts {@code a:5432,b} from {@code jdbc:postgresql://a:5432,b/ledger}. Messages show only
+   * this part, because the others can contain a password.
+   */
   private static final Pattern HOSTS = Pattern.compile("^[a-z0-9:]+//([^/?;@]+)(?:[/?;][^@]*)?$");
 
   /**
@@ -111,7 +114,10 @@ public record JdbcAccess(
     return HOSTS.matcher(url).results().map(found -> found.group(1)).findFirst();
   }
 
-  /** Returns the URL's servers as {@code socket://HOST}, for a {@link NameLookup}. */
+  /**
+   * Returns the hosts for a {@link NameLookup}, as {@code socket://HOST}. That is the scheme under
+   * which the JVM selects a proxy for a TCP connection.
+   */
   List<String> servers() {
     String beforeOptions = url.split("[;?]", 2)[0];
     if (url.indexOf('@', beforeOptions.length()) >= 0) {
@@ -146,6 +152,10 @@ public record JdbcAccess(
     return Secrets.redact(password.map(secret -> message.replace(secret, "***")).orElse(message));
   }
 
+  /**
+   * Validates a URL: a driver must accept it, and it must not contain a password. The exceptions
+   * need no message, because the setting supplies its own.
+   */
   private static String url(String text) {
     DriverLog.turnOff();
     try {

@@ -54,10 +54,12 @@ public record ElectionSnapshot(
     return view().election();
   }
 
+  /** Returns who leads, who is alive and who would take over. */
   public Succession succession() {
     return new Succession(view(), sessions, readAt.toEpochMilli());
   }
 
+  /** Returns whether the record names a leader, and that leader is alive. */
   public boolean isLed() {
     return succession().leader().leads();
   }
@@ -121,9 +123,9 @@ public record ElectionSnapshot(
   }
 
   /*
-   * Returns whether an on-demand election has live candidates of which none can lead. Ignores a
-   * candidate that awaits its first health check, because every run is briefly a candidate before
-   * it leads, and that must not raise an alarm.
+   * Returns whether an on-demand election, which has candidates only during a run, has live
+   * candidates of which none can lead. Ignores a candidate that awaits its first health check,
+   * because every run is briefly a candidate before it leads, and that must not raise an alarm.
    */
   private boolean isRunBlocked() {
     return succession().successors().isEmpty()

@@ -8,7 +8,10 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Builds a JSON object as a map, because the node and Spring Boot use different JSON libraries. */
+/**
+ * Builds a JSON object as a map, because the standalone node program and Spring Boot use different
+ * JSON libraries.
+ */
 final class Fields {
 
   private final Map<String, Object> values = new LinkedHashMap<>();

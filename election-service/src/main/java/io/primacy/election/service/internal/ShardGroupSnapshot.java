@@ -10,7 +10,8 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * One shard group of a {@link ClusterSnapshot}.
+ * One shard group of a {@link ClusterSnapshot}. Each shard is an election of its own, whose leader
+ * is the shard's owner. The members are the candidates in one more election, that of the group.
  *
  * @param election the group's election, whose leader plans which member owns each shard; empty if
  *     its record is damaged
@@ -27,7 +28,7 @@ public record ShardGroupSnapshot(
     return view.group();
   }
 
-  /** Returns the members that are alive. */
+  /** Returns the members that are alive, meaning that they still renew their sessions. */
   public List<Candidate> members() {
     return election.stream()
         .flatMap(group -> group.view().candidates().stream().filter(group.succession()::isAlive))
@@ -72,6 +73,10 @@ public record ShardGroupSnapshot(
     return retryingOwner(shard).isPresent() || shard.work().equals(Optional.of(WorkState.STARTING));
   }
 
+  /**
+   * Returns the shard's owner if its last start has failed. A record can still name a dead owner,
+   * which {@code isLed} rules out.
+   */
   private static Optional<String> retryingOwner(ElectionSnapshot shard) {
     return shard
         .view()

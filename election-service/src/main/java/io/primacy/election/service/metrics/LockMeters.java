@@ -9,8 +9,8 @@ import io.primacy.election.spi.Registration;
 import java.time.Duration;
 
 /**
- * Registers four meters for each set of locks when the node first uses it. Keys and owners are
- * never labels, because there is no limit to their number.
+ * Registers four meters for each named set of locks (see {@link Elections#locks}) when the node
+ * first uses it. Keys and owners are never labels, because there is no limit to their number.
  */
 final class LockMeters {
 

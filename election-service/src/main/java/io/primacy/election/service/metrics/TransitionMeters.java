@@ -67,6 +67,7 @@ final class TransitionMeters implements ElectionObserver {
             .description("The total time without a leader. Increases when the next leader begins.")
             .tags(tags)
             .register(registry);
+    // Register all counters at 0, so that the first transition shows as an increase.
     CAUSES.forEach(this::counter);
     Gauge.builder("primacy.leader.absence", this::leaderAbsenceSeconds)
         .baseUnit("seconds")
@@ -112,6 +113,10 @@ final class TransitionMeters implements ElectionObserver {
         .register(registry);
   }
 
+  /**
+   * Returns how long the current period without a leader has lasted: since the record has named no
+   * leader, or else since the last renewal of a dead leader.
+   */
   private double leaderAbsenceSeconds() {
     OptionalLong since = leaderlessSince;
     return since.isPresent()

@@ -105,6 +105,7 @@ public final class ByteOrderMark {
                 .noneMatch(key -> FlatSettings.isIn("primacy.election." + name, key));
     String store = value.apply("provider").toLowerCase(Locale.ROOT);
     String id = value.apply(lacks.test(store + ".id") ? "node" : store + ".id");
+    // The voters of an embedded store are listed in "members" as id=address, separated by commas.
     boolean isVoter =
         !value.apply(store + ".role").equalsIgnoreCase("client")
             && ("," + value.apply(store + ".members")).replace(" ", "").contains("," + id + "=");

@@ -20,7 +20,13 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
 
-/** Reads {@code primacy.elections}, whose entries are names or objects. */
+/**
+ * Reads {@code primacy.elections}, whose entries are names or objects.
+ *
+ * <p>Each value is a {@link SettingTree}, which holds the text as {@code written}, the value as
+ * {@code parsed} (an unquoted {@code 1.10} becomes the number 1.1), and its {@code origin} in the
+ * file. The settings are <i>flat</i> if they come from properties or a map instead of a HOCON file.
+ */
 public final class CandidacyReader {
 
   public static final String FORM =
@@ -28,12 +34,17 @@ public final class CandidacyReader {
 
   private static final String LIST = "elections";
   private static final String KEY = "primacy.elections";
+
+  /**
+   * Matches keys that lack a numeric index, such as {@code elections.name} or {@code elections[x]}.
+   */
   private static final Pattern KEY_WITHOUT_INDEX =
       Pattern.compile("elections(\\.(?!\\d{1,9}(\\.|$))|\\[(?!\\d{1,9}]$))");
 
   private final Section primacy;
   private final Map<Integer, SettingTree> entries = new TreeMap<>();
-  // Maps each election name read so far to its original text, such as 1.1 to 1.10.
+  // The original text of each name. It explains a duplicate that arises because two unquoted names,
+  // such as "1.1" and "1.10", are parsed as the same number.
   private final Map<String, String> spellings = new HashMap<>();
   private final Map<String, Candidacy> candidacies = new LinkedHashMap<>();
 
@@ -58,6 +69,8 @@ public final class CandidacyReader {
                       "primacy.%s is not a setting. %s is a list, with keys such as %2$s[0].name and %2$s[0].priority."
                           .formatted(Excerpt.of(key), KEY)));
     }
+    // The name rule marks "name" as a value that all releases must read alike: if it was parsed as
+    // a number, that number is the name, and a warning is logged.
     reader.entries.forEach(
         (index, entry) ->
             primacy
@@ -77,6 +90,8 @@ public final class CandidacyReader {
     if (list.written != null && !list.written.isBlank()) {
       String[] names = list.written.split(",", -1);
       for (int i = 0; i < names.length; i++) {
+        // A parsed string is the whole comma-separated list, so each name replaces it. Any other
+        // parsed value, such as a number, is a single name and is kept.
         String name = names[i].strip();
         add(
             i,
@@ -86,12 +101,14 @@ public final class CandidacyReader {
     }
     list.elements.forEach(this::add);
     Map<String, SettingTree> numbered = new TreeMap<>(list.fields);
+    // Drop the keys that are not indexes. For flat settings, read() reports each of them.
     if (numbered.keySet().removeIf(index -> !index.matches("\\d{1,9}")) && !primacy.isFlat()) {
       primacy.problem(LIST, KEY + ": " + FORM);
     }
     numbered.forEach((index, entry) -> add(Integer.parseInt(index), entry));
   }
 
+  /** Merges a value into the entry at an index. Plain text is short for the entry's name. */
   private void add(int index, SettingTree part) {
     SettingTree entry =
         entries.computeIfAbsent(index, absent -> SettingTree.object(Map.of(), part.origin));
@@ -171,6 +188,7 @@ public final class CandidacyReader {
   private static boolean areValid(Map<String, String> attributes, Consumer<String> onInvalid) {
     try {
       CandidacySettings.checkAttributes(attributes);
+      // The candidacy is built only because doing so validates the attributes.
       Candidacy.plain().withAttributes(attributes);
       return true;
     } catch (IllegalArgumentException e) {

@@ -94,6 +94,7 @@ public final class FlatSettings {
     }
   }
 
+  /** Returns the node at a path such as {@code elections[0].name}, creating any missing nodes. */
   private SettingTree descend(SettingTree start, String path, String key) {
     SettingTree tree = start;
     for (String name : path.split("\\.", MAX_DEPTH)) {
@@ -165,6 +166,7 @@ public final class FlatSettings {
         : Optional.empty();
   }
 
+  /** Returns whether a key is the section itself, or lies below it. */
   public static boolean isIn(String section, String key) {
     return key.equals(section) || key.startsWith(section + ".") || key.startsWith(section + "[");
   }

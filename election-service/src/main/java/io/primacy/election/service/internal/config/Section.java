@@ -150,6 +150,7 @@ public final class Section {
     return entries;
   }
 
+  /** See {@link Problems#isFlat}. */
   boolean isFlat() {
     return problems.isFlat();
   }
@@ -172,9 +173,9 @@ public final class Section {
   }
 
   /**
-   * Returns a copy of this section with a rule that says which values are names. Names keep the
-   * meaning they had in the first release. That release read an unquoted {@code 1.10} as the number
-   * 1.1. If this changed, two nodes of different versions could both lead, each under its own name.
+   * Returns a copy of this section with a rule that says which values are names. Other values are
+   * read as written, but an unquoted name {@code 1.10} is read as the number 1.1, as in the first
+   * release. Otherwise two nodes of different versions could both lead, each under its own name.
    * Each such name causes a warning.
    */
   public Section withNameRule(NameRule rule) {
@@ -433,6 +434,7 @@ public final class Section {
     return Optional.empty();
   }
 
+  /** Adds a value and everything below it to {@link #values}, and reports likely mistakes. */
   private void flatten(String name, SettingTree value) {
     value.fields.forEach((rest, each) -> flatten(name + "." + rest, each));
     if (value.written == null && !value.isList) {
@@ -513,6 +515,7 @@ public final class Section {
     }
   }
 
+  /** Returns a parser that accepts the map's keys, ignoring case. */
   static <T> Function<String, T> choice(Map<String, T> choices) {
     return text -> {
       T value = choices.get(text.toLowerCase(Locale.ROOT));
