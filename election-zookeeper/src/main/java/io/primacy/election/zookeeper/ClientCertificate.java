@@ -65,6 +65,7 @@ final class ClientCertificate {
       try {
         return Optional.of(
                 TlsFiles.expiry(KeyStore.getInstance(keyStoreFile, password.toCharArray())))
+            // Instant.MAX stands for a key store without a certificate.
             .filter(Instant.MAX::isAfter);
       } catch (KeyStoreException otherFormat) {
         return PemReader.readCertificateChain(keyStoreFile).stream()

@@ -19,12 +19,14 @@ import org.apache.zookeeper.data.Stat;
 
 /** Performs one conditional write, which usually takes one transaction and one round trip. */
 /*
- * ZooKeeper compares a znode's dataVersion, which restarts at 0 when the znode is recreated. Each
- * record therefore has a child with a random name, its mark, which is deleted with the record and
- * whose name is never reused. An update checks the mark and the dataVersion in one transaction, so
- * it succeeds only on exactly the content that was read.
+ * A record's version is the zxid (transaction id) of its last write. ZooKeeper cannot make a write
+ * conditional on that, but only on the znode's dataVersion, which restarts at 0 when the znode is
+ * recreated. Each record therefore has a child with a random name, its mark, which is deleted with
+ * the record and whose name is never reused. An update checks the mark and the dataVersion in one
+ * transaction, so it succeeds only on exactly the content that was read.
  *
- * A rejected transaction has changed nothing, so it may be retried. A transaction that got no response may have committed, so it is never retried.
+ * A rejected transaction has changed nothing, so it may be retried. A transaction that got no
+ * response may have committed, so it is never retried.
  */
 final class ConditionalWrite {
 
@@ -96,9 +98,9 @@ final class ConditionalWrite {
   }
 
   /*
-   * Handles a permission probe: the record never had the expected version, and the caller only
-   * wants to know whether it may write. This method sends an update that cannot match, which is
-   * enough because servers check permissions before versions.
+   * Handles an expected version above the stored one. Versions only rise, so the record never had
+   * that version: a caller passes it to test its write permission without changing anything. Sends
+   * an update that cannot match, which suffices because servers check permissions before versions.
    */
   private void probePermission(Optional<Found> found) {
     connection.whenConnected(
@@ -170,7 +172,7 @@ final class ConditionalWrite {
 
   /*
    * Handles a rejected update. If the record is unchanged, the update failed because the mark is
-   * missing, so a new mark is created.
+   * missing, as when the znode was created or edited by hand, so a new mark is created.
    */
   private void conflictOrReplaceMark(Optional<Found> found) {
     if (hasExpectedVersion(found)) {
@@ -264,6 +266,7 @@ final class ConditionalWrite {
 
   private void completeAsCommitted(long version, int dataVersion, long markId) {
     connection.onWriteCommitted();
+    // The record fits into a response (true), since this process has just written it.
     versions.remember(path, new CachedVersion(version, dataVersion, markId, true));
     call.complete(new WriteOutcome.Committed(version));
   }

@@ -10,7 +10,10 @@ import java.util.Optional;
 import java.util.Set;
 import org.apache.zookeeper.Watcher.Event.KeeperState;
 
-/** Logs what happens to the connection, and remembers what is wrong with it for error messages. */
+/**
+ * Logs what happens to the connection, and diagnoses its problems. Remembers the current problem,
+ * such as a failed login or TLS handshake, so that error messages can name it.
+ */
 final class ConnectionLog {
 
   // The logger is named after ZookeeperConnection, which operators' logging settings refer to.

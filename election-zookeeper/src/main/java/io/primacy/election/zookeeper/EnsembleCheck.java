@@ -72,6 +72,7 @@ final class EnsembleCheck {
   /**
    * A newly established connection, which has yet to be checked.
    *
+   * @param survey asks servers whether they run standalone or in an ensemble
    * @param onAccepted puts the connection into use; runs on ZooKeeper's event thread, and so in
    *     order with the connection's events
    * @param onRefused ends the session for the given reason; may be called after {@code onAccepted}
@@ -114,8 +115,8 @@ final class EnsembleCheck {
   }
 
   /*
-   * Returns the session's watch, creating it if necessary. One watch per session is enough, because
-   * the client keeps its watchers when it reconnects.
+   * Returns the watch that tells the rules when the namespace's znode is created or deleted. A
+   * session keeps its watch across reconnections, as the client does.
    */
   private synchronized NamespaceWatch watchFor(ZookeeperSession session) {
     return latestCheck != null && latestCheck.connection.session() == session
@@ -128,8 +129,9 @@ final class EnsembleCheck {
   }
 
   /*
-   * Passes an event of the current session to the rules. Such events arrive in order with the
-   * session's connections, and never result in an action.
+   * Passes an event of the current session to the rules. These events arrive on the same thread as
+   * onConnected(), so they always concern the latest connection. They change the state, but never
+   * result in an action.
    */
   private synchronized void onSessionEvent(ZookeeperSession session, ServerAnswer event) {
     if (latestCheck != null && latestCheck.connection.session() == session) {
@@ -200,6 +202,7 @@ final class EnsembleCheck {
       }
     }
 
+    /** Reads when the namespace's znode was created, which identifies the ensemble. */
     private void readNamespace() {
       if (!isObsolete()) {
         connection
@@ -218,6 +221,7 @@ final class EnsembleCheck {
       } else if (ZookeeperErrors.isTemporary(code)) {
         loop.schedule(NamespaceWatch.RETRY_DELAY, this::readNamespace);
       } else if (code != Code.AUTHFAILED) {
+        // The error is permanent, so the check ends as on a disconnection.
         onAnswer(Missing.DISCONNECTED);
         connection.onRefused().accept(errors.explain("read", namespacePath, code));
       }

@@ -28,6 +28,7 @@ record EnsembleState(
           Optional.empty(),
           Optional.empty());
 
+  /** The stages of a connection, in order. {@code ENDED} also stands for no connection yet. */
   enum Phase {
     AWAITING_ROLE,
     AWAITING_NAMESPACE,

@@ -155,6 +155,7 @@ final class NamespaceAccess {
                       .filter(znode -> !restrictedAcl(znode, writers).equals(znode.acl))
                       .toList();
               boolean open = found.stream().anyMatch(ZnodeAcl::isOpen);
+              // The check ends if nothing is left to restrict, or if a node would be locked out.
               return toRestrict.isEmpty() || (open && !excluded.isEmpty())
                   ? completedFuture(openZnodeWarnings(found, excluded))
                   : forEachInBatches(
@@ -204,8 +205,9 @@ final class NamespaceAccess {
   }
 
   /*
-   * Computes a znode's restricted ACL. Note that a client without the "admin" permission sees only
-   * part of each digest.
+   * Computes a znode's restricted ACL. It replaces write access for anyone with access for this
+   * node, and adds the configured writers and readers. A client without the "admin" permission sees
+   * only part of each digest.
    */
   private List<ACL> restrictedAcl(ZnodeAcl znode, Set<Id> writers) {
     List<ACL> restricted = new ArrayList<>(znode.acl);

@@ -5,7 +5,8 @@ import java.time.Duration;
 
 /**
  * Decides how long the ZooKeeper client waits before it tries the next server. It backs off after
- * each full round through the server list.
+ * each full round through the server list. The delay stays short while this node's lease may still
+ * be valid, so that a leader can reconnect in time to renew it.
  */
 /*
  * On its own, the client would always wait one second, however long the outage lasts. All clients
@@ -19,11 +20,13 @@ final class ReconnectBackoff {
   private final Duration lease;
   private final ReconnectPause pause = new ReconnectPause(INITIAL_DELAY); // Guarded by this.
   private int serversTried; // Since the last connection. Guarded by this.
-  private int sessionsRefused; // Since the last delay or write. Guarded by this.
+  // The servers that EnsembleCheck has rejected since the last delay, or since a committed write
+  // showed a server to be usable. Guarded by this.
+  private int sessionsRefused;
   private long leaseEnd; // When this node's lease ends at the latest. Guarded by this.
 
   /**
-   * @param lease how long a session of this node can be valid after its last write
+   * @param lease how long this node can remain the leader after its last write
    * @param now the time of a monotonic clock in nanoseconds, as for all methods
    */
   ReconnectBackoff(Duration lease, long now) {
@@ -33,7 +36,7 @@ final class ReconnectBackoff {
 
   /**
    * Counts a connection attempt, and returns how long to wait before making it. The delay is zero
-   * until every server has failed or been refused.
+   * until every server has been unreachable or been rejected by {@link EnsembleCheck}.
    */
   synchronized Duration beginAttempt(int serverCount, long now) {
     boolean allFailed =
@@ -59,7 +62,7 @@ final class ReconnectBackoff {
     serversTried = 0;
   }
 
-  /** Records that this node has abandoned a session, because its server is outside the ensemble. */
+  /** Records that this node has rejected a server that is outside the ensemble. */
   synchronized void onServerRefused() {
     sessionsRefused++;
   }

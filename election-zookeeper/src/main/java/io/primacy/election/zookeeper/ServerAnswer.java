@@ -4,7 +4,8 @@ import java.util.Optional;
 import org.apache.zookeeper.data.Stat;
 
 /**
- * What a node learns about the server that it is connected to: the input of {@link EnsembleRules}.
+ * An input event of {@link EnsembleRules}: a new connection, a response from its server, or the
+ * lack of a response.
  */
 sealed interface ServerAnswer {
 

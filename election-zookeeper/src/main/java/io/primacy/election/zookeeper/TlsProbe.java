@@ -102,6 +102,7 @@ record TlsProbe(ClientSetup setup, Consumer<String> onSlowHandshake) {
     return "refuses the " + describeClientCertificate() + " (" + alert.group(1) + ")";
   }
 
+  /** Returns the text that follows "refuses the", with any expiry warning as a second sentence. */
   private String describeClientCertificate() {
     return "certificate of this process, which must be valid and trusted there"
         + setup

@@ -6,7 +6,9 @@ import java.util.Optional;
 
 /**
  * Remembers the latest version of each record that this process has seen, so that a {@link
- * ConditionalWrite} need not read the record first, and a read can detect lost data.
+ * ConditionalWrite} need not read the record first, and a read can detect lost data. Also remembers
+ * whether each znode is small enough to read, because an oversized response makes ZooKeeper's
+ * client close the connection.
  */
 final class VersionCache {
 
@@ -24,9 +26,9 @@ final class VersionCache {
       };
 
   /**
-   * Returns what is known about a znode's size, and marks it as possibly too large until the read
-   * is answered. The znode may have grown, and an oversized response makes the client close the
-   * connection, so an unanswered read is taken as a sign of that.
+   * Returns what is known about a znode's size, and flags the znode as possibly too large until
+   * {@link #remember} records the response. If no response arrives, the znode may have grown too
+   * large, so the next read checks its size first.
    */
   Size beginRead(String path) {
     synchronized (versions) {
@@ -58,9 +60,9 @@ final class VersionCache {
   }
 
   /**
-   * Makes the next write of each record read it first. A server that has left its ensemble has the
-   * same marks, but counts its own writes, so the same {@code dataVersion} can stand for different
-   * content on that server.
+   * Makes the next write of each record read it first. A server that has left its ensemble keeps
+   * its copy of the znodes, but counts its own writes, so the same {@code dataVersion} can stand
+   * for different content on that server.
    */
   void invalidate() {
     synchronized (versions) {

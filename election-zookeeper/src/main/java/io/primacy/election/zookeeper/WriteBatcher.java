@@ -12,10 +12,9 @@ import org.apache.zookeeper.Op;
 import org.apache.zookeeper.OpResult;
 
 /**
- * Sends the writes of one session. A write is a transaction of its own while fewer than {@link
- * #MAX_IN_FLIGHT} transactions are in flight. Further writes wait, and are batched into the next
- * transaction. A session renewal never waits, because on a slow ensemble the lease could expire
- * meanwhile.
+ * Sends the writes of one ZooKeeper client. Once {@link #MAX_IN_FLIGHT} transactions are in flight,
+ * further writes wait, and are batched into the next transaction. The renewal of a node's lease
+ * never waits, because on a slow ensemble the lease could expire meanwhile.
  */
 /*
  * A transaction costs the ensemble one round of votes and one flushed log entry in each server,

@@ -15,8 +15,8 @@ final class ZookeeperThreads {
 
   /**
    * Throws an {@link OutOfMemoryError} unless two threads can be created. Call this before creating
-   * a ZooKeeper client, which starts two threads. If the second one cannot be created, the first
-   * one keeps a session alive that cannot be closed.
+   * a ZooKeeper client, which starts two threads. If the second one cannot be created, the client's
+   * constructor throws, so the first thread keeps a session alive with no client to close.
    */
   static void requireTwoThreads() {
     CountDownLatch secondAttempted = new CountDownLatch(1);
