@@ -32,8 +32,8 @@ final class RuleSelection {
 
   /**
    * Returns the effective selection. Rules that the user picked in an IDE override {@code
-   * tck.rules}, because an IDE passes on that property from the POM. If the whole kit was picked,
-   * as in every build, {@code tck.rules} applies.
+   * tck.rules}, because the IDE also applies the POM's value of that property, which may exclude
+   * them. If the whole kit was picked, as in every build, {@code tck.rules} applies.
    */
   static Pattern withPicks(Pattern selected, List<String> picked) {
     return picked.isEmpty() || picked.size() == TckRun.rules().size()

@@ -17,6 +17,8 @@ import java.util.stream.Stream;
  * Generates the Maven project for a new store from templates, on behalf of {@link NewBackend}. The
  * templates are a project for a store named {@code shelf} in the package {@code org.shelf}.
  *
+ * @param isBlocking whether the store's client library has blocking calls, as JDBC does
+ * @param usesContainers whether the tests run the servers in containers
  * @param version the version of Primacy
  * @param repositories the part of a POM that says where Primacy's artifacts are
  */
@@ -46,13 +48,13 @@ record StoreProject(
    */
   private static final Pattern TAG = Pattern.compile("(?m)^(@Tag\\(.*|import .*\\.Tag;)\n");
 
-  /** Writes the project, with the examples, into an empty directory. */
+  /** Writes the project into an empty directory, and complete example stores below it. */
   void write(Path templates, Path project) throws IOException {
     String pom = read(templates.resolve(POM));
     save(project.resolve(POM), render(pom));
     for (Path template : files(templates.resolve("src"))) {
-      // The backend and the harness each have two alternative templates, and the unused ones are
-      // skipped.
+      // Each ternary names the template to skip: a blocking store uses ShelfConnection instead of
+      // ShelfBackend, and containers use ShelfContainers instead of ShelfHarness.
       if (!template.endsWith(isBlocking ? "ShelfBackend.java" : "ShelfConnection.java")
           && !template.endsWith(usesContainers ? "ShelfHarness.java" : "ShelfContainers.java")) {
         String path = templates.relativize(template).toString().replace('\\', '/');
@@ -60,6 +62,7 @@ record StoreProject(
       }
     }
     for (Path file : files(templates.resolve("examples"))) {
+      // The path has the form examples/<name of the example>/...
       Path path = templates.relativize(file);
       save(
           project.resolve(path.toString()),
@@ -131,6 +134,7 @@ record StoreProject(
   }
 
   private static void save(Path file, String text) throws IOException {
+    // resolveSibling("") is the parent directory, but is never null.
     Files.createDirectories(file.resolveSibling(""));
     Files.writeString(file, text);
   }

@@ -45,6 +45,7 @@ final class TakenOnTrust {
       assumptions.add("leader() names the store's leader. Most rules strike only that server.");
     }
     for (Claim claim : VENDOR_FAULT_CLAIMS) {
+      // Without a server group, the kit runs no servers, so the vendor implements every fault.
       if (harness.faults().contains(claim.fault())
           && servers.group().map(group -> group.isOverridden(claim.method())).orElse(true)) {
         assumptions.add(claim.description());

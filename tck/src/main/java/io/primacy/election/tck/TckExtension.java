@@ -243,7 +243,7 @@ final class TckExtension
     long repetitionDeadline = cluster.nanoTime() + REPETITION_WINDOW_NANOS;
     Attempt attempt = cluster.finish(failure(invocation::proceed));
     Leniency leniency = cluster.leniency();
-    while (!rule(context).late() // A late rule checks the LongFaults, which happen only once.
+    while (!rule(context).late() // The faults that such a rule checks cannot be repeated.
         && cluster.nanoTime() - repetitionDeadline < 0) {
       Optional<String> reason = reasonToRepeat(context, cluster, attempt, leniency.repetitions());
       if (reason.isEmpty()) {
@@ -287,6 +287,7 @@ final class TckExtension
     currentRun(context).recordResult(rule, Verdict.PASSED, millis, "", leniency);
   }
 
+  /** Returns why the rule gets another attempt, or empty if this attempt decides its verdict. */
   private static Optional<String> reasonToRepeat(
       ExtensionContext context, TckCluster cluster, Attempt attempt, List<String> earlierReasons) {
     if (attempt.passed() && !cluster.inconclusiveReasons().isEmpty()) {
@@ -404,7 +405,10 @@ final class TckExtension
     return text.toString();
   }
 
-  /* Returns whether load could explain the failure. Only election rules have an empty check(). */
+  /*
+   * Returns whether load could explain the failure. That differs for rules that run whole nodes,
+   * which are those without a "Check:" paragraph in the specification.
+   */
   private static boolean mayBeCausedByLoad(ExtensionContext context, Attempt attempt) {
     Specification.RuleText rule = Specification.rules().get(rule(context).value());
     return attempt.mayBeCausedByLoad(rule != null && rule.check().isEmpty());

@@ -153,6 +153,7 @@ final class SafetyProperties {
 
   private void s5HeldLeadershipsHaveTimeLeft() {
     for (Event held : timeline.of(Kind.HELD)) {
+      // The number of a HELD event is the remaining lease.
       if (held.number() == 0) {
         String message = "%s held token %d with no time left";
         addViolation("S5", message.formatted(held.member(), held.token()), held);
@@ -181,6 +182,7 @@ final class SafetyProperties {
 
   private void s6ResourceAcceptsNoSmallerToken() {
     Event highest = null;
+    // The number of an ACCEPTED event is its position in the resource's order of writes.
     for (Event write : acceptedWritesSortedBy(Comparator.comparingLong(Event::number))) {
       if (highest != null && write.token() < highest.token()) {
         String message = "%s wrote with token %d after %d";
@@ -279,6 +281,7 @@ final class SafetyProperties {
     for (Event event : timeline.events()) {
       switch (event.kind()) {
         case WITHDRAWN, CLOSED, DIED -> ended.put(event.member(), event);
+        // A new campaign undoes a withdrawal, but closing and dying are final.
         case CAMPAIGNED ->
             ended.computeIfPresent(
                 event.member(), (member, end) -> end.kind() == Kind.WITHDRAWN ? null : end);
@@ -381,6 +384,7 @@ final class SafetyProperties {
         case GRANTED_RETURNED, REVOKED_RETURNED -> running.remove(event.member());
         case CALLED -> {
           long nanos = event.end() - event.begin();
+          // The number of a CALLED event is the call's time limit in nanoseconds.
           if (event.number() == Event.NONE || nanos <= event.number()) {
             continue;
           }

@@ -269,6 +269,7 @@ public final class Client {
 
   private AssertionError unexpected(
       RecordKey key, long expectedVersion, String value, String expected, WriteOutcome found) {
+    // If the rule's first write to a key finds a record, that record belongs to another key.
     boolean isKeyCollision =
         expectedVersion == 0
             && found instanceof WriteOutcome.Conflict conflict

@@ -17,9 +17,9 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 
 /**
- * Checks that a harness's faults have an effect, because most rules also pass if nothing happens. A
- * trial injects the fault and checks that a write fails or is delayed. Trials run in their own
- * cluster, because the additional write would change a rule's scenario.
+ * Checks that a harness's faults have an effect, because most of the kit's tests (its rules) also
+ * pass if nothing happens. A trial injects the fault and checks that a write fails or is delayed.
+ * Trials run in their own cluster, because the additional write would change a rule's scenario.
  */
 public final class FaultProofs {
 
@@ -107,6 +107,7 @@ public final class FaultProofs {
       Outage outage = inject(fault, cluster);
       boolean isCommitted = commitsAtOnce(fault, cluster, client, version);
       outage.end();
+      // These faults affect all clients, so the store must recover before the next rule starts.
       if (fault == Fault.RESTART_SERVICE || fault == Fault.FREEZE_ONE_SERVER) {
         cluster.client("b").commitWhenPossible(RECOVERY_KEY, 0, "ready for the next rule");
       }

@@ -65,7 +65,7 @@ public final class LaggingServer {
     this.turn = turn;
   }
 
-  /** Returns a key that only this turn uses. */
+  /** Returns a key that no other {@code LaggingServer} of the rule uses. */
   public RecordKey key(String purpose) {
     return new RecordKey("tck", "lag-" + purpose + "-" + turn);
   }
@@ -91,6 +91,7 @@ public final class LaggingServer {
       return true;
     }
     long start = cluster.nanoTime();
+    // This write measures the normal latency, of which the timeout allows twice as much on top.
     writer.write(key("usual"), 0, "shows how slow the store and the machine are");
     Duration timeout = PROMPT_WRITE_TIMEOUT.plusNanos(2 * (cluster.nanoTime() - start));
     suspend();

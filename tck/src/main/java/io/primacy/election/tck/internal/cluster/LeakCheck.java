@@ -44,7 +44,10 @@ public final class LeakCheck {
         () -> openFiles() < files + TOLERANCE);
   }
 
-  /** Waits until fewer than {@code limit} new threads remain. */
+  /**
+   * Waits until fewer than {@code limit} new threads remain, or fails the rule. The failure message
+   * lists the threads from before the wait.
+   */
   public static void requireNoMoreThreads(
       TckCluster cluster, Set<Thread> before, int limit, int repetitions) {
     String names =
@@ -69,6 +72,7 @@ public final class LeakCheck {
     while (root.getParent() != null) {
       root = root.getParent();
     }
+    // activeCount() is only an estimate, and enumerate() drops the threads that do not fit.
     Thread[] found = new Thread[2 * root.activeCount() + TOLERANCE];
     int count = root.enumerate(found);
     Set<Thread> threads = new HashSet<>(Arrays.asList(found).subList(0, count));

@@ -48,6 +48,7 @@ public final class LongFaultInjector implements LongFaults {
         write(closing, CLOSED_WRITER_KEY);
         closing.close();
         if (canCutOff) {
+          // To the store, a client that closes while it is cut off looks as if it had crashed.
           Client crashing = cluster.client("a");
           write(crashing, CRASHED_WRITER_KEY);
           Outage crash = cluster.cutOff("a");

@@ -6,8 +6,8 @@ import java.time.Duration;
 
 /**
  * Faults that last longer than a minute: records whose writers are gone, and a client that cannot
- * connect. They begin before the first rule and continue while other rules run. Rules that are
- * marked as {@code late} then check their effects.
+ * connect. They begin before the first rule and continue while other rules run. Rules with
+ * {@code @Rule(late = true)} run afterwards, and check their effects.
  */
 public interface LongFaults {
 
@@ -15,7 +15,8 @@ public interface LongFaults {
    * How long the faults last. This is longer than the default session timeout of common client
    * libraries, which is 60 seconds. It is also longer than a reconnect backoff takes to become
    * large, whether it doubles from one second (63 s in total) or grows by gRPC's factor of 1.6
-   * (about 70 s). The next pause is then long enough for CALL-9 to detect.
+   * (about 70 s). The next pause is then long enough for the reconnection test (rule CALL-9) to
+   * detect.
    */
   Duration DURATION = Duration.ofSeconds(80);
 

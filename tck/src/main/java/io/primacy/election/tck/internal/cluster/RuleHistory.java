@@ -42,7 +42,7 @@ public final class RuleHistory {
    */
   private record Samples(Kind kind, int last) {}
 
-  /** A run of a node, and the leaderships that it has been granted. */
+  /** A node from one start to its end, and the leaderships that it has been granted. */
   private record Member(String name, Supplier<Stream<Leadership>> leaderships) {}
 
   RuleHistory(TimeSource time, EventLoop loop) {

@@ -29,7 +29,7 @@ public final class StoreProbe implements AutoCloseable {
 
   /**
    * Fails with the store's error unless the store responds. Without this check, every rule would
-   * time out in turn.
+   * time out in turn. The timeout is not extended on a busy machine.
    *
    * @param mustWrite whether a write must succeed too; false if only some rules are selected,
    *     because the vendor may not have implemented writes yet

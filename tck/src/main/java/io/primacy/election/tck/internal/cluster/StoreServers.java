@@ -13,7 +13,8 @@ import java.util.OptionalInt;
 import java.util.concurrent.Callable;
 
 /**
- * Describes a store's servers to the kit, and chooses which of them a fault must target.
+ * Describes a store's servers to the kit, and chooses which of them a fault must target. In this
+ * class, "leader" and "follower" are roles among the store's servers, not among nodes.
  *
  * @param group present if the kit itself runs the servers
  * @param usesBuiltInFaults whether the kit injects per-server faults by its built-in means, because
@@ -22,7 +23,7 @@ import java.util.concurrent.Callable;
 public record StoreServers(
     BackendHarness harness, Optional<ServerGroup<?>> group, boolean usesBuiltInFaults) {
 
-  /** A fault that is ready to be injected, with a description of the server that it targets. */
+  /** A {@link Fault} aimed at one server. Injecting it returns the {@link Outage} that ends it. */
   record Strike(String server, Callable<Outage> inject) {}
 
   public StoreServers withBuiltInFaults() {
@@ -91,8 +92,9 @@ public record StoreServers(
     } else {
       strikes.add(new Strike("the server that the harness chose", harnessFault));
     }
-    // A vendor's freezeOneServer() may always pick the same server, or do nothing, so each server
-    // is also frozen directly.
+    // A vendor's own freezeOneServer() may miss the leader, so each server is also frozen directly.
+    // That applies if the vendor overrides the kit's method, or runs the servers itself and reports
+    // no leader.
     if (fault == Fault.FREEZE_ONE_SERVER
         && (group.isPresent() ? group.get().hasCustomFreeze() : leaderIndex().isEmpty())) {
       List<ServerFaults> servers = perServerFaults();
@@ -104,12 +106,13 @@ public record StoreServers(
   }
 
   /**
-   * Returns strikes that stop the reported leader and then each follower, because the harness may
-   * be wrong about the leader.
+   * Returns strikes that stop the reported leader and then, if possible, each follower, because the
+   * harness may be wrong about the leader.
    */
   List<Strike> stopsOfEveryServer() throws Exception {
     List<Strike> strikes = new ArrayList<>(strikes(Fault.STOP_ONE_SERVER));
-    // Signals may not reach servers that the vendor stops in another way.
+    // The kit kills followers itself. That needs a majority to survive, and may have no effect on
+    // servers for which the vendor had to override stopOneServer().
     if (group.isPresent() && group.get().size() > 2 && !group.get().hasCustomStop()) {
       for (int index : group.get().reportedFollowers()) {
         strikes.add(new Strike("server " + (index + 1), () -> group.get().killAt(index)));
