@@ -233,7 +233,10 @@ public class CallbackRules {
     assertEquals(before, closed.size(), "The number of views of the closed observer");
   }
 
-  /** Makes the node's {@code granted} callback block until the returned flag is set. */
+  /**
+   * Makes the node's {@code granted} callback block until the returned flag is set. The timeout
+   * only has to outlast the rule's other waits.
+   */
   private static AtomicBoolean blockWhenGranted(
       TckCluster cluster, TestNode node, String election) {
     AtomicBoolean release = new AtomicBoolean();

@@ -141,6 +141,7 @@ public class PlannedHandoverRules {
   final void workThatDoesNotEndDelaysTheNextLeaderOnlyBriefly(TckCluster cluster) {
     TestNode a = cluster.startNode("a");
     TestNode b = cluster.startNode("b");
+    // The callback blocks until it is released. Its timeout only has to outlast the waits below.
     AtomicBoolean release = new AtomicBoolean();
     a.contender()
         .onRevoked(
