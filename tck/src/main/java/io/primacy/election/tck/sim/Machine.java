@@ -16,8 +16,9 @@ import java.util.concurrent.atomic.AtomicBoolean;
  *
  * <p>While it is frozen, its clocks continue, but no task of its event loops or callbacks begins,
  * as in a process stopped by SIGSTOP. Afterwards everything that is due runs at once. In {@link
- * VirtualTime}, a callback that waits does not continue either. With real threads, a task that has
- * begun is not suspended.
+ * VirtualTime}, a callback that is waiting in {@link VirtualTime#runUntil} or {@link
+ * VirtualTime#advance} does not resume either. With real threads, a task that has begun is not
+ * suspended.
  */
 public final class Machine implements Environment {
 

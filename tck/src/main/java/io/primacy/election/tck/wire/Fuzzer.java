@@ -63,6 +63,7 @@ public final class Fuzzer {
     void run(byte[] input) throws Exception;
   }
 
+  /** The input under test, and its position in the run, counted from 1. */
   @SuppressWarnings("ArrayRecordComponent") // Never compared.
   private record Current(String name, byte[] input, int number) {}
 

@@ -39,7 +39,9 @@ public final class NodeNetwork implements AutoCloseable {
   private static final long MIN_RESET_INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
   private static final int RESET_JITTER_NANOS = (int) TimeUnit.MILLISECONDS.toNanos(250);
 
-  /** Resets that last longer than this end only when the client begins a backoff pause. */
+  /**
+   * After resets for longer than this, ending the outage first calls {@link #awaitBackoffPause}.
+   */
   private static final long LONG_OUTAGE_NANOS = TimeUnit.SECONDS.toNanos(30);
 
   private static final long MAX_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(60);

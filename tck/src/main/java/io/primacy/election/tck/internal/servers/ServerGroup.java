@@ -48,6 +48,7 @@ public final class ServerGroup<S> {
   private final Function<S, ManagedServer> toManagedServer;
   private final Readiness<S> readiness;
   private final Callable<S> leaderLookup;
+  // Counts the calls of guessLeader(), so that reportedLeader() can recognize a guess.
   private final AtomicLong guessCount = new AtomicLong();
   private volatile int targetIndex;
   private volatile boolean hasReportedLeader;
@@ -164,6 +165,7 @@ public final class ServerGroup<S> {
             Fault.CUT_OFF_CLIENT,
             Fault.CUT_OFF_FOR_LONG,
             Fault.COUNT_REQUESTS));
+    // Only with three or more servers does a majority survive the loss of one.
     if (servers.size() > 2) {
       faults.addAll(
           List.of(Fault.STOP_ONE_SERVER, Fault.FREEZE_ONE_SERVER, Fault.POWER_OFF_ONE_SERVER));
@@ -228,7 +230,8 @@ public final class ServerGroup<S> {
     long deadline = System.nanoTime() + START_TIMEOUT.toNanos();
     for (S server : servers) {
       while (!readiness.isReady(server)) {
-        // A server that stays unready may be waiting for another one, which has exited.
+        // After the timeout, all servers are checked, because this server may be waiting for
+        // another that has exited.
         boolean timedOut = System.nanoTime() - deadline > 0;
         for (ManagedServer each :
             timedOut ? managedServers() : List.of(toManagedServer.apply(server))) {

@@ -110,8 +110,8 @@ public final class ServerProcess implements ManagedServer {
 
   @Override
   public void start() throws Exception {
-    // Ignore SIGXFSZ; otherwise fillDisks would kill the server instead of making its writes
-    // fail.
+    // The shell ignores SIGXFSZ (file size limit exceeded). Otherwise rejectWrites() would kill the
+    // server instead of making its writes fail.
     List<String> command =
         new ArrayList<>(List.of("sh", "-c", "trap '' XFSZ; exec \"$@\"", "start"));
     command.addAll(serverCommand.call());

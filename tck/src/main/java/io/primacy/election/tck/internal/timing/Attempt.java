@@ -11,8 +11,8 @@ import org.jspecify.annotations.Nullable;
  * @param thrown what the rule threw, or null if it ended normally
  * @param isUnsafe whether the history contains a safety violation, which a slow machine can never
  *     explain
- * @param answersFast whether the store answered a read promptly after an event had timed out, which
- *     shows that the event was lost rather than late
+ * @param answersFast whether the store answered a read promptly after the rule had waited in vain
+ *     for an event such as a hint, which shows that the event was lost rather than late
  * @param load the highest load during the attempt
  */
 public record Attempt(

@@ -154,6 +154,7 @@ public final class SlowdownMeter implements LoadMeter {
     return highest;
   }
 
+  /** Returns the average slowdown in the period that ends at {@code end}, or 0 without samples. */
   private static double slowdown(List<Sample> samples, long end, long period) {
     if (samples.isEmpty()) {
       return 0;

@@ -221,6 +221,7 @@ public class FaultRules {
     requireNotSentLater(cluster, a, second, timedOut, timedOutRequests, refusing);
   }
 
+  /** Lets a write time out during the outage, ends the outage, and fails if the write is resent. */
   private static void requireNotSentLater(
       TckCluster cluster,
       Client a,

@@ -108,6 +108,7 @@ public class KeyRules {
     Client a = cluster.client("a");
     byte[] largest = new byte[StoredRecord.MAX_BYTES];
     for (int i = 0; i < largest.length; i++) {
+      // The pattern does not repeat every 256 bytes, so misplaced blocks are detected.
       largest[i] = (byte) (i * 31 + i / 251);
     }
 

@@ -137,6 +137,7 @@ final class LagScenario {
     a.awaitVersion(key, version);
   }
 
+  /** Checks the lagging server's last reads and write conflicts, and then ends all faults. */
   private void finish(LaggingServer server, StalenessProbes probes) throws Exception {
     probes.readUntil(cluster.lease(), () -> false);
     probes.awaitResults();

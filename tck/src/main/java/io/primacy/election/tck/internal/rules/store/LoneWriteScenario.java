@@ -17,7 +17,8 @@ import java.util.OptionalLong;
  * Tests, as part of rule CALL-8, that a store does not lose a write that an isolated server has
  * confirmed. Each server in turn receives writes while its peers are suspended, and is then
  * suspended itself while they resume. Unlike killing a server just after a write, this does not
- * have to win a race with replication.
+ * have to win a race with replication. A suspended peer still receives what fits into its socket
+ * buffers, so the scenario overflows those buffers before its last write.
  *
  * <p>The isolated server may confirm writes, as a stateless front end does, and its peers may be
  * unavailable without it. The store fails only if a response lacks a confirmed write.
@@ -27,6 +28,7 @@ final class LoneWriteScenario {
   private static final int MAX_ROUNDS = 3;
 
   private final TckCluster cluster;
+  // Gives each isolation its own record keys.
   private int turns;
 
   LoneWriteScenario(TckCluster cluster) {
@@ -35,8 +37,8 @@ final class LoneWriteScenario {
 
   void run() throws Exception {
     int count = cluster.servers().perServerFaults().size();
-    // Fewer than three servers are not tested: after a failure, the survivor of a pair can only
-    // continue alone.
+    // Stores with fewer than three servers are skipped. The survivor of a pair can stay available
+    // only by confirming writes alone, so doing that is no defect.
     boolean isConclusive = count < 3;
     for (int round = 0; round < MAX_ROUNDS && !isConclusive; round++) {
       isConclusive = true;
@@ -61,10 +63,10 @@ final class LoneWriteScenario {
     long replicatedVersion = writer.commitWhenPossible(key, 0, "known to all servers");
     boolean isConclusive = true;
 
-    // Suspending the leader can move its role to a server that has already been tested. The other
-    // servers are therefore suspended only briefly, and not at all if this server is a follower
-    // that accepts no writes.
     server.redirectNodes();
+    // Suspending the store's leader can move its role to a server that was already tested. So the
+    // peers are suspended only if this server accepts writes, and, unless this server is the
+    // reported leader, with a shorter timeout.
     if (server.commitsWithin(isReportedLeader ? cluster.eventually() : cluster.lease(), writer)) {
       server.suspendOthers();
       Duration timeout = cluster.lease().dividedBy(isReportedLeader ? 1 : 3);
@@ -94,7 +96,11 @@ final class LoneWriteScenario {
     reader.close();
   }
 
-  /* Reads with a write that conflicts, because a plain read may be stale. */
+  /*
+   * Reads with a write that conflicts, because a plain read may be stale. If the record holds the
+   * value of that write, an earlier attempt found the record missing and created it. A store that
+   * does not respond passes.
+   */
   private void requireNoLoss(Client reader, RecordKey key, long version) {
     Optional<WriteOutcome> outcome = reader.tryToProbe(cluster.eventually(), key);
     if (outcome.isEmpty()) {

@@ -100,8 +100,8 @@ final class StalenessProbes {
   void awaitResults() {
     BooleanSupplier isDecided =
         () -> !violations.isEmpty() || calls.stream().allMatch(CompletableFuture::isDone);
-    // The server need not respond, so the time limit for completion starts only after the call
-    // timeout has passed.
+    // The server need not respond, so the calls first get their whole call timeout. Only then does
+    // the wait begin whose timeout fails the rule.
     cluster.holdsWithin(clients.get(0).callTimeout(), isDecided);
     cluster.until("all calls to the server that lags complete", isDecided);
     requireNoViolation();
