@@ -66,7 +66,7 @@ public final class AtomixProvider implements ElectionProvider {
     // Without this check, a missing or incompatible Netty would show only as failed connections.
     new Library("Netty", "io.netty:netty-handler", "4.1", AtomixProvider.class)
         .require(() -> List.of(ReplayingDecoder.class, DefaultAddressResolverGroup.class));
-    JavaAccess.require();
+    JavaAccess.check();
     return AtomixBackend.open(context);
   }
 
@@ -87,7 +87,7 @@ public final class AtomixProvider implements ElectionProvider {
 
     private JavaAccess() {}
 
-    static void require() {
+    static void check() {
       // Without this module, a voter starts but never answers.
       if (ModuleLayer.boot().findModule("jdk.unsupported").isEmpty()) {
         throw new BackendException(
@@ -96,13 +96,13 @@ public final class AtomixProvider implements ElectionProvider {
       }
       // A class literal does not initialize the class.
       Module library = Serializer.class.getModule();
-      require(
+      check(
           REFLECTED_CLASSES.stream()
               .filter(type -> !type.getModule().isOpen(type.getPackageName(), library)));
     }
 
     /** Throws if any class is inaccessible, naming the JVM flags that would open its package. */
-    static void require(Stream<Class<?>> inaccessible) {
+    static void check(Stream<Class<?>> inaccessible) {
       String flags =
           inaccessible
               .map(

@@ -22,7 +22,7 @@ final class FollowerLag {
   private @Nullable Commit target; // Guarded by this.
 
   /** Notes that the disk has the leader's log up to {@code storedIndex}. */
-  synchronized void acknowledged(long storedIndex, long commitIndex, long now) {
+  synchronized void recordProgress(long storedIndex, long commitIndex, long now) {
     if (storedIndex >= commitIndex) {
       reached = new Commit(commitIndex, now);
       target = null;

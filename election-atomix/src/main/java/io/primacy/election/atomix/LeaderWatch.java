@@ -136,7 +136,7 @@ final class LeaderWatch {
 
   private void onLeaderElected(RaftMember leader) {
     MemberId id = leader.memberId();
-    stagger.leaderKnown(System.nanoTime());
+    stagger.onLeaderKnown(System.nanoTime());
     loop.execute(
         () -> {
           longPollOpen = false;
@@ -191,7 +191,7 @@ final class LeaderWatch {
             loop.execute(
                 () -> {
                   if (target == watched && !closed) {
-                    callback.ended(cause(error));
+                    callback.onComplete(cause(error));
                   }
                 }));
   }
@@ -202,7 +202,7 @@ final class LeaderWatch {
 
   /** The callback for a finished request. */
   private interface Then {
-    void ended(@Nullable Throwable error);
+    void onComplete(@Nullable Throwable error);
   }
 
   /*
@@ -324,7 +324,7 @@ final class LeaderWatch {
      * right afterwards. Later calls do nothing, which keeps the limit of one election per failure
      * timeout.
      */
-    synchronized void leaderKnown(long now) {
+    synchronized void onLeaderKnown(long now) {
       if (!hasKnownLeader) {
         hasKnownLeader = true;
         notBefore = now;
@@ -374,9 +374,9 @@ final class LeaderWatch {
 
     /** Starts the election. Must be called on the Raft thread. */
     static void begin(RaftContext raft, FollowerRole follower) {
-      Scheduled failureTimer = (Scheduled) HEARTBEAT_TIMER.get(follower);
-      if (failureTimer != null) {
-        failureTimer.cancel();
+      Scheduled heartbeatTimer = (Scheduled) HEARTBEAT_TIMER.get(follower);
+      if (heartbeatTimer != null) {
+        heartbeatTimer.cancel();
       }
       raft.setLeader(null);
       try {

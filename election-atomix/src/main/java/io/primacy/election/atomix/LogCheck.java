@@ -124,7 +124,7 @@ final class LogCheck {
       }
       nextIndex += checkEntries(segment, segment.equals(last));
     }
-    if (NewestSegment.of(logDir).isLostFrom(nextIndex - 1, lastEntryTerm)) {
+    if (NewestSegment.read(logDir).isMissingFromLog(nextIndex - 1, lastEntryTerm)) {
       throw damaged(
           "the segment with entry " + nextIndex + " was on disk, but is now empty or missing");
     }

@@ -93,7 +93,8 @@ final class NettyTransport {
   // The voters whose port refused the last connection attempt.
   private final Set<Address> closedPorts = ConcurrentHashMap.newKeySet();
   private final Map<InetAddress, Integer> connectionCounts = new ConcurrentHashMap<>();
-  private final Map<Address, String> problems = new ConcurrentHashMap<>(); // TLS problems, by peer.
+  private final Map<Address, String> tlsProblems =
+      new ConcurrentHashMap<>(); // TLS problems, by peer.
   private final RefusalLog refusals = new RefusalLog();
   private final AtomicLong lastRequestId = new AtomicLong();
   private final AtomicReference<@Nullable Channel> serverChannel = new AtomicReference<>();
@@ -162,12 +163,12 @@ final class NettyTransport {
   }
 
   /** Enables the identity check for all connections between voters that open from now on. */
-  void identify(VoterIdentity voter) {
+  void enableIdentityCheck(VoterIdentity voter) {
     identity = voter;
   }
 
   /** Describes the DNS failure or wrong identity that keeps a voter unreachable, if any. */
-  Optional<String> mismatch(Address to) {
+  Optional<String> addressProblem(Address to) {
     return unresolved.contains(to.host())
         ? Optional.of("its name " + to.host() + " has no address")
         : Optional.ofNullable(identity).flatMap(voter -> voter.problem(to));
@@ -229,7 +230,7 @@ final class NettyTransport {
    * replaces a certificate.
    */
   Optional<String> tlsProblem(Address to) {
-    return Optional.ofNullable(problems.get(to));
+    return Optional.ofNullable(tlsProblems.get(to));
   }
 
   /** Checks whether another voter's port refuses connections. Always false in a client. */
@@ -355,8 +356,8 @@ final class NettyTransport {
 
   private void updateTlsProblem(Address to, Optional<String> problem) {
     if (problem.isEmpty()) {
-      problems.remove(to);
-    } else if (!problem.get().equals(problems.put(to, problem.get()))) {
+      tlsProblems.remove(to);
+    } else if (!problem.get().equals(tlsProblems.put(to, problem.get()))) {
       LOG.log(Level.WARNING, "No connection to " + to + ": " + problem.get() + ". Still trying.");
     }
   }

@@ -65,13 +65,13 @@ final class Network implements AutoCloseable {
    * @throws BackendException if it cannot bind the port
    */
   static Network open(
-      String cluster,
+      String clusterName,
       StaticMembership membership,
       String bind,
       Optional<AtomixTls> tls,
       Duration defaultTimeout,
       EventLoop loop) {
-    Network network = create(cluster, membership, tls, defaultTimeout, loop, Tap.NONE);
+    Network network = create(clusterName, membership, tls, defaultTimeout, loop, Tap.NONE);
     try {
       network.listen(bind);
     } catch (BackendException e) {
@@ -87,7 +87,7 @@ final class Network implements AutoCloseable {
    * @param tap lets tests intercept messages; {@link Tap#NONE} in production
    */
   static Network create(
-      String cluster,
+      String clusterName,
       StaticMembership membership,
       Optional<AtomixTls> tls,
       Duration defaultTimeout,
@@ -95,7 +95,7 @@ final class Network implements AutoCloseable {
       Tap tap) {
     Address self = membership.getLocalMember().address();
     return new Network(
-        new NettyTransport(cluster, self, tls, loop), membership, defaultTimeout, tap);
+        new NettyTransport(clusterName, self, tls, loop), membership, defaultTimeout, tap);
   }
 
   /**
@@ -146,14 +146,14 @@ final class Network implements AutoCloseable {
    * Makes this voter check the identity of the voters that it connects to. Call this before the
    * first message.
    *
-   * @param cluster supplies this voter's {@link ClusterId}
+   * @param clusterId supplies this voter's {@link ClusterId}
    */
-  void identify(Supplier<String> cluster) {
-    connections.identify(
+  void enableIdentityCheck(Supplier<String> clusterId) {
+    connections.enableIdentityCheck(
         new VoterIdentity(
             membership.getLocalMember().id().id(),
             otherVoters().collect(Collectors.toMap(Member::address, voter -> voter.id().id())),
-            cluster));
+            clusterId));
   }
 
   /**
@@ -179,7 +179,7 @@ final class Network implements AutoCloseable {
   /** Returns why connections to a voter fail, such as "its name db1 has no address", if known. */
   Optional<String> problem(MemberId voter) {
     Address at = requireNonNull(membership.getMember(voter)).address();
-    return connections.tlsProblem(at).or(() -> connections.mismatch(at));
+    return connections.tlsProblem(at).or(() -> connections.addressProblem(at));
   }
 
   /** Checks whether so many voters' ports are closed that no majority can be running. */
@@ -387,9 +387,11 @@ final class Network implements AutoCloseable {
      *
      * @param name unique among all clients, even across restarts
      */
-    static StaticMembership ofClient(String name, VoterAddress at, List<VoterAddress> voters) {
+    static StaticMembership ofClient(
+        String name, VoterAddress clientAddress, List<VoterAddress> voters) {
       return new StaticMembership(
-          Member.member(MemberId.from(name + AT + at.where()), address(at)), voters);
+          Member.member(MemberId.from(name + AT + clientAddress.where()), address(clientAddress)),
+          voters);
     }
 
     List<MemberId> otherVoters() {

@@ -21,7 +21,7 @@ record NewestSegment(long index, long term) {
   private static final Pattern FORMAT = Pattern.compile("(\\d{1,18}) (\\d{1,18})\n");
 
   /** Reads the marker. Without a file, returns index 0, which never counts as lost. */
-  static NewestSegment of(Path logDir) throws IOException {
+  static NewestSegment read(Path logDir) throws IOException {
     Path file = logDir.resolve(FILE);
     if (!Files.exists(file)) {
       return new NewestSegment(0, 0);
@@ -45,7 +45,7 @@ record NewestSegment(long index, long term) {
     if (index == 1) {
       // The first segment needs no marker, because LogCheck detects a log without segments.
       delete(logDir);
-    } else if (!of(logDir).equals(this)) {
+    } else if (!read(logDir).equals(this)) {
       DataDirectory.replace(
           logDir, FILE, (index + " " + term + "\n").getBytes(StandardCharsets.UTF_8));
     }
@@ -57,7 +57,7 @@ record NewestSegment(long index, long term) {
    * <p>A log that ends before the marker but in a later term is intact. A new leader has truncated
    * it while this voter was downgraded to a release that does not update the marker.
    */
-  boolean isLostFrom(long lastIndex, long lastTerm) {
+  boolean isMissingFromLog(long lastIndex, long lastTerm) {
     return lastIndex < index && lastTerm <= term;
   }
 }

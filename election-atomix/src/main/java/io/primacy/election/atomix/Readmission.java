@@ -191,8 +191,8 @@ final class Readmission {
     if (closed || !awaitingPositions) {
       return;
     }
-    Duration length = backoff.begin(System.nanoTime(), false); // A new voter has no lease.
-    loop.schedule(length, () -> queryPeriodically(admit));
+    Duration delay = backoff.begin(System.nanoTime(), false); // A new voter has no lease.
+    loop.schedule(delay, () -> queryPeriodically(admit));
     int others = network.membership().otherVoters().size();
     earlyQueriesLeft = others;
     // If the voters that answered are a majority (three of five), the store works without this one.

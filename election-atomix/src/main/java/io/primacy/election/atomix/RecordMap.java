@@ -54,7 +54,7 @@ final class RecordMap implements VoterClient.Listener {
   private final Map<String, Long> newestIndexes = new HashMap<>();
   private final Map<String, Long> polledVersions =
       new HashMap<>(); // The versions found by polling.
-  private final UnreadEvents unread;
+  private final UnreadEvents unreadEvents;
   private Iterator<String> pathsToPoll = List.<String>of().iterator();
 
   /**
@@ -65,7 +65,7 @@ final class RecordMap implements VoterClient.Listener {
     this.client = client;
     this.loop = loop;
     this.pollInterval = pollInterval;
-    this.unread = new UnreadEvents(client.time());
+    this.unreadEvents = new UnreadEvents(client.time());
   }
 
   void start() {
@@ -87,11 +87,11 @@ final class RecordMap implements VoterClient.Listener {
    */
   @SuppressWarnings("OptionalMapToOptional")
   private CompletableFuture<Optional<StoredRecord>> read(
-      String path, Supplier<Optional<StoredRecord>> known) {
+      String path, Supplier<Optional<StoredRecord>> cached) {
     return client.queryUnlessKnown(
-        () -> known.get().map(Optional::of),
+        () -> cached.get().map(Optional::of),
         MapOperations.readOperation(path),
-        (index, answer) -> recordIfNewest(path, index),
+        (index, response) -> acceptIfNewest(path, index),
         RecordMap::readResult);
   }
 
@@ -104,7 +104,7 @@ final class RecordMap implements VoterClient.Listener {
    */
   private Optional<StoredRecord> takeFromEvent(String path) {
     Optional<StoredRecord> found =
-        unread
+        unreadEvents
             .take(path)
             .filter(record -> client.hasAllEvents())
             .filter(record -> record.version() > newestIndexes.getOrDefault(path, 0L));
@@ -117,9 +117,9 @@ final class RecordMap implements VoterClient.Listener {
     return client.query(
         MapOperations.query("keySet"),
         // Any response is recent enough for a listing.
-        (index, answer) -> true,
-        answer ->
-            SERIALIZER.<Set<String>>decode(requireNonNull(answer)).stream()
+        (index, response) -> true,
+        response ->
+            SERIALIZER.<Set<String>>decode(requireNonNull(response)).stream()
                 .filter(path -> !path.equals(ClusterId.NAME))
                 .collect(Collectors.toUnmodifiableSet()));
   }
@@ -127,14 +127,14 @@ final class RecordMap implements VoterClient.Listener {
   CompletableFuture<WriteOutcome> write(String path, long expected, byte[] value) {
     return client.command(
         MapOperations.writeOperation(path, expected, value),
-        answer -> {
-          MapEntryUpdateResult<String, byte[]> result = SERIALIZER.decode(requireNonNull(answer));
-          boolean isNewest = recordIfNewest(path, result.version());
+        response -> {
+          MapEntryUpdateResult<String, byte[]> result = SERIALIZER.decode(requireNonNull(response));
+          boolean isNewest = acceptIfNewest(path, result.version());
           return switch (result.status()) {
             case OK -> new WriteOutcome.Committed(result.version());
             case PRECONDITION_FAILED ->
                 isNewest
-                    ? new WriteOutcome.Conflict(record(result.result()))
+                    ? new WriteOutcome.Conflict(toStoredRecord(result.result()))
                     : new WriteOutcome.Unknown(
                         new BackendException(
                             "The record "
@@ -147,7 +147,7 @@ final class RecordMap implements VoterClient.Listener {
   }
 
   /** Records a response's log index, and returns false if a newer response was already seen. */
-  private boolean recordIfNewest(String path, long index) {
+  private boolean acceptIfNewest(String path, long index) {
     return newestIndexes.merge(path, index, Math::max) <= index;
   }
 
@@ -162,21 +162,21 @@ final class RecordMap implements VoterClient.Listener {
     Versioned<?> newEntry = change.newValue();
     String path = (String) change.key();
     if (newEntry != null && watchers.has(path) && client.isLatestEvent(newEntry.version())) {
-      unread.put(path, new StoredRecord(newEntry.version(), (byte[]) newEntry.value()));
+      unreadEvents.put(path, new StoredRecord(newEntry.version(), (byte[]) newEntry.value()));
     } else {
-      unread.remove(path);
+      unreadEvents.remove(path);
     }
     watchers.hint(path, newEntry == null ? Hint.UNKNOWN : newEntry.version());
   }
 
   @Override
   public void onEventsLost() {
-    unread.clear();
+    unreadEvents.clear();
     watchers.hintAll();
   }
 
   private void poll() {
-    unread.removeExpired();
+    unreadEvents.removeExpired();
     if (!pathsToPoll.hasNext()) {
       List<String> watched = watchers.paths();
       polledVersions.keySet().retainAll(watched);
@@ -197,11 +197,12 @@ final class RecordMap implements VoterClient.Listener {
             },
             // The query's result is unused, because the callback above has sent the hints.
             value -> paths)
-        .whenComplete((answer, error) -> loop.schedule(pollInterval, this::poll));
+        .whenComplete((response, error) -> loop.schedule(pollInterval, this::poll));
   }
 
-  private void hintChanged(List<String> paths, byte @Nullable [] answer) {
-    Map<String, Versioned<byte[]>> entries = answer == null ? Map.of() : SERIALIZER.decode(answer);
+  private void hintChanged(List<String> paths, byte @Nullable [] response) {
+    Map<String, Versioned<byte[]>> entries =
+        response == null ? Map.of() : SERIALIZER.decode(response);
     for (String path : paths) {
       Versioned<byte[]> entry = entries.get(path);
       long version = entry == null ? Hint.UNKNOWN : entry.version();
@@ -212,12 +213,12 @@ final class RecordMap implements VoterClient.Listener {
     }
   }
 
-  static Optional<StoredRecord> readResult(byte @Nullable [] answer) {
-    Versioned<byte[]> entry = answer == null ? null : SERIALIZER.decode(answer);
-    return record(entry);
+  static Optional<StoredRecord> readResult(byte @Nullable [] response) {
+    Versioned<byte[]> entry = response == null ? null : SERIALIZER.decode(response);
+    return toStoredRecord(entry);
   }
 
-  private static Optional<StoredRecord> record(@Nullable Versioned<byte[]> entry) {
+  private static Optional<StoredRecord> toStoredRecord(@Nullable Versioned<byte[]> entry) {
     return entry == null
         ? Optional.empty()
         : Optional.of(new StoredRecord(entry.version(), entry.value()));

@@ -33,17 +33,17 @@ final class StartElection {
 
   /** Checks whether to start an election, after any voter has joined. Any thread may call this. */
   void voterStarted() {
-    raft.getThreadContext().execute(this::askVoters);
+    raft.getThreadContext().execute(this::surveyVoters);
   }
 
-  private void askVoters() {
+  private void surveyVoters() {
     if (raft.getLeader() == null && raft.getRaftRole() instanceof FollowerRole) {
       long term = raft.getTerm();
-      survey.reports().thenAcceptAsync(all -> standIfChosen(all, term), raft.getThreadContext());
+      survey.reports().thenAcceptAsync(all -> campaignIfChosen(all, term), raft.getThreadContext());
     }
   }
 
-  private void standIfChosen(List<Report> reports, long termWhenAsked) {
+  private void campaignIfChosen(List<Report> reports, long termWhenAsked) {
     if (candidate(reports).equals(Optional.of(raft.getCluster().getMember().memberId().id()))
         && raft.getTerm() == termWhenAsked
         && raft.getLeader() == null
@@ -60,18 +60,18 @@ final class StartElection {
    * the same one, so the votes are not split. Whether its log is recent enough is still up to Raft.
    */
   static Optional<String> candidate(List<Report> reports) {
-    if (!reports.stream().allMatch(report -> mayStand(report) || isRefilling(report))) {
+    if (!reports.stream().allMatch(report -> canBeCandidate(report) || isRefilling(report))) {
       return Optional.empty();
     }
     return reports.stream()
-        .filter(StartElection::mayStand)
+        .filter(StartElection::canBeCandidate)
         .min(
             Comparator.<Report>comparingLong(report -> -logPosition(report).index())
                 .thenComparing(report -> report.status().name()))
         .map(report -> report.status().name());
   }
 
-  private static boolean mayStand(Report report) {
+  private static boolean canBeCandidate(Report report) {
     return report.status().detail().equals(Report.NO_LEADER);
   }
 
@@ -84,6 +84,6 @@ final class StartElection {
   }
 
   private static LogPosition logPosition(Report report) {
-    return report.reached().orElseThrow();
+    return report.logEnd().orElseThrow();
   }
 }

@@ -62,10 +62,10 @@ final class VoterIdentity {
   }
 
   boolean isOfAnotherCluster(Introduction peer) {
-    String localCluster = cluster.get();
-    return !localCluster.isEmpty()
+    String localClusterId = cluster.get();
+    return !localClusterId.isEmpty()
         && !peer.cluster().isEmpty()
-        && !localCluster.equals(peer.cluster());
+        && !localClusterId.equals(peer.cluster());
   }
 
   /**

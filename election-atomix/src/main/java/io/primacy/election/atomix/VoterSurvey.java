@@ -26,9 +26,9 @@ final class VoterSurvey {
   /**
    * A voter's answer.
    *
-   * @param reached the end of its log; empty if it did not answer
+   * @param logEnd the end of its log; empty if it did not answer
    */
-  record Report(VoterStatus status, Optional<LogPosition> reached) {
+  record Report(VoterStatus status, Optional<LogPosition> logEnd) {
 
     // Do not reword these two texts: other voters, even older ones, compare them in StartElection.
     static final String NO_LEADER =
@@ -41,8 +41,8 @@ final class VoterSurvey {
      *
      * @param notReadyReason why the voter is not up to date; empty if it is
      */
-    static byte[] encode(String voter, String node, LogPosition reached, String notReadyReason) {
-      return String.join("\n", voter, node, reached.toString(), notReadyReason.replace('\n', ' '))
+    static byte[] encode(String voter, String node, LogPosition logEnd, String notReadyReason) {
+      return String.join("\n", voter, node, logEnd.toString(), notReadyReason.replace('\n', ' '))
           .getBytes(StandardCharsets.UTF_8);
     }
 
@@ -57,8 +57,8 @@ final class VoterSurvey {
           Optional.of(LogPosition.parse(lines[2])));
     }
 
-    private static Report ofEarlierRelease(MemberId voter, LogPosition reached) {
-      return new Report(new VoterStatus(voter.id(), State.UNKNOWN, ""), Optional.of(reached));
+    private static Report forEarlierRelease(MemberId voter, LogPosition logEnd) {
+      return new Report(new VoterStatus(voter.id(), State.UNKNOWN, ""), Optional.of(logEnd));
     }
 
     private static Report unreachable(MemberId voter, String reason) {
@@ -92,7 +92,7 @@ final class VoterSurvey {
         .exceptionallyCompose(
             failure ->
                 failure.getCause() instanceof NettyTransport.NoHandlerException
-                    ? reached(voter).thenApply(end -> Report.ofEarlierRelease(voter, end))
+                    ? queryPosition(voter).thenApply(end -> Report.forEarlierRelease(voter, end))
                     : CompletableFuture.failedFuture(failure))
         .exceptionally(failure -> Report.unreachable(voter, network.problem(voter).orElse("")));
   }
@@ -103,7 +103,7 @@ final class VoterSurvey {
       return CompletableFuture.completedFuture(report.status());
     }
     String name = report.status().name();
-    List<LogPosition> ends = all.stream().flatMap(each -> each.reached().stream()).toList();
+    List<LogPosition> ends = all.stream().flatMap(each -> each.logEnd().stream()).toList();
     LogPosition newest =
         Collections.max(
             ends,
@@ -113,7 +113,7 @@ final class VoterSurvey {
           new VoterStatus(name, State.NOT_READY, "the voters have no leader"));
     }
     CompletableFuture<LogPosition> end =
-        report.reached().equals(Optional.of(newest))
+        report.logEnd().equals(Optional.of(newest))
             ? CompletableFuture.completedFuture(newest)
             : queryPositionAfterDelay(MemberId.from(name));
     return end.handle(
@@ -129,10 +129,10 @@ final class VoterSurvey {
   private CompletableFuture<LogPosition> queryPositionAfterDelay(MemberId voter) {
     CompletableFuture<MemberId> later = new CompletableFuture<>();
     loop.schedule(callTimeout.dividedBy(16), () -> later.complete(voter));
-    return later.thenCompose(this::reached);
+    return later.thenCompose(this::queryPosition);
   }
 
-  private CompletableFuture<LogPosition> reached(MemberId voter) {
+  private CompletableFuture<LogPosition> queryPosition(MemberId voter) {
     return network
         .ask(voter, Readmission.SUBJECT, callTimeout.dividedBy(6))
         .thenApply(answer -> LogPosition.parse(new String(answer, StandardCharsets.UTF_8)));

@@ -33,7 +33,7 @@ final class EarlyElectionTest {
       await("n1 follows nobody").until(() -> isFollower(alone) && alone.getLeader() == null);
       Duration longestSilence = alone.getElectionTimeout().multipliedBy(2);
       MemberId next = MemberId.from("n2");
-      voters.voter("n1").voter().watch().close(); // It would notice that n2 has ended.
+      voters.voter("n1").voter().leaderWatch().close(); // It would notice that n2 has ended.
 
       CompletableFuture.runAsync(
               () -> {

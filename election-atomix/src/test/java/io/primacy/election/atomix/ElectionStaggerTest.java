@@ -62,10 +62,10 @@ final class ElectionStaggerTest {
     ElectionStagger stagger = new ElectionStagger(self, List.of(self), 0);
 
     stagger.holdBack(1, timeout);
-    stagger.leaderKnown(2);
+    stagger.onLeaderKnown(2);
     assertTrue(stagger.tryAcquire(3, timeout));
 
-    stagger.leaderKnown(4);
+    stagger.onLeaderKnown(4);
     assertFalse(stagger.tryAcquire(5, timeout));
   }
 }

@@ -14,7 +14,7 @@ final class FollowerLagTest {
   @Test
   void aFollowerThatKeepsPaceNeverNeedsTheLatestEntry() {
     for (int now = 0; now <= 100; now++) {
-      lag.acknowledged(now, now + 3, now);
+      lag.recordProgress(now, now + 3, now);
     }
 
     assertThat(lag.isBelow(LIMIT, 100)).isTrue();
@@ -24,7 +24,7 @@ final class FollowerLagTest {
   @Test
   void aFollowerThatFallsBehindLags() {
     for (int now = 0; now <= 100; now++) {
-      lag.acknowledged(now, 2L * now, now);
+      lag.recordProgress(now, 2L * now, now);
     }
 
     assertThat(lag.isBelow(LIMIT, 100)).isFalse();

@@ -41,7 +41,7 @@ final class JavaAccessTest {
 
   @Test
   void theFlagAllowsTwoVoters() {
-    JavaAccess.require();
+    JavaAccess.check();
   }
 
   /** Another process. */

@@ -49,7 +49,8 @@ final class LeaderWatchTest {
       AtomicInteger refused = new AtomicInteger();
       voters
           .ids()
-          .forEach(id -> voters.voter(id).voter().watch().createThreadsWith(refusing(refused)));
+          .forEach(
+              id -> voters.voter(id).voter().leaderWatch().createThreadsWith(refusing(refused)));
 
       end(voters, gone);
 
@@ -125,7 +126,7 @@ final class LeaderWatchTest {
             () ->
                 voters.ids().stream()
                     .filter(id -> !id.equals(leader))
-                    .allMatch(id -> voters.voter(id).voter().watch().isLongPollOpen()));
+                    .allMatch(id -> voters.voter(id).voter().leaderWatch().isLongPollOpen()));
     TimeUnit.MILLISECONDS.sleep(heartbeats.toMillis());
     assertEquals(leader, voters.awaitLeader());
     // A voter that was asked for its vote in the meantime would leave the next election to others.
@@ -136,7 +137,7 @@ final class LeaderWatchTest {
                 voters
                     .voter(id)
                     .voter()
-                    .watch()
+                    .leaderWatch()
                     .stagger()
                     .holdBack(System.nanoTime(), Duration.ZERO));
     return leader;
@@ -151,7 +152,7 @@ final class LeaderWatchTest {
   private static int begun(TestVoters voters) {
     return voters.ids().stream()
         .filter(voters::isStarted)
-        .mapToInt(id -> voters.voter(id).voter().watch().electionsStarted())
+        .mapToInt(id -> voters.voter(id).voter().leaderWatch().electionsStarted())
         .sum();
   }
 

@@ -143,7 +143,7 @@ final class SafeMessagesTest {
 
   @Test
   void aVoterThatAsksForVotesIsNotOvertaken() {
-    ElectionStagger stagger = voters.voter("n1").voter().watch().stagger();
+    ElectionStagger stagger = voters.voter("n1").voter().leaderWatch().stagger();
     await("a turn").until(() -> stagger.tryAcquire(System.nanoTime(), Duration.ZERO));
     voter.setElectionTimeout(Duration.ofHours(1));
 

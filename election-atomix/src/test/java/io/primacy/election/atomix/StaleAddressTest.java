@@ -67,7 +67,7 @@ final class StaleAddressTest {
     StaticMembership members = StaticMembership.ofVoter(voters[0], List.of(voters));
     Network network =
         Network.open("stale", members, "127.0.0.1", Optional.empty(), Duration.ofSeconds(1), loop);
-    network.identify(() -> "");
+    network.enableIdentityCheck(() -> "");
     return network;
   }
 
