@@ -145,10 +145,10 @@ final class RecordRepair {
       // or lost its lease. Lock tokens derive from the record's version, so they keep rising.
       return LockRecord.EMPTY.encode();
     }
-    long max = Line.MAX_COUNT / 2;
+    long maxPlausible = Line.MAX_COUNT / 2;
     long wallMillis = context.time().wallMillis();
     if (key.kind().equals(RecordKinds.SESSIONS)) {
-      long highestUsed = Math.max(version, largestValue(text, "incarnation", max));
+      long highestUsed = Math.max(version, largestValue(text, "incarnation", maxPlausible));
       return new SessionRecord(
               highestUsed, highestUsed + 1, SessionRecord.NO_RUN, 0, leaseMillis, false)
           .withNote(SessionRecord.AT, Long.toString(wallMillis))
@@ -156,7 +156,7 @@ final class RecordRepair {
           .withNote("reason", by.reason())
           .encode();
     }
-    long highestUsed = Math.max(version, largestValue(text, "epoch|token", max));
+    long highestUsed = Math.max(version, largestValue(text, "epoch|token", maxPlausible));
     Cause cause = new Cause(Cause.REPAIR, Optional.of(by), wallMillis);
     return ElectionRecord.EMPTY
         .with(
