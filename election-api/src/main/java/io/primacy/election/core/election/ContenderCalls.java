@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class ContenderCalls {
 
-  private static final String NO_MEMORY = "java.lang.OutOfMemoryError";
+  private static final String OUT_OF_MEMORY_ERROR = "java.lang.OutOfMemoryError";
 
   private final Executor threads;
   private final Serial serial;
@@ -73,7 +73,7 @@ final class ContenderCalls {
             granted = null;
             callRevoked(leadership, reason);
           }
-          leadership.lastCallReturned();
+          leadership.markLastCallReturned();
           onFinished.run();
         });
   }
@@ -115,10 +115,10 @@ final class ContenderCalls {
    */
   private static void recordStartError(HeldLeadership leadership, Throwable thrown) {
     try {
-      leadership.startFailed(FailureText.of(thrown));
+      leadership.setStartError(FailureText.of(thrown));
       // A lack of memory can leave a class uninitialized, which later causes a LinkageError.
     } catch (OutOfMemoryError | LinkageError e) {
-      leadership.startFailed(NO_MEMORY);
+      leadership.setStartError(OUT_OF_MEMORY_ERROR);
     }
   }
 

@@ -36,7 +36,7 @@ public final class ElectionList {
   public static final int MAX_NAMES = 450;
 
   private static final Logger LOG = System.getLogger(ElectionList.class.getName());
-  private static final Duration DELAY = Duration.ofMinutes(1);
+  private static final Duration WRITE_DELAY = Duration.ofMinutes(1);
   private static final Duration UPDATE_INTERVAL = Duration.ofHours(1);
   private static final String LINE_KEYWORD = "election";
 
@@ -56,7 +56,7 @@ public final class ElectionList {
    */
   public void add(String election) {
     if (localNames.add(election)) {
-      timer.atLatest(context.now() + DELAY.toNanos());
+      timer.atLatest(context.now() + WRITE_DELAY.toNanos());
     }
     if (localNames.size()
         > MAX_NAMES + 1) { // One extra name is enough to detect that the record is full.
@@ -82,7 +82,7 @@ public final class ElectionList {
         },
         error -> {
           logOnce(error.getMessage() + " Retrying every minute.");
-          timer.atLatest(context.now() + DELAY.toNanos());
+          timer.atLatest(context.now() + WRITE_DELAY.toNanos());
         });
   }
 

@@ -87,7 +87,7 @@ public record ElectionRules(
   private static final int FULL_HEAD_STARTS = 16;
 
   /** Divides the head start that any later candidate gets over the next one of the same rank. */
-  private static final int HEAD_START_DIVISOR = 64;
+  private static final int SHORT_HEAD_START_DIVISOR = 64;
 
   /** What to do next. */
   public sealed interface Decision {
@@ -99,9 +99,9 @@ public record ElectionRules(
      *
      * @param peers for each node the time at which to decide again if its session record has not
      *     changed
-     * @param vacantBy the pause that keeps the election without a leader, if there is one
+     * @param blockingPause the pause that keeps the election without a leader, if there is one
      */
-    record Wait(Map<String, Long> peers, long until, Optional<Directive> vacantBy)
+    record Wait(Map<String, Long> peers, long until, Optional<Directive> blockingPause)
         implements Decision {
       public Wait {
         peers = Map.copyOf(peers);
@@ -382,7 +382,7 @@ public record ElectionRules(
     for (int place = 0; !line.get(place).node().equals(localNode.node()); place++) {
       boolean full =
           place < FULL_HEAD_STARTS || record.outranks(line.get(place), line.get(place + 1));
-      total += full ? stagger : stagger / HEAD_START_DIVISOR;
+      total += full ? stagger : stagger / SHORT_HEAD_START_DIVISOR;
     }
     return total;
   }

@@ -91,7 +91,7 @@ record ElectionState(
 
     static final LeadershipState NONE = new LeadershipState(Phase.NONE, 0, 0, 0);
 
-    LeadershipState in(Phase next) {
+    LeadershipState withPhase(Phase next) {
       return new LeadershipState(next, epoch, incarnation, since);
     }
 
@@ -109,17 +109,17 @@ record ElectionState(
    * A period without a leader, identified by the last epoch and by the dead leader if the record
    * still names one.
    */
-  record Vacancy(long epoch, Optional<Holder> gone, long since) {
+  record Vacancy(long epoch, Optional<Holder> deadLeader, long since) {
 
     boolean concerns(ElectionRecord election) {
-      return election.epoch() == epoch && election.holder().equals(gone);
+      return election.epoch() == epoch && election.holder().equals(deadLeader);
     }
   }
 
   /** A candidate that outranks this leader. */
   record BetterCandidate(String node, long incarnation, long since) {
 
-    boolean is(Candidate candidate) {
+    boolean matches(Candidate candidate) {
       return candidate.node().equals(node) && candidate.incarnation() == incarnation;
     }
   }
@@ -241,7 +241,7 @@ record ElectionState(
     return with(
         draft -> {
           draft.plannedEnd = Optional.of(reason);
-          draft.leadership = leadership.in(LeadershipState.Phase.STOPPING);
+          draft.leadership = leadership.withPhase(LeadershipState.Phase.STOPPING);
         });
   }
 
@@ -254,7 +254,8 @@ record ElectionState(
         draft -> {
           boolean failed = plannedEnd.equals(Optional.of(EndReason.CONTENDER_FAILED));
           draft.leadership =
-              leadership.in(failed ? LeadershipState.Phase.FAILED : LeadershipState.Phase.NONE);
+              leadership.withPhase(
+                  failed ? LeadershipState.Phase.FAILED : LeadershipState.Phase.NONE);
           draft.plannedEnd = Optional.empty();
           draft.leaderlessSince = OptionalLong.of(now);
         });

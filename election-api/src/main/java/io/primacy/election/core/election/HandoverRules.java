@@ -144,8 +144,8 @@ record HandoverRules(ElectionRules rules) {
     if (isPaused(request, state, record, self)) {
       return ended(request, HandoverOutcome.PAUSED);
     }
-    long until = until(waiting, record);
-    boolean beforeDeadline = rules.now() - until < 0;
+    long deadline = until(waiting, record);
+    boolean beforeDeadline = rules.now() - deadline < 0;
     Optional<String> target =
         request.target().or(() -> bestOtherCandidate(waiting, state, record, self, beforeDeadline));
     Optional<HandoverOutcome> obstacle =
@@ -155,7 +155,7 @@ record HandoverRules(ElectionRules rules) {
     if (obstacle.isPresent()) {
       return beforeDeadline && mayDisappear(obstacle.get(), waiting.recordIsFresh())
           ? new Handover.Waiting(
-              request, waiting.requestedAt(), until, waiting.recordIsFresh(), obstacle)
+              request, waiting.requestedAt(), deadline, waiting.recordIsFresh(), obstacle)
           : ended(request, obstacle.get());
     }
     // Allow the drain limit for the work to stop, and two leases for the transfer and its

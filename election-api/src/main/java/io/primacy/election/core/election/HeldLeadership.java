@@ -102,7 +102,7 @@ public final class HeldLeadership implements Leadership {
     return hasCallsLeft;
   }
 
-  void lastCallReturned() {
+  void markLastCallReturned() {
     hasCallsLeft = false;
   }
 
@@ -111,7 +111,7 @@ public final class HeldLeadership implements Leadership {
     return startError;
   }
 
-  void startFailed(String error) {
+  void setStartError(String error) {
     startError = error;
   }
 

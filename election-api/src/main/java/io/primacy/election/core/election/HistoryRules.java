@@ -49,7 +49,7 @@ record HistoryRules(Function<String, Peer> peers, long now, long wallMillis) {
         .map(holder -> peers.apply(holder.node()))
         .filter(Peer::seen)
         .map(Peer::lastWriteSeenAt)
-        .filter(sign -> sign - vacancy.since() < 0)
+        .filter(lastRenewalAt -> lastRenewalAt - vacancy.since() < 0)
         .orElse(state.leaderlessSince().orElse(vacancy.since()));
   }
 

@@ -48,7 +48,7 @@ public interface NodeScope {
   Executor callbacks();
 
   /** Returns the exception that rejects new calls once the node has ended, and empty until then. */
-  Optional<ElectionException> whyEnded();
+  Optional<ElectionException> rejectionIfEnded();
 
   /** Runs a task on the event loop, unless the node has ended. The task completes the result. */
   <T> CompletionStage<T> call(Consumer<CompletableFuture<T>> task);

@@ -45,7 +45,7 @@ final class NoteKeeper {
     alwaysPublishes = true;
   }
 
-  void starting(long newEpoch, long now) {
+  void onWorkStarting(long newEpoch, long now) {
     slowStartFrom = now + SLOW_START_NANOS;
     epoch = newEpoch;
     succeeded = false;
@@ -53,7 +53,7 @@ final class NoteKeeper {
     slowStopFrom = Timer.NEVER;
   }
 
-  void active() {
+  void onWorkActive() {
     work = WorkState.ACTIVE;
     slowStartFrom = Timer.NEVER;
   }
@@ -75,11 +75,11 @@ final class NoteKeeper {
     succeeded = candidacy.attributes().containsKey(ElectionDetails.SUCCEEDED);
   }
 
-  void stopping(long now) {
+  void onWorkStopping(long now) {
     slowStopFrom = now + SLOW_STOP_NANOS;
   }
 
-  void stopped(long now) {
+  void onWorkStopped(long now) {
     slowStartFrom = Timer.NEVER;
     if (stopsSlowly(now)) {
       work = WorkState.STOPPING; // The record names this node until its next write.

@@ -41,7 +41,7 @@ final class StoredJobs implements JobHistory, RecordClient.Listener<JobsRecord> 
    */
   private static final Duration POLL_INTERVAL = Duration.ofMinutes(1);
 
-  private static final int MAX_WAITING = 10 * MOST_JOBS;
+  private static final int MAX_QUEUED_CHANGES = 10 * MOST_JOBS;
 
   private final RecordKey key;
   private final NodeScope node;
@@ -114,7 +114,7 @@ final class StoredJobs implements JobHistory, RecordClient.Listener<JobsRecord> 
     requireNonNull(next, "next");
     return node.callUntilClosed(
         result -> {
-          if (waiting.size() >= MAX_WAITING) {
+          if (waiting.size() >= MAX_QUEUED_CHANGES) {
             fail(
                 result,
                 new ElectionException("Too many changes of " + key + " are already queued."));

@@ -124,7 +124,8 @@ final class LockSet implements Locks {
    *     blocked caller waits for it
    */
   CompletionStage<Optional<HeldLock>> submit(LockRequest request, Executor delivery) {
-    Optional<ElectionException> refusal = scope.node().whyEnded().or(this::acquirePermitOrError);
+    Optional<ElectionException> refusal =
+        scope.node().rejectionIfEnded().or(this::acquirePermitOrError);
     if (refusal.isPresent()) {
       return CompletableFuture.failedStage(refusal.get());
     }
@@ -144,7 +145,7 @@ final class LockSet implements Locks {
   // ---- For the event loop
 
   private void start(LockRequest request, Reply reply) {
-    Optional<ElectionException> ended = scope.node().whyEnded();
+    Optional<ElectionException> ended = scope.node().rejectionIfEnded();
     if (ended.isPresent()) {
       reply.fail(ended.get());
       return;

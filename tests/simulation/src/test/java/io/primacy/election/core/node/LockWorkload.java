@@ -85,7 +85,7 @@ final class LockWorkload {
     }
 
     private void request() {
-      if (isStopped || node.whyEnded().isPresent()) {
+      if (isStopped || node.rejectionIfEnded().isPresent()) {
         return;
       }
       Set<String> wanted = new TreeSet<>();

@@ -244,7 +244,7 @@ final class MoveSimulation {
       process.machine.schedule(
           scheduler.delay(LEASE / 8),
           () -> {
-            if (process.node.whyEnded().isEmpty()) {
+            if (process.node.rejectionIfEnded().isEmpty()) {
               process.campaign(name);
             }
           });
