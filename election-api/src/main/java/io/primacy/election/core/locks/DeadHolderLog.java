@@ -26,9 +26,9 @@ final class DeadHolderLog {
   /**
    * Identifies a logged message, so that it is not repeated.
    *
-   * @param silentVersion the version at which the session record has stalled; 0 if it has not
+   * @param stalledVersion the version at which the session record has stalled; 0 if it has not
    */
-  private record Notice(Holder holder, long silentVersion) {}
+  private record Notice(Holder holder, long stalledVersion) {}
 
   private final String setName;
   private final LockScope scope;

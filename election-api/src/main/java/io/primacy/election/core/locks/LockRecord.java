@@ -24,9 +24,9 @@ import java.util.zip.CRC32C;
  *
  * @param lost for each node, the last generation (see {@link io.primacy.election.LockHolder}) whose
  *     claims were removed although its work may not have ended; the oldest entry first
- * @param others unknown lines written by a later release, which are preserved
+ * @param unknownLines unknown lines written by a later release, which are preserved
  */
-public record LockRecord(List<Claim> claims, Map<String, Long> lost, List<Line> others) {
+public record LockRecord(List<Claim> claims, Map<String, Long> lost, List<Line> unknownLines) {
 
   /** The number of buckets per set. Like {@link #bucketOf}, it is fixed by the stored format. */
   public static final int BUCKETS = RecordKinds.LOCK_BUCKETS;
@@ -44,7 +44,7 @@ public record LockRecord(List<Claim> claims, Map<String, Long> lost, List<Line> 
    * @param generation identifies the group of the node's locks that a fence rejects together
    * @param request the id of the request's attempt, unique within the session
    * @param requestedAt the wall-clock time of the request, for display only
-   * @param rest unknown values written by a later release, which are preserved
+   * @param unknownValues unknown values written by a later release, which are preserved
    */
   public record Claim(
       String key,
@@ -54,7 +54,7 @@ public record LockRecord(List<Claim> claims, Map<String, Long> lost, List<Line> 
       long token,
       long requestedAt,
       String owner,
-      Map<String, String> rest) {
+      Map<String, String> unknownValues) {
 
     private void write(Line.Writer text) {
       text.line("lock")
@@ -69,7 +69,7 @@ public record LockRecord(List<Claim> claims, Map<String, Long> lost, List<Line> 
           .put("token", token)
           .put("at", requestedAt)
           .put("owner", escape(owner))
-          .putAll(rest);
+          .putAll(unknownValues);
     }
 
     private static Claim read(LineReader in) throws UnreadableRecordException {
@@ -113,23 +113,23 @@ public record LockRecord(List<Claim> claims, Map<String, Long> lost, List<Line> 
     Line.Writer text = new Line.Writer();
     claims.forEach(claim -> claim.write(text));
     lost.forEach((node, last) -> text.line("lost").put("node", node).put("generation", last));
-    others.forEach(line -> text.line(line.word()).putAll(line.values()));
+    unknownLines.forEach(line -> text.line(line.word()).putAll(line.values()));
     return text.toBytes();
   }
 
   public static LockRecord decode(byte[] bytes) throws UnreadableRecordException {
     List<Claim> claims = new ArrayList<>();
     Map<String, Long> lost = new LinkedHashMap<>();
-    List<Line> others = new ArrayList<>();
+    List<Line> unknownLines = new ArrayList<>();
     for (Line line : Line.decode(bytes)) {
       LineReader in = new LineReader(line);
       switch (line.word()) {
         case "lock" -> claims.add(Claim.read(in));
         case "lost" -> lost.merge(in.requiredName("node"), in.count("generation"), Math::max);
-        default -> others.add(line);
+        default -> unknownLines.add(line);
       }
     }
-    return new LockRecord(claims, lost, others);
+    return new LockRecord(claims, lost, unknownLines);
   }
 
   /**

@@ -92,7 +92,7 @@ final class LockRequest {
 
   void start(Reply caller) {
     reply = caller;
-    set.statistics().started(this);
+    set.statistics().onStarted(this);
     isWaitOver = waitNanos == 0;
     timer.set(isWaitOver ? storeDeadline() : deadline);
     newAttempt(Phase.ALL_AT_ONCE);
@@ -163,7 +163,7 @@ final class LockRequest {
 
   private void grant(OwnSession session) {
     phase = Phase.GRANTED;
-    set.statistics().granted(this);
+    set.statistics().onGranted(this);
     timer.set(Timer.NEVER);
     Map<String, Long> byKey = new LinkedHashMap<>();
     keysByBucket.forEach(
@@ -308,7 +308,7 @@ final class LockRequest {
     endCallbacks.add(done);
     if (phase != Phase.WITHDRAWING) {
       phase = Phase.WITHDRAWING;
-      set.statistics().ended(this);
+      set.statistics().onEnded(this);
       timer.set(Timer.NEVER);
       leaveBuckets(0);
     }

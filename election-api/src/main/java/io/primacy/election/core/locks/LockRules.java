@@ -139,7 +139,8 @@ record LockRules(
     append(requests, timedOut, claims, positions);
     // A missing record is first created empty, to learn a version above all earlier tokens.
     return new Decision(
-        version == 0 ? LockRecord.EMPTY : new LockRecord(claims, lost, record.others()), positions);
+        version == 0 ? LockRecord.EMPTY : new LockRecord(claims, lost, record.unknownLines()),
+        positions);
   }
 
   private boolean isOwn(Claim claim) {
@@ -224,8 +225,8 @@ record LockRules(
   }
 
   private int unknownLineBytes() {
-    return record.others().isEmpty()
+    return record.unknownLines().isEmpty()
         ? 0
-        : new LockRecord(List.of(), Map.of(), record.others()).encode().length;
+        : new LockRecord(List.of(), Map.of(), record.unknownLines()).encode().length;
   }
 }

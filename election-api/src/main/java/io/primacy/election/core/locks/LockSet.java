@@ -109,7 +109,7 @@ final class LockSet implements Locks {
   @Override
   public Lock asLock(String key) {
     LockLimits.requireValidKey(key);
-    return threadLocks.of(key);
+    return threadLocks.lockFor(key);
   }
 
   LockRequest newRequest(Set<String> keys, String owner, Duration wait) {

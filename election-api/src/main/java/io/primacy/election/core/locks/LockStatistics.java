@@ -24,16 +24,16 @@ final class LockStatistics implements LockUsage {
     this.clock = clock;
   }
 
-  synchronized void started(Object request) {
+  synchronized void onStarted(Object request) {
     waiting.put(request, clock.getAsLong());
   }
 
-  synchronized void granted(Object request) {
+  synchronized void onGranted(Object request) {
     waiting.remove(request);
     holding.put(request, clock.getAsLong());
   }
 
-  synchronized void ended(Object request) {
+  synchronized void onEnded(Object request) {
     waiting.remove(request);
     holding.remove(request);
   }

@@ -34,7 +34,7 @@ final class ThreadLocks {
     this.set = set;
   }
 
-  Lock of(String key) {
+  Lock lockFor(String key) {
     return new KeyLock(key);
   }
 

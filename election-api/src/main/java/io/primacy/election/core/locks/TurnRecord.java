@@ -21,14 +21,18 @@ record TurnRecord(long bucket, long micros) {
       new RecordFormat<>(TurnRecord::encode, TurnRecord::decode, record -> false);
 
   private static final TurnRecord NO_REQUEST = new TurnRecord(0, 0);
-  private static final String WORD = "turn";
+  private static final String LINE_KEYWORD = "turn";
 
   static RecordKey key(String set) {
     return new RecordKey(RecordKinds.LOCKS, set + SUFFIX);
   }
 
   private byte[] encode() {
-    return new Line.Writer().line(WORD).put("bucket", bucket).put("micros", micros).toBytes();
+    return new Line.Writer()
+        .line(LINE_KEYWORD)
+        .put("bucket", bucket)
+        .put("micros", micros)
+        .toBytes();
   }
 
   /**
@@ -38,7 +42,7 @@ record TurnRecord(long bucket, long micros) {
   private static TurnRecord decode(byte[] bytes) {
     try {
       for (Line line : Line.decode(bytes)) {
-        if (line.word().equals(WORD)) {
+        if (line.word().equals(LINE_KEYWORD)) {
           LineReader in = new LineReader(line);
           return new TurnRecord(in.count("bucket"), in.count("micros"));
         }
