@@ -56,7 +56,7 @@ public final class ElectionList {
    */
   public void add(String election) {
     if (localNames.add(election)) {
-      timer.atLatest(context.now() + WRITE_DELAY.toNanos());
+      timer.setNoLaterThan(context.now() + WRITE_DELAY.toNanos());
     }
     if (localNames.size()
         > MAX_NAMES + 1) { // One extra name is enough to detect that the record is full.
@@ -82,7 +82,7 @@ public final class ElectionList {
         },
         error -> {
           logOnce(error.getMessage() + " Retrying every minute.");
-          timer.atLatest(context.now() + WRITE_DELAY.toNanos());
+          timer.setNoLaterThan(context.now() + WRITE_DELAY.toNanos());
         });
   }
 

@@ -101,7 +101,7 @@ final class NoteKeeper {
 
   /** Records the end time of the back-off or cool-down that has just begun. */
   void recordCoolDown(boolean afterFailure, TimeSource time) {
-    long millis = TimeUnit.NANOSECONDS.toMillis(backOff.remaining(time.nanoTime()));
+    long millis = TimeUnit.NANOSECONDS.toMillis(backOff.remainingNanos(time.nanoTime()));
     coolDown = Optional.of(new CoolDown(afterFailure, time.wallMillis() + millis));
   }
 
@@ -135,7 +135,7 @@ final class NoteKeeper {
         stopsSlowly(now) ? WorkState.STOPPING : work,
         succeeded,
         alwaysPublishes || startsSlowly(now),
-        coolDown.filter(any -> backOff.remaining(now) > 0),
+        coolDown.filter(any -> backOff.remainingNanos(now) > 0),
         candidacy.filter(any -> alwaysPublishes).map(Candidacy::failback),
         failures.failure(),
         failures.failedEpoch());

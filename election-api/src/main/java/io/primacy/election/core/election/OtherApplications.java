@@ -101,7 +101,7 @@ public final class OtherApplications {
         LOG.log(Level.ERROR, message(other) + ".");
       }
     }
-    reportedAt.values().forEach(at -> timer.atLatest(at + REPORT_INTERVAL_NANOS));
+    reportedAt.values().forEach(at -> timer.setNoLaterThan(at + REPORT_INTERVAL_NANOS));
   }
 
   private String message(Found other) {

@@ -73,7 +73,7 @@ final class BucketWatch {
       }
     }
     if (isNeeded() || record.isFollowed() || !watchedNodes.isEmpty()) {
-      reviewTimer.atLatest(context.now() + context.renewNanos());
+      reviewTimer.setNoLaterThan(context.now() + context.renewNanos());
     }
   }
 
@@ -95,7 +95,7 @@ final class BucketWatch {
     if (isContended) {
       postponeRead();
     } else {
-      reviewTimer.atLatest(reviewedAt + context.renewNanos());
+      reviewTimer.setNoLaterThan(reviewedAt + context.renewNanos());
       if (skippedHints > MAX_HINTS_BEFORE_POLLING) {
         record.unfollow();
       }
@@ -141,7 +141,7 @@ final class BucketWatch {
   }
 
   private void postponeRead() {
-    postponedRead.atLatest(context.now() + LockPace.readDelayNanos(sessionsAhead));
+    postponedRead.setNoLaterThan(context.now() + LockPace.readDelayNanos(sessionsAhead));
   }
 
   private void follow() {

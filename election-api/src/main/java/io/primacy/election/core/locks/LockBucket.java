@@ -241,7 +241,7 @@ final class LockBucket implements RecordClient.Listener<LockRecord> {
       writeIfNeeded(next.next(), needsProbe);
     }
     if (!self.mayClaim() && !entries.isEmpty()) {
-      retryTimer.atLatest(context.now() + context.retryNanos());
+      retryTimer.setNoLaterThan(context.now() + context.retryNanos());
     }
     watch.update(statuses.keySet(), !entries.isEmpty(), next.sessionsAhead());
   }
@@ -272,7 +272,7 @@ final class LockBucket implements RecordClient.Listener<LockRecord> {
           }
           if (status instanceof Status.PossiblyLeading orphan && !orphan.renewalPostpones()) {
             // The holder's session record was deleted, so no watch will report its expiry.
-            retryTimer.atLatest(orphan.until());
+            retryTimer.setNoLaterThan(orphan.until());
           }
         });
     return statuses;

@@ -187,7 +187,7 @@ final class LockRequest {
     }
     waitReason = reason;
     if (reason == WaitReason.OTHER_REQUEST || reason == WaitReason.FULL_BUCKET) {
-      timer.atLatest(deadline);
+      timer.setNoLaterThan(deadline);
     }
   }
 

@@ -54,7 +54,7 @@ final class WriteWindow {
       return Optional.of(new Slot(weight, usedWeight, context.now()));
     }
     if (waiting.add(writer)) {
-      timer.atLatest(context.now());
+      timer.setNoLaterThan(context.now());
     }
     return Optional.empty();
   }
@@ -70,7 +70,7 @@ final class WriteWindow {
             session ->
                 size = pace(session.lease()).nextWindow(size, slot.weightInFlight(), roundTrip));
     if (!waiting.isEmpty()) {
-      timer.atLatest(context.now());
+      timer.setNoLaterThan(context.now());
     }
   }
 

@@ -69,7 +69,7 @@ public final class BackOff {
   }
 
   /** Returns the nanoseconds until the node may lead again; 0 if it may. */
-  public long remaining(long now) {
+  public long remainingNanos(long now) {
     return Math.max(
         isBackingOff(now) ? backOffUntil - now : 0, isCoolingDown(now) ? coolDownUntil - now : 0);
   }

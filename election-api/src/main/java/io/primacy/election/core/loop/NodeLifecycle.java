@@ -73,7 +73,7 @@ public final class NodeLifecycle {
   }
 
   /** Returns the exception with which to reject calls, or empty while the node is running. */
-  public Optional<ElectionException> whyEnded() {
+  public Optional<ElectionException> rejectionIfEnded() {
     return closing ? Optional.of(closedException()) : Optional.ofNullable(failure);
   }
 

@@ -57,14 +57,14 @@ public final class Timer {
   }
 
   /** Sets the timer if it is off or set to a later time. */
-  public void atLatest(long nanos) {
+  public void setNoLaterThan(long nanos) {
     if (pending == null || nanos - dueNanos < 0) {
       set(nanos);
     }
   }
 
   /** Returns the time for which the timer was last scheduled. */
-  public long at() {
+  public long dueAt() {
     return dueNanos;
   }
 
@@ -76,7 +76,7 @@ public final class Timer {
       returned = true;
     } finally {
       if (!returned) {
-        atLatest(time.nanoTime() + RETRY_NANOS); // The action threw, so it is retried.
+        setNoLaterThan(time.nanoTime() + RETRY_NANOS); // The action threw, so it is retried.
       }
     }
   }

@@ -32,7 +32,7 @@ final class NodeCalls {
    */
   <T> CompletionStage<T> call(Consumer<CompletableFuture<T>> task) {
     CompletableFuture<T> result = new CompletableFuture<>();
-    Optional<ElectionException> endCause = lifecycle.whyEnded();
+    Optional<ElectionException> endCause = lifecycle.rejectionIfEnded();
     if (endCause.isPresent()) {
       result.completeExceptionally(endCause.get());
     } else {
@@ -43,7 +43,7 @@ final class NodeCalls {
 
   private <T> void runUnlessEnded(
       Consumer<CompletableFuture<T>> task, CompletableFuture<T> result) {
-    Optional<ElectionException> endCause = lifecycle.whyEnded();
+    Optional<ElectionException> endCause = lifecycle.rejectionIfEnded();
     if (endCause.isPresent()) {
       context.callbacks().execute(() -> result.completeExceptionally(endCause.get()));
     } else {

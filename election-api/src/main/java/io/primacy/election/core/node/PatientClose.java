@@ -53,7 +53,7 @@ final class PatientClose {
     if (isStopped) {
       return;
     }
-    delayNoticeTimer.atLatest(context.now() + context.renewNanos());
+    delayNoticeTimer.setNoLaterThan(context.now() + context.renewNanos());
     DeadSessionClosing.start(
         node,
         runId,

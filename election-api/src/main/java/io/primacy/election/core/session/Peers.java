@@ -122,7 +122,7 @@ public final class Peers {
   public void decideAt(String node, long time) {
     Watch watch = watches.get(node);
     if (watch != null && time != Timer.NEVER) {
-      watch.timer.atLatest(time);
+      watch.timer.setNoLaterThan(time);
     }
   }
 
@@ -167,7 +167,7 @@ public final class Peers {
       }
       long now = context.now();
       if (now - record.readyAt() < 0) {
-        timer.atLatest(record.readyAt());
+        timer.setNoLaterThan(record.readyAt());
         return;
       }
       closing = true;

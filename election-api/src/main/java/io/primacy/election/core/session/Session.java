@@ -233,7 +233,7 @@ public final class Session implements RecordClient.Listener<SessionRecord> {
   // ---- Decisions
 
   private void timerFired() {
-    log.timerFired(context.now() - timer.at());
+    log.timerFired(context.now() - timer.dueAt());
     advance();
   }
 

@@ -188,7 +188,7 @@ public abstract class RecordReader {
     if (retry == null) {
       retry = context.timer(this::read);
     }
-    retry.atLatest(context.now() + nanos);
+    retry.setNoLaterThan(context.now() + nanos);
   }
 
   /** Returns whether this reader is open and has no read or write in flight. */

@@ -203,7 +203,7 @@ public final class RecordUpdate<T> {
   }
 
   private void scheduleRetry() {
-    retry.atLatest(context.now() + context.retryNanos());
+    retry.setNoLaterThan(context.now() + context.retryNanos());
   }
 
   private ElectionException refusalException(String access, String reason) {

@@ -191,7 +191,7 @@ class LoopFailureTest extends ManualNodeFixture {
   void theFailureHandlerIsRetriedAfterRunningOutOfMemory() {
     NodeLoop failing = new NodeLoop(loop, loop);
     int[] tries = {0};
-    failing.whenFailed(
+    failing.setFailureHandler(
         () -> {
           if (++tries[0] < 3) {
             fail();

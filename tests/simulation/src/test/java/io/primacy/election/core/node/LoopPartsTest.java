@@ -77,9 +77,9 @@ class LoopPartsTest {
 
   @Test
   void atLatestOnlyEverBringsATimerForward() {
-    timer.atLatest(at(1500));
-    timer.atLatest(at(1700));
-    timer.atLatest(at(1300));
+    timer.setNoLaterThan(at(1500));
+    timer.setNoLaterThan(at(1700));
+    timer.setNoLaterThan(at(1300));
     loop.pass(5000);
     assertEquals(List.of(1300L), rung);
   }
