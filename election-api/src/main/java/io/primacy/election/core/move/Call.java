@@ -52,7 +52,7 @@ final class Call {
      * Returns a multiple of this limit, for work on which no caller sets a timeout. The returned
      * limit is enforced even if a backend breaks its contract and never answers.
      */
-    Limit times(int factor) {
+    Limit withTimeoutMultipliedBy(int factor) {
       return new Limit(length.multipliedBy(factor), time, loop, false);
     }
 

@@ -25,8 +25,8 @@ final class CompositeRecovery implements StoreRecovery {
   private CompositeRecovery(StorePair stores, BooleanSupplier isMoveComplete) {
     this.stores = stores;
     this.isMoveComplete = isMoveComplete;
-    this.oldRecovery = stores.old().raw().backend().recovery();
-    this.newRecovery = stores.next().raw().backend().recovery();
+    this.oldRecovery = stores.oldStore().raw().backend().recovery();
+    this.newRecovery = stores.newStore().raw().backend().recovery();
   }
 
   /** Returns the combined recovery, or empty if neither store supports recovery. */

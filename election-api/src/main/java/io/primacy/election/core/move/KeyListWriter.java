@@ -36,7 +36,7 @@ final class KeyListWriter {
    */
   CompletableFuture<Void> add(RecordKey key) {
     requestedKeys.add(key.toString());
-    return writing.run(() -> context.inBackground(this::write));
+    return writing.run(() -> context.runSharedCall(this::write));
   }
 
   private CompletableFuture<Void> write(Call call) {

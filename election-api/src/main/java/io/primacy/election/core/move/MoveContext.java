@@ -9,9 +9,9 @@ import java.util.function.Function;
 /**
  * The dependencies shared by the classes that move elections between stores.
  *
- * @param limit runs each {@link Call}, a logical read or write, under the configured call timeout
+ * @param calls runs each {@link Call}, a logical read or write, under the configured call timeout
  */
-record MoveContext(BackendContext backend, MoveSafety safety, Call.Limit limit) {
+record MoveContext(BackendContext backend, MoveSafety safety, Call.Limit calls) {
 
   MoveContext(BackendContext backend, MoveSafety safety, EventLoop loop) {
     this(
@@ -33,16 +33,16 @@ record MoveContext(BackendContext backend, MoveSafety safety, Call.Limit limit) 
    * Runs work on behalf of the whole process, independently of any caller's deadline. The work gets
    * twice the call timeout, because it can take two requests in a row.
    */
-  <T> CompletableFuture<T> inBackground(Function<Call, CompletableFuture<T>> work) {
-    return limit.times(2).call(work);
+  <T> CompletableFuture<T> runSharedCall(Function<Call, CompletableFuture<T>> work) {
+    return calls.withTimeoutMultipliedBy(2).call(work);
   }
 
   EventLoop loop() {
-    return limit.loop();
+    return calls.loop();
   }
 
   /** Returns a random id for a store, or for a placeholder that reserves a key in the new store. */
-  String newId() {
+  String newRandomId() {
     return Long.toHexString(backend.environment().nonce());
   }
 }

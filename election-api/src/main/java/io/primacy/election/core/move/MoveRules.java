@@ -23,7 +23,7 @@ public final class MoveRules {
    * The distance between the old store's highest version and the base of the new one. This margin
    * covers nodes that were not ready when the move was forced. Ready nodes stay below the ceiling.
    */
-  static final long GAP = 1L << 40;
+  static final long BASE_MARGIN = 1L << 40;
 
   /** Leaves half of the numbers that JSON represents exactly to the versions of the new store. */
   static final long MAX_BASE = 1L << 52;
@@ -32,7 +32,7 @@ public final class MoveRules {
    * How far above a version the ceiling is set. Versions leap in some stores: this covers 16 leader
    * changes in a ZooKeeper ensemble, or 68 new records in MySQL.
    */
-  private static final long HEADROOM = 1L << 36;
+  private static final long CEILING_HEADROOM = 1L << 36;
 
   private MoveRules() {}
 
@@ -89,7 +89,7 @@ public final class MoveRules {
 
   /** Returns a ceiling that lets nodes see this version, and many after it. */
   public static long ceilingAbove(long version) {
-    return version + HEADROOM;
+    return version + CEILING_HEADROOM;
   }
 
   /**
@@ -99,7 +99,7 @@ public final class MoveRules {
    * @param highest the highest version, epoch or incarnation in the old store
    */
   public static OptionalLong base(StoreState old, long highest) {
-    long base = Math.max(old.ceiling(), highest) + GAP;
+    long base = Math.max(old.ceiling(), highest) + BASE_MARGIN;
     return base <= MAX_BASE ? OptionalLong.of(base) : OptionalLong.empty();
   }
 

@@ -56,14 +56,14 @@ public final class Mover {
   private static final int MAX_STEPS = 20;
 
   private final StorePair stores;
-  private final TrackedStore old;
-  private final TrackedStore next;
+  private final TrackedStore oldStore;
+  private final TrackedStore newStore;
   private final MoveContext context;
 
   Mover(StorePair stores) {
     this.stores = stores;
-    this.old = stores.old();
-    this.next = stores.next();
+    this.oldStore = stores.oldStore();
+    this.newStore = stores.newStore();
     this.context = stores.context();
   }
 
@@ -127,7 +127,7 @@ public final class Mover {
   private CompletableFuture<Stage> readStage(boolean forWriting) {
     return withRetries(
         call ->
-            (forWriting ? old.confirm(call) : old.load(call, false))
+            (forWriting ? oldStore.confirm(call) : oldStore.load(call, false))
                 .thenCompose(read -> stores.checkOldStore(call, forWriting))
                 .thenCompose(checked -> stores.checkNewStore(call, forWriting)));
   }
@@ -148,7 +148,8 @@ public final class Mover {
                     .thenApply(
                         second ->
                             Math.max(
-                                probe, requireMovable(second, force).highestCounter(old.base()))))
+                                probe,
+                                requireMovable(second, force).highestCounter(oldStore.base()))))
         .thenCompose(
             highest ->
                 withRetries(
@@ -194,11 +195,12 @@ public final class Mover {
 
   /** Writes a probe record and returns its version, which exceeds those of all deleted records. */
   private CompletableFuture<Long> probe(Call call) {
-    RecordKey key = new RecordKey(RecordKinds.MOVES, "probe-" + next.state().id());
-    return old.raw()
+    RecordKey key = new RecordKey(RecordKinds.MOVES, "probe-" + newStore.state().id());
+    return oldStore
+        .raw()
         .readLatest(call, key)
-        .thenCompose(found -> old.raw().put(call, key, RawStore.version(found), new byte[0]))
-        .thenApply(written -> RawStore.version(written) + old.base());
+        .thenCompose(found -> oldStore.raw().put(call, key, RawStore.version(found), new byte[0]))
+        .thenApply(written -> RawStore.version(written) + oldStore.base());
   }
 
   /*
@@ -207,17 +209,18 @@ public final class Mover {
    * because busy nodes could raise the ceiling again during every scan.
    */
   private CompletableFuture<Void> passPointOfNoReturn(Call call, long highest, Request request) {
-    StoreState state = old.state();
+    StoreState state = oldStore.state();
     if (state.isAbandoned()) {
       return Call.DONE;
     }
     long base =
         MoveRules.base(state, highest)
             .orElseThrow(() -> BackendException.refused(MoveMessages.noTokensLeft(highest)));
-    return old.change(call, state.leaving(next.state(), base, request.destination))
+    return oldStore
+        .change(call, state.leaving(newStore.state(), base, request.destination))
         .thenCompose(
             present ->
-                stores.stage() == Stage.PAIRED && old.state().ceiling() > state.ceiling()
+                stores.stage() == Stage.PAIRED && oldStore.state().ceiling() > state.ceiling()
                     ? passPointOfNoReturn(call, highest, request)
                     : Call.DONE);
   }
@@ -227,21 +230,23 @@ public final class Mover {
     if (!Call.isRefusal(failure)) {
       return failedFuture(failure);
     }
-    return withRetries(old::confirm)
+    return withRetries(oldStore::confirm)
         .thenCompose(state -> state.isAbandoned() ? Call.DONE : failedFuture(failure));
   }
 
   // ---- After the point of no return
 
   private CompletableFuture<?> moveAll(IntConsumer progress) {
-    StoreState reserved = next.state();
+    StoreState reserved = newStore.state();
     return listedKeys(this::closeKeyList)
         .thenCompose(
             listed ->
                 withRetries(this::wasNewStoreRecovered)
                     .thenCompose(hasLostWrites -> moveAll(listed, hasLostWrites, progress)))
         .thenCompose(
-            moved -> withRetries(call -> next.change(call, reserved.home(old.state().ceiling()))));
+            moved ->
+                withRetries(
+                    call -> newStore.change(call, reserved.home(oldStore.state().ceiling()))));
   }
 
   /*
@@ -266,8 +271,9 @@ public final class Mover {
    * otherwise later, it has lost writes, and would grant tokens again unless it was recovered.
    */
   private CompletableFuture<Boolean> wasNewStoreRecovered(Call call) {
-    boolean wasComplete = old.state().phase() == StoreState.Phase.LEFT;
-    return next.confirm(call)
+    boolean wasComplete = oldStore.state().phase() == StoreState.Phase.LEFT;
+    return newStore
+        .confirm(call)
         .thenCombine(
             hasNewStoreOwnRecovery(call),
             (state, wasRecovered) -> {
@@ -283,10 +289,11 @@ public final class Mover {
    * Checks whether the new store has a record of a recovery that did not come from the old store.
    */
   private CompletableFuture<Boolean> hasNewStoreOwnRecovery(Call call) {
-    return next.raw()
+    return newStore
+        .raw()
         .readLatest(call, RecoveryRecord.KEY)
         .thenCombine(
-            old.raw().readLatest(call, RecoveryRecord.KEY),
+            oldStore.raw().readLatest(call, RecoveryRecord.KEY),
             (inNext, inOld) -> {
               byte[] oldContent = lastContent(inOld).map(StoredRecord::value).orElse(new byte[0]);
               return MoveMark.recordIn(inNext)
@@ -296,7 +303,10 @@ public final class Mover {
   }
 
   private CompletableFuture<KeyList> closeKeyList(Call call, RecordKey list) {
-    return old.raw().readLatest(call, list).thenCompose(found -> closeKeyList(call, list, found));
+    return oldStore
+        .raw()
+        .readLatest(call, list)
+        .thenCompose(found -> closeKeyList(call, list, found));
   }
 
   private CompletableFuture<KeyList> closeKeyList(
@@ -304,7 +314,8 @@ public final class Mover {
     KeyList list = KeyList.decode(found);
     return list.closed()
         ? completedFuture(list)
-        : old.raw()
+        : oldStore
+            .raw()
             .put(call, key, list.version(), list.close().encode())
             .thenCompose(present -> closeKeyList(call, key, present));
   }
@@ -312,7 +323,8 @@ public final class Mover {
   /* A listed key gets a mark even without a record, because its creation may be under way. */
   private CompletableFuture<Optional<StoredRecord>> move(
       Call call, RecordKey key, Set<RecordKey> listed) {
-    return old.raw()
+    return oldStore
+        .raw()
         .readLatest(call, key)
         .thenCompose(
             found ->
@@ -325,12 +337,13 @@ public final class Mover {
    * The old store may have lost its state since the point of no return, so write the whole state.
    */
   private CompletableFuture<Void> finish(Request request) {
-    StoreState state = old.state();
+    StoreState state = oldStore.state();
     if (state.phase() == StoreState.Phase.LEFT) {
       return Call.DONE;
     }
-    StoreState left = state.leaving(next.state(), next.state().base(), request.destination).left();
-    return withRetries(call -> old.change(call, left)).thenRun(() -> {});
+    StoreState left =
+        state.leaving(newStore.state(), newStore.state().base(), request.destination).left();
+    return withRetries(call -> oldStore.change(call, left)).thenRun(() -> {});
   }
 
   // ---- Finding the records
@@ -341,7 +354,7 @@ public final class Mover {
    * @param latest whether to rule out stale reads, which requires write permission
    */
   private CompletableFuture<SourceScan> scan(boolean latest) {
-    Step<Optional<StoredRecord>> read = latest ? old.raw()::readLatest : old.raw()::read;
+    Step<Optional<StoredRecord>> read = latest ? oldStore.raw()::readLatest : oldStore.raw()::read;
     return listedKeys((call, list) -> read.apply(call, list).thenApply(KeyList::decode))
         .thenCompose(this::withRootAndStoredKeys)
         .thenCompose(
@@ -350,7 +363,7 @@ public final class Mover {
                     all,
                     count -> {},
                     (call, key) -> read.apply(call, key).thenApply(Mover::lastContent)))
-        .thenApply(records -> new SourceScan(records, next.state().id()));
+        .thenApply(records -> new SourceScan(records, newStore.state().id()));
   }
 
   /**
@@ -378,7 +391,7 @@ public final class Mover {
   }
 
   private CompletableFuture<List<RecordKey>> withRootAndStoredKeys(Set<RecordKey> listed) {
-    return withRetries(old.raw()::list)
+    return withRetries(oldStore.raw()::list)
         .thenApply(
             stored -> {
               List<RecordKey> all = new ArrayList<>(listed);
@@ -398,7 +411,7 @@ public final class Mover {
       Collection<RecordKey> keys, IntConsumer progress, Step<Optional<StoredRecord>> step) {
     return new RecordWalk(
             key -> withRetries(call -> step.apply(call, key)), progress, context.loop())
-        .from(keys);
+        .visitAll(keys);
   }
 
   private <T> CompletableFuture<T> withRetries(Function<Call, CompletableFuture<T>> step) {
@@ -408,8 +421,8 @@ public final class Mover {
   private <T> CompletableFuture<T> withRetries(
       Function<Call, CompletableFuture<T>> step, int attemptsLeft) {
     return context
-        .limit()
-        .times(TIMEOUTS_PER_ATTEMPT)
+        .calls()
+        .withTimeoutMultipliedBy(TIMEOUTS_PER_ATTEMPT)
         .call(step)
         .exceptionallyCompose(
             failure -> {
@@ -419,7 +432,7 @@ public final class Mover {
               CompletableFuture<Void> paused = new CompletableFuture<>();
               context
                   .loop()
-                  .schedule(context.limit().length().dividedBy(4), () -> paused.complete(null));
+                  .schedule(context.calls().length().dividedBy(4), () -> paused.complete(null));
               return paused.thenCompose(over -> withRetries(step, attemptsLeft - 1));
             });
   }

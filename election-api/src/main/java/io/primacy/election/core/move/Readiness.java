@@ -46,7 +46,7 @@ final class Readiness {
   /** Returns the id of the new store, if the last check has passed. */
   Optional<String> readyFor() {
     return Boolean.TRUE.equals(isReady) && !isStopped
-        ? Optional.of(stores.next().state().id())
+        ? Optional.of(stores.newStore().state().id())
         : Optional.empty();
   }
 
@@ -56,7 +56,7 @@ final class Readiness {
    * {@link Reservation#withdrawGuard}.
    */
   void observe(RecordKey key, Optional<StoredRecord> found) {
-    StoreState reserved = stores.next().state();
+    StoreState reserved = stores.newStore().state();
     if (reserved.isGuarded()
         && key.kind().equals(RecordKinds.SESSIONS)
         && found
@@ -84,8 +84,8 @@ final class Readiness {
       return;
     }
     context
-        .limit()
-        .times(TIMEOUTS_PER_CHECK)
+        .calls()
+        .withTimeoutMultipliedBy(TIMEOUTS_PER_CHECK)
         .call(this::checkNewStore)
         .thenAccept(
             stage -> {

@@ -20,7 +20,7 @@ import java.util.concurrent.CompletableFuture;
  *   <li>Replace that placeholder by the content.
  * </ol>
  */
-record RecordTransfer(RawStore old, RawStore next, MoveContext context) {
+record RecordTransfer(RawStore oldStore, RawStore newStore, MoveContext context) {
 
   /**
    * Moves a record or, if there is none, prevents its creation in the old store.
@@ -41,7 +41,7 @@ record RecordTransfer(RawStore old, RawStore next, MoveContext context) {
     return (content.isPresent() ? reserve(call, key) : completedFuture(Optional.<String>empty()))
         // An empty placeholder id means that there is nothing to copy.
         .thenApply(id -> MoveMark.forwarding(id.orElse(""), content.orElse(new byte[0])))
-        .thenCompose(mark -> old.put(call, key, RawStore.version(found), mark.encode()))
+        .thenCompose(mark -> oldStore.put(call, key, RawStore.version(found), mark.encode()))
         .thenCompose(present -> move(call, key, context.safety().toCarry(found, present)));
   }
 
@@ -49,7 +49,8 @@ record RecordTransfer(RawStore old, RawStore next, MoveContext context) {
    * Performs step 1. Completes with the placeholder's id, or empty if the record already exists.
    */
   CompletableFuture<Optional<String>> reserve(Call call, RecordKey key) {
-    return next.put(call, key, 0, MoveMark.placeholder(context.newId()).encode())
+    return newStore
+        .put(call, key, 0, MoveMark.placeholder(context.newRandomId()).encode())
         .thenApply(found -> MoveMark.placeholderIn(found).map(MoveMark::placeholder));
   }
 
@@ -58,14 +59,15 @@ record RecordTransfer(RawStore old, RawStore next, MoveContext context) {
    * operators with read-only access can follow a forwarding mark.
    */
   CompletableFuture<Optional<StoredRecord>> complete(Call call, RecordKey key, MoveMark mark) {
-    return next.read(call, key)
+    return newStore
+        .read(call, key)
         .thenCompose(
             found -> {
               boolean isConclusive =
                   MoveMark.recordIn(found).isPresent()
                       || mark.placeholder().isEmpty()
                       || context.safety().mayFill(found, mark);
-              return isConclusive ? completedFuture(found) : next.readLatest(call, key);
+              return isConclusive ? completedFuture(found) : newStore.readLatest(call, key);
             })
         .thenCompose(found -> fill(call, key, mark, found));
   }
@@ -75,7 +77,8 @@ record RecordTransfer(RawStore old, RawStore next, MoveContext context) {
    * only for a new store that has lost writes, because it would also revive a deleted record.
    */
   CompletableFuture<Optional<StoredRecord>> copyAgain(Call call, RecordKey key) {
-    return old.readLatest(call, key)
+    return oldStore
+        .readLatest(call, key)
         .thenApply(found -> MoveMark.forwardingIn(found).filter(mark -> mark.content().length > 0))
         .thenCompose(
             mark ->
@@ -86,7 +89,8 @@ record RecordTransfer(RawStore old, RawStore next, MoveContext context) {
 
   private CompletableFuture<Optional<StoredRecord>> create(
       Call call, RecordKey key, long version, byte[] content) {
-    return next.put(call, key, version, content)
+    return newStore
+        .put(call, key, version, content)
         .thenCompose(
             present ->
                 MoveMark.recordIn(present).isPresent()
@@ -98,7 +102,8 @@ record RecordTransfer(RawStore old, RawStore next, MoveContext context) {
   private CompletableFuture<Optional<StoredRecord>> fill(
       Call call, RecordKey key, MoveMark mark, Optional<StoredRecord> found) {
     return context.safety().mayFill(found, mark)
-        ? next.put(call, key, RawStore.version(found), mark.content())
+        ? newStore
+            .put(call, key, RawStore.version(found), mark.content())
             .thenCompose(present -> fill(call, key, mark, present))
         : completedFuture(MoveMark.recordIn(found));
   }

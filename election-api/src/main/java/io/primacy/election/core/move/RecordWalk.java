@@ -46,7 +46,7 @@ final class RecordWalk {
   }
 
   /** Completes with the records that exist, or with the first failure. */
-  CompletableFuture<Map<RecordKey, StoredRecord>> from(Collection<RecordKey> keys) {
+  CompletableFuture<Map<RecordKey, StoredRecord>> visitAll(Collection<RecordKey> keys) {
     loop.execute(() -> enqueueAndVisit(keys));
     return result;
   }
@@ -77,6 +77,7 @@ final class RecordWalk {
       found.put(key, record.get());
       progress.accept(found.size());
     }
-    enqueueAndVisit(record.isPresent() ? References.of(key, record.get().value()) : Set.of());
+    enqueueAndVisit(
+        record.isPresent() ? References.keysReferencedBy(key, record.get().value()) : Set.of());
   }
 }

@@ -24,7 +24,7 @@ final class References {
 
   private References() {}
 
-  static List<RecordKey> of(RecordKey key, byte[] content) {
+  static List<RecordKey> keysReferencedBy(RecordKey key, byte[] content) {
     String name = key.name();
     Stream<String> paths =
         switch (key.kind()) {

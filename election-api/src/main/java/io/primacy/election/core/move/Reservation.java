@@ -21,7 +21,7 @@ import java.util.concurrent.CompletableFuture;
  * asks the old store whether the move had begun. If so, this namespace waits for an operator.
  * Otherwise, the reservation is renewed.
  */
-record Reservation(TrackedStore old, TrackedStore next, MoveContext context) {
+record Reservation(TrackedStore oldStore, TrackedStore newStore, MoveContext context) {
 
   /**
    * A recovery that ran without an operator: the version of its record, and its floor, above which
@@ -31,10 +31,11 @@ record Reservation(TrackedStore old, TrackedStore next, MoveContext context) {
 
   /** Fails if the new store may have lost records. Call it before a record is created there. */
   CompletableFuture<Void> requireIntact(Call call) {
-    if (!next.mustRecheck()) {
+    if (!newStore.mustRecheck()) {
       return Call.DONE;
     }
-    return next.reread(call)
+    return newStore
+        .reread(call)
         .thenCompose(read -> unattendedRecovery(call))
         .thenAccept(
             found -> {
@@ -46,24 +47,26 @@ record Reservation(TrackedStore old, TrackedStore next, MoveContext context) {
 
   /** Renews the reservation after an automatic recovery, or fails if the move had already begun. */
   CompletableFuture<Void> renewIfRecovered(Call call) {
-    StoreState reserved = next.state();
+    StoreState reserved = newStore.state();
     return unattendedRecovery(call)
         .thenCompose(
             found ->
                 found.isEmpty()
                     ? Call.DONE
-                    : old.confirm(call)
+                    : oldStore
+                        .confirm(call)
                         .thenCompose(confirmed -> renew(call, reserved, found.get())));
   }
 
   private CompletableFuture<Void> renew(Call call, StoreState reserved, Unattended recovery) {
-    if (!context.safety().hasNotBegun(old.state())) {
+    if (!context.safety().hasNotBegun(oldStore.state())) {
       return requireIntact(call); // Another process may have renewed it just before the move.
     }
-    String id = context.safety().idAfterRecovery(reserved, next.raw().namespace(), recovery.floor);
+    String id =
+        context.safety().idAfterRecovery(reserved, newStore.raw().namespace(), recovery.floor);
     return (reserved.id().equals(id)
             ? completedFuture(reserved)
-            : next.change(call, reserved.withId(id)))
+            : newStore.change(call, reserved.withId(id)))
         .thenCompose(
             present ->
                 present.id().equals(id)
@@ -76,8 +79,9 @@ record Reservation(TrackedStore old, TrackedStore next, MoveContext context) {
    * the old store, because they are below the recovery's floor.
    */
   private CompletableFuture<Void> eraseRecoveryRecord(Call call, Unattended recovery) {
-    byte[] placeholder = MoveMark.placeholder(context.newId()).encode();
-    return next.raw()
+    byte[] placeholder = MoveMark.placeholder(context.newRandomId()).encode();
+    return newStore
+        .raw()
         .put(call, RecoveryRecord.KEY, recovery.version, placeholder)
         .thenRun(() -> {});
   }
@@ -87,15 +91,16 @@ record Reservation(TrackedStore old, TrackedStore next, MoveContext context) {
    * operator to recover the store.
    */
   CompletableFuture<?> withdrawGuard(Call call) {
-    StoreState state = next.state();
-    return state.isGuarded() ? next.change(call, state.withGuard(false)) : Call.DONE;
+    StoreState state = newStore.state();
+    return state.isGuarded() ? newStore.change(call, state.withGuard(false)) : Call.DONE;
   }
 
   private CompletableFuture<Optional<Unattended>> unattendedRecovery(Call call) {
-    if (!next.canBeRecovered() || next.state().phase() != StoreState.Phase.ARRIVING) {
+    if (!newStore.canBeRecovered() || newStore.state().phase() != StoreState.Phase.ARRIVING) {
       return completedFuture(Optional.empty());
     }
-    return next.raw()
+    return newStore
+        .raw()
         .read(call, RecoveryRecord.KEY)
         .thenApply(MoveMark::recordIn)
         .thenCompose(
@@ -107,12 +112,13 @@ record Reservation(TrackedStore old, TrackedStore next, MoveContext context) {
 
   /* A stale read would cause a false alarm, so use a plain read only if writing is denied. */
   private CompletableFuture<Optional<StoredRecord>> recoveryInOldStore(Call call) {
-    return old.raw()
+    return oldStore
+        .raw()
         .readLatest(call, RecoveryRecord.KEY)
         .exceptionallyCompose(
             failure ->
                 Call.isRefusal(failure)
-                    ? old.raw().read(call, RecoveryRecord.KEY)
+                    ? oldStore.raw().read(call, RecoveryRecord.KEY)
                     : CompletableFuture.failedFuture(failure));
   }
 
@@ -130,6 +136,7 @@ record Reservation(TrackedStore old, TrackedStore next, MoveContext context) {
   }
 
   private BackendException refusal() {
-    return BackendException.refused(MoveMessages.recoveredWithoutTheMove(next.raw().description()));
+    return BackendException.refused(
+        MoveMessages.recoveredWithoutTheMove(newStore.raw().description()));
   }
 }

@@ -14,33 +14,33 @@ import java.util.concurrent.CompletableFuture;
  * the old store's id in the new store, so that a process with a wrong address finds out before it
  * does any harm.
  */
-record StorePair(TrackedStore old, TrackedStore next, MoveContext context) {
+record StorePair(TrackedStore oldStore, TrackedStore newStore, MoveContext context) {
 
   /** Returns the stage of the move according to the cached states. */
   Stage stage() {
-    return MoveRules.stage(old.state(), next.state(), context.safety());
+    return MoveRules.stage(oldStore.state(), newStore.state(), context.safety());
   }
 
   Reservation reservation() {
-    return new Reservation(old, next, context);
+    return new Reservation(oldStore, newStore, context);
   }
 
   RecordTransfer transfer() {
-    return new RecordTransfer(old.raw(), next.raw(), context);
+    return new RecordTransfer(oldStore.raw(), newStore.raw(), context);
   }
 
   /** Returns the exception that explains why records cannot be used or moved in this stage. */
   BackendException refusal(Stage stage) {
     return BackendException.refused(
-        MoveMessages.wrongStage(stage, old.state(), describeOldStore(), describeNewStore()));
+        MoveMessages.wrongStage(stage, oldStore.state(), describeOldStore(), describeNewStore()));
   }
 
   String describeOldStore() {
-    return old.raw().description();
+    return oldStore.raw().description();
   }
 
   String describeNewStore() {
-    return next.raw().description();
+    return newStore.raw().description();
   }
 
   /**
@@ -50,17 +50,19 @@ record StorePair(TrackedStore old, TrackedStore next, MoveContext context) {
    * @param forWriting whether to give the store its id, if it has none
    */
   CompletableFuture<Void> checkOldStore(Call call, boolean forWriting) {
-    if (old.state().exists()) {
+    if (oldStore.state().exists()) {
       return Call.DONE;
     }
-    return hasRecords(call, old.raw())
+    return hasRecords(call, oldStore.raw())
         .thenCompose(
             isUsed -> {
               if (!isUsed) {
                 throw BackendException.refused(MoveMessages.oldStoreIsEmpty(describeOldStore()));
               }
               return forWriting
-                  ? old.change(call, StoreState.inUse(context.newId(), old.raw().namespace()))
+                  ? oldStore
+                      .change(
+                          call, StoreState.inUse(context.newRandomId(), oldStore.raw().namespace()))
                       .thenRun(() -> {})
                   : Call.DONE;
             });
@@ -72,7 +74,7 @@ record StorePair(TrackedStore old, TrackedStore next, MoveContext context) {
    * @param forWriting whether to reserve the store, if it is unused
    */
   CompletableFuture<Stage> checkNewStore(Call call, boolean forWriting) {
-    return (forWriting ? next.confirm(call) : next.load(call, false))
+    return (forWriting ? newStore.confirm(call) : newStore.load(call, false))
         .thenCompose(
             found ->
                 stageWith(found) == Stage.UNPAIRED
@@ -93,28 +95,31 @@ record StorePair(TrackedStore old, TrackedStore next, MoveContext context) {
   }
 
   private CompletableFuture<Stage> reserve(Call call, boolean forWriting) {
-    return hasRecords(call, next.raw())
+    return hasRecords(call, newStore.raw())
         .thenCompose(
             isUsed -> {
               if (isUsed) {
                 // The records can also be those of a move that has begun in the meantime.
-                return next.load(call, forWriting)
+                return newStore
+                    .load(call, forWriting)
                     .thenApply(
                         reloaded ->
                             reloaded.exists() ? stageWith(reloaded) : Stage.NEW_STORE_IS_TAKEN);
               }
               return forWriting
-                  ? next.change(
+                  ? newStore
+                      .change(
                           call,
-                          StoreState.reserved(context.newId(), old.state(), describeOldStore())
-                              .withGuard(context.isNode() && next.canBeRecovered()))
+                          StoreState.reserved(
+                                  context.newRandomId(), oldStore.state(), describeOldStore())
+                              .withGuard(context.isNode() && newStore.canBeRecovered()))
                       .thenApply(this::stageWith)
                   : completedFuture(Stage.UNPAIRED);
             });
   }
 
   private Stage stageWith(StoreState nextState) {
-    return MoveRules.stage(old.state(), nextState, context.safety());
+    return MoveRules.stage(oldStore.state(), nextState, context.safety());
   }
 
   /*

@@ -169,7 +169,7 @@ final class TrackedStore {
       return;
     }
     context
-        .inBackground(
+        .runSharedCall(
             call ->
                 raw.read(call, StoreState.KEY)
                     .thenApply(this::updateCachedState)
@@ -178,7 +178,7 @@ final class TrackedStore {
             (read, failure) -> {
               // Retry without logging, because the core's own calls report an outage.
               if (failure != null && !isRetryScheduled.getAndSet(true)) {
-                context.loop().schedule(context.limit().length(), this::retry);
+                context.loop().schedule(context.calls().length(), this::retry);
               }
             });
   }
