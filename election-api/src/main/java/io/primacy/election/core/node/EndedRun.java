@@ -33,12 +33,12 @@ import java.util.regex.Pattern;
 final class EndedRun {
 
   private static final Logger LOG = System.getLogger(NodeScope.LOGGER_NAME);
-  private static final String FILE = "ended-run";
+  private static final String FILE_NAME = "ended-run";
 
   /** Captures the node name and the run id. */
   private static final Pattern CONTENT = Pattern.compile("(\\S+) ([0-9a-f]+)\\s*");
 
-  private static final int MAX_BYTES = 1000;
+  private static final int MAX_FILE_BYTES = 1000;
 
   private final Supplier<List<Path>> directories;
   private final String runId;
@@ -75,7 +75,7 @@ final class EndedRun {
       if (writer.isAlive()) {
         warn(
             "Cannot write "
-                + FILE
+                + FILE_NAME
                 + " in "
                 + voterDirectories
                 + ", because the disk is not responding");
@@ -83,15 +83,15 @@ final class EndedRun {
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     } catch (OutOfMemoryError noThread) {
-      warn("Cannot write " + FILE + ", because no thread can be created");
+      warn("Cannot write " + FILE_NAME + ", because no thread can be created");
     }
   }
 
   private void write(Path directory, String node) {
     try {
-      DataDirectory.replace(directory, FILE, (node + " " + runId + "\n").getBytes(UTF_8));
+      DataDirectory.replace(directory, FILE_NAME, (node + " " + runId + "\n").getBytes(UTF_8));
     } catch (IOException e) {
-      warn("Cannot write " + directory.resolve(FILE) + ": " + e + ". Free or repair the disk");
+      warn("Cannot write " + directory.resolve(FILE_NAME) + ": " + e + ". Free or repair the disk");
     }
   }
 
@@ -101,9 +101,9 @@ final class EndedRun {
    */
   void closePreviousSession(BooleanSupplier isClosing) {
     for (Path directory : directories.get()) {
-      Path file = directory.resolve(FILE);
+      Path file = directory.resolve(FILE_NAME);
       try {
-        Matcher content = CONTENT.matcher(new String(ShortFile.read(file, MAX_BYTES), UTF_8));
+        Matcher content = CONTENT.matcher(new String(ShortFile.read(file, MAX_FILE_BYTES), UTF_8));
         if (content.matches() && Names.isValid(content.group(1))) {
           context.loop().execute(() -> closeSession(content.group(1), content.group(2), isClosing));
         } else {

@@ -14,7 +14,7 @@ import java.util.function.BooleanSupplier;
 final class LastVoterWatch {
 
   /** The polling interval. If the store works, a node usually closes before the first poll. */
-  private static final Duration INTERVAL = Duration.ofMillis(200);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
 
   private final MoveAwareBackend backend;
   private final EventLoop loop;
@@ -30,7 +30,7 @@ final class LastVoterWatch {
    */
   void watchWhile(BooleanSupplier isWaiting, Runnable onMajorityLost) {
     if (backend.hasEmbeddedVoters()) {
-      loop.schedule(INTERVAL, () -> check(isWaiting, onMajorityLost));
+      loop.schedule(POLL_INTERVAL, () -> check(isWaiting, onMajorityLost));
     }
   }
 
