@@ -196,7 +196,7 @@ final class StoredJobs implements JobHistory, RecordClient.Listener<JobsRecord> 
     Optional<JobsRecord> changed = Optional.empty();
     for (Change change : batch) {
       if (change.appliesTo(present)) {
-        changed = Optional.of(changed.orElse(present).with(change.job(), change.next(), names));
+        changed = Optional.of(changed.orElse(present).withRun(change.job(), change.next(), names));
       }
     }
     return changed;

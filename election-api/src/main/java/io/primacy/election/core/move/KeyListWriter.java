@@ -41,7 +41,7 @@ final class KeyListWriter {
 
   private CompletableFuture<Void> write(Call call) {
     KeyList before = lastSeen;
-    KeyList changed = before.with(requestedKeys);
+    KeyList changed = before.withKeys(requestedKeys);
     if (before.closed() || changed.equals(before)) {
       return Call.DONE;
     }

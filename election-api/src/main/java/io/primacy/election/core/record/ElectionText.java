@@ -46,7 +46,7 @@ public final class ElectionText {
   private static final String FAILBACK = "failback";
   private static final String TRANSITION = "transition";
   private static final String CONFIRMED = "confirmed";
-  private static final String ATTRIBUTE = "attribute.";
+  private static final String ATTRIBUTE_PREFIX = "attribute.";
 
   private static final int MAX_PRIORITY = 10_000;
 
@@ -184,7 +184,7 @@ public final class ElectionText {
           .put("eligible", Boolean.toString(candidate.eligible()))
           .put("arrival", candidate.arrival());
       new TreeMap<>(candidate.attributes())
-          .forEach((key, value) -> text.put(ATTRIBUTE + key, value));
+          .forEach((key, value) -> text.put(ATTRIBUTE_PREFIX + key, value));
       putUnknown(CANDIDATE, candidate.node(), candidate.incarnation());
     }
 
@@ -367,7 +367,7 @@ public final class ElectionText {
               (int) Math.max(-MAX_PRIORITY, Math.min(MAX_PRIORITY, priority)),
               line.flag("eligible", "true", "false"),
               line.count("arrival"),
-              line.getAll(ATTRIBUTE));
+              line.getAll(ATTRIBUTE_PREFIX));
       keepUnknown(line, CANDIDATE, node, found.incarnation());
       return found;
     }

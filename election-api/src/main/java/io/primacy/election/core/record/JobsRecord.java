@@ -53,7 +53,7 @@ public record JobsRecord(
   public static final JobsRecord EMPTY =
       new JobsRecord(Map.of(), Map.of(), List.of(), Optional.empty());
 
-  private static final String WORD = "job";
+  private static final String LINE_KEYWORD = "job";
 
   public JobsRecord {
     lines = Collections.unmodifiableMap(new TreeMap<>(lines));
@@ -67,7 +67,7 @@ public record JobsRecord(
    * @param kept the jobs that are never evicted. If the record is full, the least recently run of
    *     the other jobs is removed
    */
-  public JobsRecord with(String job, JobRun run, Set<String> kept) {
+  public JobsRecord withRun(String job, JobRun run, Set<String> kept) {
     Map<String, Line> newLines = new TreeMap<>(lines);
     Map<String, JobRun> newRuns = new TreeMap<>(runs);
     if (!runs.containsKey(job) && runs.size() >= JobHistory.MOST_JOBS) {
@@ -105,7 +105,7 @@ public record JobsRecord(
     if (run.interrupted()) {
       values.put("interrupted", "yes");
     }
-    return new Line(WORD, values);
+    return new Line(LINE_KEYWORD, values);
   }
 
   /**
@@ -143,14 +143,14 @@ public record JobsRecord(
     List<Line> unknownLines = new ArrayList<>();
     try {
       for (Line line : Line.decode(bytes)) {
-        if (!line.word().equals(WORD)) {
+        if (!line.word().equals(LINE_KEYWORD)) {
           unknownLines.add(line);
           continue;
         }
         LineReader values = new LineReader(line);
         String name = values.requiredName("name");
         if (lines.put(name, line) != null) {
-          throw new UnreadableRecordException("it has two lines '" + WORD + "' of " + name);
+          throw new UnreadableRecordException("it has two lines '" + LINE_KEYWORD + "' of " + name);
         }
         runs.put(name, decodeRun(values));
       }

@@ -44,7 +44,7 @@ public record KeyList(long version, boolean closed, Set<String> keys) {
     return ALL.get(Math.floorMod(key.toString().hashCode(), ALL.size()));
   }
 
-  public KeyList with(Collection<String> more) {
+  public KeyList withKeys(Collection<String> more) {
     Set<String> all = new TreeSet<>(keys);
     all.addAll(more);
     return new KeyList(version, closed, all);

@@ -38,8 +38,8 @@ public record Line(String word, Map<String, String> values) {
    */
   public static final long MAX_MILLIS = 86_400_000;
 
-  static final String MILLIS = "ms";
-  private static final String UNESCAPED = "._-:/+@";
+  static final String MILLIS_SUFFIX = "ms";
+  private static final String UNESCAPED_PUNCTUATION = "._-:/+@";
 
   public Line {
     // Sharing the empty map saves memory: a record that Primacy did not write can have thousands of
@@ -75,7 +75,7 @@ public record Line(String word, Map<String, String> values) {
     }
 
     public Writer putMillis(String key, long millis) {
-      appendKey(key).append(millis).append(MILLIS);
+      appendKey(key).append(millis).append(MILLIS_SUFFIX);
       return this;
     }
 
@@ -172,7 +172,7 @@ public record Line(String word, Map<String, String> values) {
     return (c >= 'a' && c <= 'z')
         || (c >= '0' && c <= '9')
         || (c >= 'A' && c <= 'Z')
-        || UNESCAPED.indexOf(c) >= 0;
+        || UNESCAPED_PUNCTUATION.indexOf(c) >= 0;
   }
 
   private static String unescape(String text) throws UnreadableRecordException {

@@ -85,12 +85,13 @@ public final class LineReader {
   }
 
   long millis(String key, long min, long max) throws UnreadableRecordException {
-    String range = "which is not a time from " + min + Line.MILLIS + " to " + max + Line.MILLIS;
+    String range =
+        "which is not a time from " + min + Line.MILLIS_SUFFIX + " to " + max + Line.MILLIS_SUFFIX;
     String value = get(key);
-    if (!value.endsWith(Line.MILLIS)) {
+    if (!value.endsWith(Line.MILLIS_SUFFIX)) {
       throw invalidValue(key, range);
     }
-    String digits = value.substring(0, value.length() - Line.MILLIS.length());
+    String digits = value.substring(0, value.length() - Line.MILLIS_SUFFIX.length());
     return number(key, digits, min, max, range);
   }
 

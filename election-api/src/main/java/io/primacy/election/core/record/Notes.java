@@ -97,7 +97,7 @@ public record Notes(List<Line> lines) {
                     TOKEN,
                     epoch,
                     "hold-off",
-                    failback.holdOff().toMillis() + Line.MILLIS,
+                    failback.holdOff().toMillis() + Line.MILLIS_SUFFIX,
                     "moves-per-hour",
                     failback.movesPerHour()));
     return wanted.filter(lines::contains).isPresent() ? this : replace(POLICY, wanted);

@@ -15,7 +15,7 @@ public final class RecoveryRecord {
   public static final RecordFormat<LastRecovery> FORMAT =
       new RecordFormat<>(RecoveryRecord::encode, RecoveryRecord::decode, recovery -> false);
 
-  private static final String WORD = "recovered";
+  private static final String LINE_KEYWORD = "recovered";
 
   private RecoveryRecord() {}
 
@@ -25,7 +25,7 @@ public final class RecoveryRecord {
 
   static Line.Writer write(LastRecovery recovery) {
     return new Line.Writer()
-        .line(WORD)
+        .line(LINE_KEYWORD)
         .put("at", recovery.wallMillis())
         .put("floor", recovery.floor())
         .put("cause", recovery.cause())
@@ -34,12 +34,12 @@ public final class RecoveryRecord {
 
   public static LastRecovery decode(byte[] bytes) throws UnreadableRecordException {
     for (Line line : Line.decode(bytes)) {
-      if (line.word().equals(WORD)) {
+      if (line.word().equals(LINE_KEYWORD)) {
         LineReader values = new LineReader(line);
         return new LastRecovery(
             values.count("at"), values.get("cause"), values.get("evidence"), values.count("floor"));
       }
     }
-    throw new UnreadableRecordException("it has no line '" + WORD + "'");
+    throw new UnreadableRecordException("it has no line '" + LINE_KEYWORD + "'");
   }
 }

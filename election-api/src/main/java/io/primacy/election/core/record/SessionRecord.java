@@ -53,7 +53,7 @@ public record SessionRecord(
   /** The notes that name the operator who closed the session, and the reason. */
   private static final String FENCED_BY = "fenced-by";
 
-  private static final String PROOF = "proof";
+  private static final String FENCE_REASON = "proof";
 
   /** The notes that identify the application of that process. */
   private static final String APPLICATION = "application";
@@ -61,7 +61,7 @@ public record SessionRecord(
   private static final String SCHEMA = "schema";
 
   /** The note that says when the previous session last wrote the record. */
-  private static final String BEFORE = "before";
+  private static final String PREVIOUS_WRITTEN_AT = "before";
 
   /**
    * The note that counts the writes that resources have rejected, by election: {@code
@@ -113,7 +113,7 @@ public record SessionRecord(
   /** The key of the first incarnation. It is stored, so it cannot change. */
   private static final String FIRST_INCARNATION = "floor";
 
-  private static final String WORD = "session";
+  private static final String LINE_KEYWORD = "session";
   private static final int MAX_RUN_LENGTH = 120;
   private static final Pattern TIME = Pattern.compile("[1-9]\\d{0,17}");
   private static final Pattern REFUSED_WRITE = Pattern.compile("([^:,]{1,200}):(\\d{1,18})");
@@ -159,7 +159,7 @@ public record SessionRecord(
 
   /** Returns a copy of this closed record that names the operator who fenced the node. */
   public SessionRecord withFence(Actor by) {
-    return withNote(FENCED_BY, by.name()).withNote(PROOF, by.reason());
+    return withNote(FENCED_BY, by.name()).withNote(FENCE_REASON, by.reason());
   }
 
   private SessionRecord closed(long newIncarnation, long newFirstIncarnation) {
@@ -192,7 +192,7 @@ public record SessionRecord(
    *
    * @param store the id of that store; empty if there is none
    */
-  public SessionRecord readyFor(Optional<String> store) {
+  public SessionRecord withReadinessFor(Optional<String> store) {
     return store.isPresent()
         ? withNote(MOVES_TO, run + ":" + store.get()).withNote(GUARDS_MOVE, run)
         : withoutNote(MOVES_TO).withoutNote(GUARDS_MOVE);
@@ -295,9 +295,11 @@ public record SessionRecord(
     Map<String, String> changed = new TreeMap<>(notes);
     changed
         .keySet()
-        .removeAll(List.of(PROCESS, APPLICATION, SCHEMA, BEFORE, REFUSED_WRITES, PROCESS_RUN));
+        .removeAll(
+            List.of(
+                PROCESS, APPLICATION, SCHEMA, PREVIOUS_WRITTEN_AT, REFUSED_WRITES, PROCESS_RUN));
     // Drop the notes of an earlier fence, or this session would look fenced when it merely expires.
-    changed.keySet().removeAll(List.of(FENCED_BY, PROOF));
+    changed.keySet().removeAll(List.of(FENCED_BY, FENCE_REASON));
     if (!process.isEmpty()) {
       changed.put(PROCESS, process);
       changed.put(PROCESS_RUN, run);
@@ -316,7 +318,8 @@ public record SessionRecord(
   public SessionRecord withPreviousRenewal(OptionalLong renewedAt) {
     return renewedAt.isEmpty()
         ? this
-        : withNote(BEFORE, Long.toString(renewedAt.getAsLong())).withNote(PROCESS_RUN, run);
+        : withNote(PREVIOUS_WRITTEN_AT, Long.toString(renewedAt.getAsLong()))
+            .withNote(PROCESS_RUN, run);
   }
 
   /**
@@ -328,7 +331,9 @@ public record SessionRecord(
   public OptionalLong lastRenewalOf(long sessionIncarnation) {
     return incarnation == sessionIncarnation
         ? writtenAt()
-        : processNote(BEFORE).map(SessionRecord::parseTime).orElse(OptionalLong.empty());
+        : processNote(PREVIOUS_WRITTEN_AT)
+            .map(SessionRecord::parseTime)
+            .orElse(OptionalLong.empty());
   }
 
   /** Returns a copy with the number of refused writes for each election of the process. */
@@ -419,7 +424,7 @@ public record SessionRecord(
   private byte[] encode(Map<String, String> writtenNotes, List<Line> writtenLines) {
     Line.Writer text =
         new Line.Writer()
-            .line(WORD)
+            .line(LINE_KEYWORD)
             .put("incarnation", incarnation)
             .put(FIRST_INCARNATION, firstIncarnation)
             .put("run", run)
@@ -435,7 +440,7 @@ public record SessionRecord(
     Optional<LineReader> found = Optional.empty();
     List<Line> unknownLines = new ArrayList<>();
     for (Line line : Line.decode(bytes)) {
-      if (line.word().equals(WORD)) {
+      if (line.word().equals(LINE_KEYWORD)) {
         line.rejectDuplicate(found);
         found = Optional.of(new LineReader(line));
       } else {
@@ -443,7 +448,8 @@ public record SessionRecord(
       }
     }
     LineReader session =
-        found.orElseThrow(() -> new UnreadableRecordException("it has no line '" + WORD + "'"));
+        found.orElseThrow(
+            () -> new UnreadableRecordException("it has no line '" + LINE_KEYWORD + "'"));
     String run = session.get("run");
     if (run.length() > MAX_RUN_LENGTH) {
       throw session.invalidValue("run", "which is longer than " + MAX_RUN_LENGTH + " characters");

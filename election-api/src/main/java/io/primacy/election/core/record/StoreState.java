@@ -40,7 +40,7 @@ public record StoreState(
   /** The state of a store without the record. */
   public static final StoreState NONE = new StoreState(0, "", Phase.HOME, "", 0, 0, "", "", "");
 
-  private static final String WORD = "store";
+  private static final String LINE_KEYWORD = "store";
   private static final String GUARDED = "guarded";
 
   /** A store passes through the phases in this order, and never returns to an earlier one. */
@@ -121,7 +121,7 @@ public record StoreState(
   public byte[] encode() {
     Line.Writer text =
         new Line.Writer()
-            .line(WORD)
+            .line(LINE_KEYWORD)
             .put("id", id)
             .put("phase", RecordFormat.word(phase))
             .put("origin", origin)
@@ -135,7 +135,7 @@ public record StoreState(
 
   public static StoreState decode(StoredRecord stored) throws UnreadableRecordException {
     for (Line line : Line.decode(stored.value())) {
-      if (line.word().equals(WORD)) {
+      if (line.word().equals(LINE_KEYWORD)) {
         LineReader values = new LineReader(line);
         return new StoreState(
             stored.version(),
@@ -150,7 +150,7 @@ public record StoreState(
             "true".equals(line.values().get(GUARDED)));
       }
     }
-    throw new UnreadableRecordException("it has no line '" + WORD + "'");
+    throw new UnreadableRecordException("it has no line '" + LINE_KEYWORD + "'");
   }
 
   private static Phase phase(LineReader values) throws UnreadableRecordException {

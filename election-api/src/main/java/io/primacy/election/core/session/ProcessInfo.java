@@ -39,7 +39,7 @@ public record ProcessInfo(
         .withPreviousRenewal(previousLastWrite)
         .withRefusedWrites(refusedWrites.highestCounts())
         .withSweeping(sweeps.getAsBoolean())
-        .readyFor(movesTo.get());
+        .withReadinessFor(movesTo.get());
   }
 
   /** Returns this node as other nodes see it. Any thread may call this. */

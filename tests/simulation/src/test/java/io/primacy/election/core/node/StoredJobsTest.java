@@ -198,7 +198,7 @@ class StoredJobsTest extends ManualNodeFixture {
               Line.MAX_COUNT,
               Line.MAX_COUNT,
               1_000_000 + i);
-      JobsRecord one = JobsRecord.EMPTY.with(long1 + (1000 + i), run, Set.of());
+      JobsRecord one = JobsRecord.EMPTY.withRun(long1 + (1000 + i), run, Set.of());
       text.append(new String(one.encode(), java.nio.charset.StandardCharsets.UTF_8).substring(9));
       text.setLength(text.length() - 1);
     }

@@ -106,10 +106,10 @@ class RecordPremisesTest {
 
   @Test
   void aSessionIsReadyOnlyForTheMoveThatItNames() {
-    SessionRecord ready = SESSION.readyFor(Optional.of("second"));
+    SessionRecord ready = SESSION.withReadinessFor(Optional.of("second"));
     assertTrue(ready.isReadyFor("second"));
     assertFalse(ready.isReadyFor("third"));
-    assertEquals(SESSION, ready.readyFor(Optional.empty()));
+    assertEquals(SESSION, ready.withReadinessFor(Optional.empty()));
   }
 
   private static ElectionRecord decode(String text) throws UnreadableRecordException {
