@@ -41,11 +41,11 @@ record ForcedRecovery(Set<Long> earlierFloorTimes, boolean hasBegun) {
         .flatMap(RecoveryProgress::floor)
         .map(Floor::wallMillis)
         .ifPresent(floors::add);
-    return new ForcedRecovery(floors, false).after(first);
+    return new ForcedRecovery(floors, false).afterInspection(first);
   }
 
   /** Returns the state after a further inspection. */
-  ForcedRecovery after(RecoveryRules inspected) {
+  ForcedRecovery afterInspection(RecoveryRules inspected) {
     if (inspected.findings().progress().isPresent()) {
       return new ForcedRecovery(
           earlierFloorTimes, inspected.progress().filter(this::satisfiesCommand).isPresent());
