@@ -177,7 +177,7 @@ public final class Lease {
       if (expiry.compareAndSet(until, end)) {
         long growth = Math.max(0, lengthNanos - lastRenewal.lengthNanos());
         lastRenewal = new Renewal(sent, lengthNanos);
-        statistics = statistics.with(time.nanoTime() - sent.nanos(), headroom, growth);
+        statistics = statistics.withRenewal(time.nanoTime() - sent.nanos(), headroom, growth);
         return true;
       }
     }
@@ -203,7 +203,7 @@ public final class Lease {
      * Adds a renewal. If the lease has grown, earlier headrooms are raised by the same amount, to
      * stay comparable.
      */
-    Statistics with(long latencyNanos, long headroomNanos, long growthNanos) {
+    Statistics withRenewal(long latencyNanos, long headroomNanos, long growthNanos) {
       boolean newPeriod = count > 0 && count % Renewals.REMEMBERED == 0;
       return new Statistics(
           count + 1,

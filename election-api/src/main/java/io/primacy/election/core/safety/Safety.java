@@ -150,8 +150,8 @@ public class Safety {
    * Returns whether a leadership belonged to this process, and no operator has fenced the process
    * since. Only then may it lead again during a pause.
    */
-  public boolean isOfThisProcess(long incarnation, long unbrokenSince) {
-    return incarnation >= unbrokenSince;
+  public boolean isOfThisProcess(long incarnation, long minOwnIncarnation) {
+    return incarnation >= minOwnIncarnation;
   }
 
   /** Returns whether an operator has drained a node, so that it must not lead. */
