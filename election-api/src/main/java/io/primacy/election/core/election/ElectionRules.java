@@ -322,12 +322,12 @@ public record ElectionRules(
     if (record.holder().isPresent()) {
       Holder holder = record.holder().get();
       return holder.node().equals(localNode.node())
-          && safety.isOfThisProcess(holder.incarnation(), localNode.unbrokenSince());
+          && safety.isOfThisProcess(holder.incarnation(), localNode.minOwnIncarnation());
     }
     // A release after failed work was not deliberate, so it does not count as giving up.
     boolean failed = state.leadership().phase() == ElectionState.LeadershipState.Phase.FAILED;
     // After a deletion, a restore or a recovery, only the history shows the last leader.
-    return safety.isOfThisProcess(state.leadership().incarnation(), localNode.unbrokenSince())
+    return safety.isOfThisProcess(state.leadership().incarnation(), localNode.minOwnIncarnation())
         && record.transitions().stream()
             .filter(each -> !each.cause().word().equals(Cause.RECOVERY))
             .reduce((earlier, later) -> later)
@@ -735,7 +735,7 @@ public record ElectionRules(
     long until =
         localNode.firstIncarnation() <= holder.incarnation()
             ? now
-            : safety.expiresAt(localNode.openedAt(), holder.leaseMillis(), timing);
+            : safety.expiresAt(localNode.openedAtNanos(), holder.leaseMillis(), timing);
     return now - until >= 0
         ? new Peer.Status.Gone()
         : new Peer.Status.PossiblyLeading(until, false);

@@ -76,7 +76,7 @@ record HistoryRules(Function<String, Peer> peers, long now, long wallMillis) {
         lostAtMillis.isPresent()
             ? MILLISECONDS.toNanos(Math.max(0, wallMillis - lostAtMillis.getAsLong()))
             : 0;
-    return byWallClock > now - self.openedAt() ? byWallClock : now - leaderLostAt;
+    return byWallClock > now - self.openedAtNanos() ? byWallClock : now - leaderLostAt;
   }
 
   private Cause cause(String word, Optional<Actor> by, long leaderlessNanos) {

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 final class InterruptionMeter {
 
   /** Each new sample contributes 1/SMOOTHING_DIVISOR to the moving average. */
-  private static final int WEIGHT = 16;
+  private static final int SMOOTHING_DIVISOR = 16;
 
   private final long longestLeaseMillis;
   private @Nullable Moment lastSent; // When the last confirmed renewal was sent.
@@ -43,7 +43,7 @@ final class InterruptionMeter {
     if (lastSent != null && sent.nanos() - lastSent.nanos() <= 0) {
       return; // This renewal has already been counted.
     }
-    meanNanos += (now.nanos() - sent.nanos() - meanNanos) / WEIGHT;
+    meanNanos += (now.nanos() - sent.nanos() - meanNanos) / SMOOTHING_DIVISOR;
     if (lastSent != null) {
       recordInterruption(lastSent, sent, now);
     }

@@ -53,13 +53,13 @@ public final class LeaseGuard {
   }
 
   /** Records why the lease has ended, and checks it at once, since it may have ended early. */
-  synchronized void ended(EndReason endReason) {
+  synchronized void onLeaseEnded(EndReason endReason) {
     reason = endReason;
     check();
   }
 
   /** Records that the event loop has failed. Allocates no memory. */
-  void failed() {
+  void onLoopFailed() {
     reason = EndReason.FAILED;
   }
 

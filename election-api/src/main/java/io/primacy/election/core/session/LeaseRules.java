@@ -26,7 +26,7 @@ public record LeaseRules(Timing timing, Optional<Duration> shortest) {
   private static final int INTERVAL_PER_LATENCY = 20;
 
   /** A leader renews this often even if its lease is long, so that it sees short interruptions. */
-  private static final long USUAL_INTERVAL = TimeUnit.MILLISECONDS.toNanos(250);
+  private static final long USUAL_INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
 
   private static final int INTERVALS_PER_LEASE = 4;
 
@@ -59,7 +59,8 @@ public record LeaseRules(Timing timing, Optional<Duration> shortest) {
     if (!state.leads()) {
       return new Choice(maxLeaseMillis, maxInterval, "this node does not lead");
     }
-    long usualInterval = Math.min(USUAL_INTERVAL, shortest.get().toNanos() / INTERVALS_PER_LEASE);
+    long usualInterval =
+        Math.min(USUAL_INTERVAL_NANOS, shortest.get().toNanos() / INTERVALS_PER_LEASE);
     long intervalForCandidates = state.candidates() * NANOS_PER_CANDIDATE;
     long intervalForStore = state.renewalNanos() * INTERVAL_PER_LATENCY;
     long interval =

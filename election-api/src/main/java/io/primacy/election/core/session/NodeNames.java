@@ -115,7 +115,7 @@ final class NodeNames {
       read(1);
       return;
     }
-    names.put(number, names.getOrDefault(number, Name.UNSEEN).after(answer, now));
+    names.put(number, names.getOrDefault(number, Name.UNSEEN).afterRead(answer, now));
     if (answer.isPresent() && number < MAX_NUMBER) {
       read(number + 1);
       return;
@@ -147,10 +147,10 @@ final class NodeNames {
   private Optional<Integer> lowestFree(long now) {
     return lowest(Name::isClosed)
         .or(() -> lowest(name -> name.hasExpired(context, now)))
-        .or(() -> maySkip() ? lowest(Name::isNew) : Optional.empty());
+        .or(() -> mayUseNewName() ? lowest(Name::isNew) : Optional.empty());
   }
 
-  private boolean maySkip() {
+  private boolean mayUseNewName() {
     return names.values().stream().filter(Name::mayBeAbandoned).count() <= MAX_SKIPPED;
   }
 
@@ -172,7 +172,7 @@ final class NodeNames {
 
     static final Name UNSEEN = new Name(Peer.UNSEEN, false);
 
-    Name after(Optional<StoredRecord> record, long now) {
+    Name afterRead(Optional<StoredRecord> record, long now) {
       if (record.isEmpty()) {
         return new Name(session.after(0, Optional.empty(), now), false);
       }

@@ -233,7 +233,7 @@ public final class Session implements RecordClient.Listener<SessionRecord> {
   // ---- Decisions
 
   private void timerFired() {
-    log.timerFired(context.now() - timer.dueAt());
+    log.recordTimerDelay(context.now() - timer.dueAt());
     advance();
   }
 
@@ -391,7 +391,7 @@ public final class Session implements RecordClient.Listener<SessionRecord> {
     renewDue = context.now() + pace.startInterval();
     Moment sentAt = Moment.now(context.time());
     writes.add(sentAt, leaseMillis);
-    log.leaseChosen(pace.choice());
+    log.logLeaseChange(pace.choice());
     SessionRecord next = nextRecord(session, staysOpen, leaseMillis);
     if (staysOpen && isOpen()) {
       record.renew(attempt(sentAt, leaseMillis), seen.version(), next);
@@ -443,7 +443,7 @@ public final class Session implements RecordClient.Listener<SessionRecord> {
     Finding finding = rules().find(state(), content, changed, writes.sequences());
     if (finding instanceof Finding.Confirmed confirmed) {
       if (isOpen()) {
-        renewed(confirmed.session());
+        handleRenewed(confirmed.session());
       } else {
         opened(confirmed.session());
       }
@@ -484,13 +484,13 @@ public final class Session implements RecordClient.Listener<SessionRecord> {
       publish();
       listener.opened();
     }
-    log.opened(node, afterOtherProcess, names.isPresent());
+    log.logOpened(node, afterOtherProcess, names.isPresent());
   }
 
-  private void renewed(SessionRecord confirmed) {
+  private void handleRenewed(SessionRecord confirmed) {
     sessionLease.extend(confirmed);
     pace.recordRenewal(writes.sentAt(confirmed), Moment.now(context.time()));
-    log.renewed();
+    log.resetLongestStall();
     writes.forgetBefore(confirmed);
     beforeStop.runWaiting();
     if (confirmed.sequence() != writes.latestSequence()) {
@@ -503,10 +503,10 @@ public final class Session implements RecordClient.Listener<SessionRecord> {
     mustRead = true;
     lossReason = reason;
     if (guard != null) {
-      guard.ended(reason);
+      guard.onLeaseEnded(reason);
     }
     try {
-      log.lost(node, cause);
+      log.logLost(node, cause);
     } finally {
       publish();
       listener.lost();
@@ -520,7 +520,7 @@ public final class Session implements RecordClient.Listener<SessionRecord> {
     ended = true;
     sessionLease.endLease();
     if (guard != null) {
-      guard.failed();
+      guard.onLoopFailed();
     }
   }
 

@@ -22,10 +22,10 @@ final class SessionLease {
   private final SentWrites writes;
   private Optional<OpenSession> open = Optional.empty();
   private @Nullable Lease lease;
-  private long openedAt;
+  private long openedAtNanos;
   private long lostIncarnation;
   // This process's first session since it was last fenced or replaced; MAX_VALUE if there is none.
-  private long unbrokenSince = Long.MAX_VALUE;
+  private long minOwnIncarnation = Long.MAX_VALUE;
   private OptionalLong previousLastWrite = OptionalLong.empty();
 
   SessionLease(CoreContext context, SentWrites writes) {
@@ -76,10 +76,10 @@ final class SessionLease {
                 node,
                 session.incarnation(),
                 session.firstIncarnation(),
-                openedAt,
+                openedAtNanos,
                 context.safety().recordedMillis(context.leaseMillis(), writes.latestLeaseMillis()),
                 previousLastWrite,
-                unbrokenSince));
+                minOwnIncarnation));
   }
 
   /** Remembers when the previous session was last written, before a new session replaces it. */
@@ -94,8 +94,8 @@ final class SessionLease {
    */
   Lease start(SessionRecord confirmed, Runnable onClockJump) {
     open = Optional.of(new OpenSession(confirmed.incarnation(), confirmed.firstIncarnation()));
-    openedAt = context.now();
-    unbrokenSince = Math.min(unbrokenSince, confirmed.incarnation());
+    openedAtNanos = context.now();
+    minOwnIncarnation = Math.min(minOwnIncarnation, confirmed.incarnation());
     lease = new Lease(context.time(), lengthNanos(confirmed), startOf(confirmed), onClockJump);
     return lease;
   }
@@ -137,12 +137,12 @@ final class SessionLease {
    * Records that an operator has fenced this process, or that another process has used its name.
    */
   void markIdentityLost() {
-    unbrokenSince = Long.MAX_VALUE;
+    minOwnIncarnation = Long.MAX_VALUE;
   }
 
   /** Forgets the earlier sessions, because the node has taken another name. */
   void forgetEarlierSessions() {
     lostIncarnation = 0;
-    unbrokenSince = Long.MAX_VALUE;
+    minOwnIncarnation = Long.MAX_VALUE;
   }
 }

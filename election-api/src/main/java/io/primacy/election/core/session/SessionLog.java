@@ -39,16 +39,16 @@ final class SessionLog {
    * Records how late a timer has fired. A late timer shows that this process stalled, which may
    * explain an expiry.
    */
-  void timerFired(long lateNanos) {
+  void recordTimerDelay(long lateNanos) {
     longestStallNanos = Math.max(longestStallNanos, lateNanos);
   }
 
-  void renewed() {
+  void resetLongestStall() {
     longestStallNanos = 0;
   }
 
   /** Logs a change of the lease by at least a quarter. */
-  void leaseChosen(Choice choice) {
+  void logLeaseChange(Choice choice) {
     long chosen = choice.leaseMillis();
     if (Math.abs(chosen - reportedLeaseMillis) >= reportedLeaseMillis / 4) {
       String change = "from " + reportedLeaseMillis + " ms to " + chosen + " ms: ";
@@ -73,7 +73,7 @@ final class SessionLog {
     }
   }
 
-  void opened(String node, boolean afterOtherProcess, boolean tookFreeName) {
+  void logOpened(String node, boolean afterOtherProcess, boolean tookFreeName) {
     if (afterOtherProcess) {
       log.log(Level.INFO, "Node " + node + " opened its session: the other process has ended");
     }
@@ -82,7 +82,7 @@ final class SessionLog {
     }
   }
 
-  void lost(String node, String cause) {
+  void logLost(String node, String cause) {
     log.log(
         Level.WARNING,
         "Node " + node + " lost its session, and leads nothing until it has a new one: " + cause);

@@ -247,7 +247,7 @@ record SessionRules(
         .orElseGet(
             () ->
                 new Finding.NoSession(
-                    OtherProcess.after(before.other(), content, run, changed, outageNanos, now)));
+                    OtherProcess.update(before.other(), content, run, changed, outageNanos, now)));
   }
 
   /**

@@ -30,26 +30,26 @@ public final class SessionSweeper {
    */
   private static final int FAILURES_BEFORE_WARNING = 6;
 
-  private final Supplier<Optional<SharedSessions>> store;
-  private final Supplier<Optional<String>> node;
+  private final Supplier<Optional<SharedSessions>> sharedSessions;
+  private final Supplier<Optional<String>> nodeName;
   private final CoreContext context;
   private final Timer timer;
   private Sweep sweep = Sweep.START;
   private boolean isRunning;
   private boolean lastSweepSucceeded;
-  private int failures;
+  private int consecutiveFailures;
 
   /**
-   * @param store supplies the sessions of the current store, which changes if the elections are
-   *     moved
-   * @param node the name of this node while it has a valid session
+   * @param sharedSessions supplies the sessions of the current store, which changes if the
+   *     elections are moved
+   * @param nodeName the name of this node while it has a valid session
    */
   public SessionSweeper(
-      Supplier<Optional<SharedSessions>> store,
-      Supplier<Optional<String>> node,
+      Supplier<Optional<SharedSessions>> sharedSessions,
+      Supplier<Optional<String>> nodeName,
       CoreContext context) {
-    this.store = store;
-    this.node = node;
+    this.sharedSessions = sharedSessions;
+    this.nodeName = nodeName;
     this.context = context;
     this.timer = context.timer(this::scan);
   }
@@ -60,7 +60,7 @@ public final class SessionSweeper {
    */
   public void sessionOpened() {
     sweep = Sweep.START;
-    failures = 0;
+    consecutiveFailures = 0;
     if (!isRunning) {
       isRunning = true;
       // The first scan falls midway between two renewals.
@@ -77,8 +77,8 @@ public final class SessionSweeper {
   }
 
   private void scan() {
-    Optional<SharedSessions> sessions = store.get();
-    Optional<String> self = node.get();
+    Optional<SharedSessions> sessions = sharedSessions.get();
+    Optional<String> self = nodeName.get();
     if (self.isEmpty()) {
       isRunning = false;
     } else if (sessions.isEmpty()) {
@@ -88,23 +88,23 @@ public final class SessionSweeper {
           .store()
           .ask(
               "for open sessions",
-              any -> sessions.get().after(self.get(), sweep.limit()),
+              unusedBackend -> sessions.get().after(self.get(), sweep.limit()),
               ring -> handleScan(sessions.get(), ring),
               this::handleFailure);
     }
   }
 
   private void handleScan(SharedSessions sessions, Map<String, StoredRecord> ring) {
-    sweep = sweep.after(ring, context.safety(), context.timing(), context.now());
+    sweep = sweep.withScan(ring, context.safety(), context.timing(), context.now());
     closeNext(sessions, sweep.expired().iterator());
   }
 
   /** Closes the sessions one at a time, so that a renewal never waits behind hundreds of writes. */
   private void closeNext(SharedSessions sessions, Iterator<Sweep.Watched> expired) {
-    if (!expired.hasNext() || node.get().isEmpty()) {
+    if (!expired.hasNext() || nodeName.get().isEmpty()) {
       lastSweepSucceeded = true;
-      failures = 0;
-      scanLater();
+      consecutiveFailures = 0;
+      scheduleNextScan();
       return;
     }
     Sweep.Watched next = expired.next();
@@ -112,7 +112,7 @@ public final class SessionSweeper {
         .store()
         .ask(
             "to close " + next.path(),
-            any -> sessions.close(next.path(), next.stored(), next.closed()),
+            unusedBackend -> sessions.close(next.path(), next.stored(), next.encodeAsClosed()),
             isClosed -> {
               context.loop().execute(() -> closeNext(sessions, expired));
               if (isClosed) {
@@ -129,7 +129,7 @@ public final class SessionSweeper {
   private void handleFailure(ElectionException failure) {
     startOver();
     LOG.log(
-        ++failures == FAILURES_BEFORE_WARNING ? Level.WARNING : Level.DEBUG,
+        ++consecutiveFailures == FAILURES_BEFORE_WARNING ? Level.WARNING : Level.DEBUG,
         "Cannot close expired sessions, so a dead node may hold up the next recovery. "
             + failure.getMessage());
   }
@@ -137,11 +137,11 @@ public final class SessionSweeper {
   private void startOver() {
     sweep = Sweep.START;
     lastSweepSucceeded = false;
-    scanLater();
+    scheduleNextScan();
   }
 
   /** Waits a lease plus the safety margin, after which an unchanged session has expired. */
-  private void scanLater() {
+  private void scheduleNextScan() {
     timer.set(context.now() + context.timing().patience(context.timing().lease()).toNanos());
   }
 }

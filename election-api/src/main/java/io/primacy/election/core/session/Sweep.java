@@ -27,7 +27,7 @@ record Sweep(Map<String, Watched> watched, List<Watched> expired, int limit) {
   private static final int SPARE_SESSIONS = 3;
 
   /** The factor by which the limit grows if a scan does not reach the next sweeping node. */
-  private static final int GROWTH = 16;
+  private static final int GROWTH_FACTOR = 16;
 
   private static final int MAX_LIMIT = 4_096;
 
@@ -42,7 +42,7 @@ record Sweep(Map<String, Watched> watched, List<Watched> expired, int limit) {
   record Watched(
       String path, StoredRecord stored, SessionRecord session, long since, boolean wasRenewed) {
 
-    byte[] closed() {
+    byte[] encodeAsClosed() {
       return session.closedFor(session.incarnation()).encode();
     }
   }
@@ -53,7 +53,7 @@ record Sweep(Map<String, Watched> watched, List<Watched> expired, int limit) {
    * @param ring the records by path, in the order of the ring
    * @param now a time after the answer has arrived
    */
-  Sweep after(Map<String, StoredRecord> ring, Safety safety, Timing timing, long now) {
+  Sweep withScan(Map<String, StoredRecord> ring, Safety safety, Timing timing, long now) {
     Map<String, Watched> seen = new HashMap<>();
     ring.forEach(
         (path, stored) ->
@@ -76,7 +76,7 @@ record Sweep(Map<String, Watched> watched, List<Watched> expired, int limit) {
     // raise the limit, or all nodes would begin with a long scan.
     boolean isFirst = watched.isEmpty() && !seen.isEmpty();
     boolean isTooShort = scanned >= limit && !isFirst;
-    return new Sweep(seen, due, Math.min(MAX_LIMIT, isTooShort ? limit * GROWTH : limit));
+    return new Sweep(seen, due, Math.min(MAX_LIMIT, isTooShort ? limit * GROWTH_FACTOR : limit));
   }
 
   private Optional<Watched> observe(String path, StoredRecord stored, Safety safety, long now) {

@@ -287,7 +287,7 @@ class ElectionRulesTest {
     if (holder.node().equals(SmallWorlds.I)) {
       return holder.incarnation() < me.incarnation()
           && (holder.incarnation() >= me.firstIncarnation()
-              || me.openedAt() == SmallWorlds.LONG_AGO);
+              || me.openedAtNanos() == SmallWorlds.LONG_AGO);
     }
     if (peer.session().isEmpty()) {
       return false;
