@@ -21,7 +21,7 @@ final class Alarm {
   }
 
   /** Schedules the task for a time on the monotonic clock, unless it is already due by then. */
-  void atLatest(long nanos) {
+  void scheduleNoLaterThan(long nanos) {
     if (pending != null) {
       if (dueAtNanos - nanos <= 0) {
         return;

@@ -95,7 +95,7 @@ final class Assignment {
           place.standby().ifPresent(standby -> standbys.put(shard, standby));
         });
     Assignment rule = new Assignment(members, weights);
-    Map<String, String> newOwners = rule.owners(owners, rebalance);
+    Map<String, String> newOwners = rule.assignOwners(owners, rebalance);
     before.forEach(
         (shard, place) -> {
           if (place.standby().equals(Optional.ofNullable(newOwners.get(shard)))) {
@@ -103,7 +103,7 @@ final class Assignment {
             standbys.put(shard, place.owner());
           }
         });
-    Map<String, String> newStandbys = rule.standbys(newOwners, standbys);
+    Map<String, String> newStandbys = rule.assignStandbys(newOwners, standbys);
     Map<String, Place> places = new TreeMap<>();
     newOwners.forEach(
         (shard, owner) ->
@@ -138,7 +138,7 @@ final class Assignment {
    * Spreads the shards without a standby over the members whose health checks fail. Such a standby
    * is better than none if the owner crashes, or its work does not start.
    */
-  static Map<String, Place> withLastResort(Map<String, Place> places, Set<String> avoided) {
+  static Map<String, Place> withUnhealthyStandbys(Map<String, Place> places, Set<String> avoided) {
     Map<String, Place> result = new TreeMap<>(places);
     result.replaceAll(
         (shard, place) ->
@@ -152,7 +152,7 @@ final class Assignment {
 
   // ---- Owners
 
-  Map<String, String> owners(Map<String, String> before, boolean rebalance) {
+  Map<String, String> assignOwners(Map<String, String> before, boolean rebalance) {
     Map<String, String> owners = new HashMap<>();
     if (members.isEmpty()) {
       return owners;
@@ -165,7 +165,7 @@ final class Assignment {
         });
     Map<String, Long> loads = loads(owners);
     List<String> unowned = weights.keySet().stream().filter(s -> !owners.containsKey(s)).toList();
-    place(unowned, loads, owners);
+    assignToLeastLoaded(unowned, loads, owners);
     if (rebalance && members.size() > 1) {
       balance(owners, loads);
     }
@@ -205,18 +205,19 @@ final class Assignment {
 
   // ---- Standbys
 
-  Map<String, String> standbys(Map<String, String> owners, Map<String, String> before) {
+  Map<String, String> assignStandbys(Map<String, String> owners, Map<String, String> before) {
     Map<String, String> standbys = new HashMap<>();
     Map<String, Long> loads = loads(owners);
     double capacity = members.values().stream().mapToLong(Member::capacity).sum();
     double mean = weights.values().stream().mapToLong(weight -> weight).sum() / capacity;
     shardsByOwner(owners)
-        .forEach((owner, shards) -> standbys.putAll(standbys(owner, shards, before, loads, mean)));
+        .forEach(
+            (owner, shards) -> standbys.putAll(assignStandbys(owner, shards, before, loads, mean)));
     return standbys;
   }
 
   /** Chooses the standbys for the shards of one owner, by simulating that owner's failure. */
-  private Map<String, String> standbys(
+  private Map<String, String> assignStandbys(
       String owner,
       List<String> shards,
       Map<String, String> before,
@@ -231,7 +232,7 @@ final class Assignment {
     }
     Map<String, Long> loadsAfterFailure = new TreeMap<>(currentLoads);
     Map<String, String> fromScratch = new HashMap<>();
-    place(shards, loadsAfterFailure, fromScratch);
+    assignToLeastLoaded(shards, loadsAfterFailure, fromScratch);
     double limit = Math.max(highestLoad(loadsAfterFailure), STANDBY_SLACK * mean);
     // Keep all existing standbys if possible, else those that fit below the limit, else none.
     for (double maxLoad : new double[] {Double.POSITIVE_INFINITY, limit}) {
@@ -246,7 +247,7 @@ final class Assignment {
           kept.put(shard, node);
         }
       }
-      place(
+      assignToLeastLoaded(
           shards.stream().filter(shard -> !kept.containsKey(shard)).toList(),
           loadsAfterFailure,
           kept);
@@ -270,7 +271,7 @@ final class Assignment {
   // ---- Helpers
 
   /** Assigns shards, the heaviest first, each to the node that is then least loaded. */
-  private void place(
+  private void assignToLeastLoaded(
       Collection<String> shards, Map<String, Long> loads, Map<String, String> result) {
     for (String shard : heaviestFirst(shards)) {
       String node =

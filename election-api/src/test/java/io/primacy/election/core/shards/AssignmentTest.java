@@ -199,11 +199,11 @@ final class AssignmentTest {
       Map<String, Integer> weights = new HashMap<>();
       lines.get("weights").forEach((shard, weight) -> weights.put(shard, Integer.valueOf(weight)));
       Assignment rule = new Assignment(members, weights);
-      Map<String, String> owners = rule.owners(lines.get("before"), rebalance);
+      Map<String, String> owners = rule.assignOwners(lines.get("before"), rebalance);
       assertEquals(lines.get("owners"), new TreeMap<>(owners), paragraph);
       assertEquals(
           lines.get("standbys"),
-          new TreeMap<>(rule.standbys(owners, lines.get("standby-before"))),
+          new TreeMap<>(rule.assignStandbys(owners, lines.get("standby-before"))),
           paragraph);
       cases++;
     }

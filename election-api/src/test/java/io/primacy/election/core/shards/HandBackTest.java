@@ -15,13 +15,13 @@ class HandBackTest {
 
   private static final Candidate OWNER = owner(1);
 
-  private final HandBack first = HandBack.to(OWNER, Optional.empty(), 0);
+  private final HandBack first = HandBack.create(OWNER, Optional.empty(), 0);
 
   @Test
   void theIntervalDoublesUpToTenMinutes() {
     assertThat(
             Stream.iterate(
-                    first, last -> HandBack.to(OWNER, Optional.of(last), last.nextAllowedAt()))
+                    first, last -> HandBack.create(OWNER, Optional.of(last), last.nextAllowedAt()))
                 .limit(6)
                 .map(HandBackTest::minutes))
         .containsExactly(1L, 2L, 4L, 8L, 10L, 10L);
@@ -30,9 +30,9 @@ class HandBackTest {
   @Test
   void aRestartAnotherOwnerOrTenQuietMinutesResetIt() {
     long quiet = first.nextAllowedAt() + MINUTES.toNanos(10);
-    assertThat(minutes(HandBack.to(OWNER, Optional.of(first), quiet - 1))).isEqualTo(2);
-    assertThat(minutes(HandBack.to(OWNER, Optional.of(first), quiet))).isEqualTo(1);
-    assertThat(minutes(HandBack.to(owner(2), Optional.of(first), 1))).isEqualTo(1);
+    assertThat(minutes(HandBack.create(OWNER, Optional.of(first), quiet - 1))).isEqualTo(2);
+    assertThat(minutes(HandBack.create(OWNER, Optional.of(first), quiet))).isEqualTo(1);
+    assertThat(minutes(HandBack.create(owner(2), Optional.of(first), 1))).isEqualTo(1);
     assertThat(first.appliesTo(Optional.of(new Place("n2", Optional.of("n1"))))).isFalse();
   }
 
