@@ -241,7 +241,11 @@ final class RecordRepair {
   private void resetDeadline() {
     deadlineNanos =
         context.now()
-            + context.timing().callTimeout().multipliedBy(RecordUpdate.MAX_CALLS).toNanos();
+            + context
+                .timing()
+                .callTimeout()
+                .multipliedBy(RecordUpdate.CALL_TIMEOUTS_PER_UPDATE)
+                .toNanos();
   }
 
   private void tryAgain(Runnable attempt) {
@@ -252,7 +256,7 @@ final class RecordRepair {
     onFailure.accept(
         new ElectionException(
             "The store did not answer within "
-                + RecordUpdate.MAX_CALLS
+                + RecordUpdate.CALL_TIMEOUTS_PER_UPDATE
                 + " calls when asked to replace "
                 + key
                 + "."

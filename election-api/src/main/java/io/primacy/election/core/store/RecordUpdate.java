@@ -27,7 +27,7 @@ import java.util.function.Consumer;
 public final class RecordUpdate<T> {
 
   /** The timeout for an update, as a multiple of the call timeout. */
-  public static final int MAX_CALLS = Operations.CALL_TIMEOUTS_PER_CHANGE;
+  public static final int CALL_TIMEOUTS_PER_UPDATE = Operations.CALL_TIMEOUTS_PER_CHANGE;
 
   /**
    * A version that no record has. A write that expects it has no effect and returns the present
@@ -82,7 +82,8 @@ public final class RecordUpdate<T> {
     this.onFailure = onFailure;
     this.retry = context.timer(this::read);
     this.deadline =
-        context.now() + context.timing().callTimeout().multipliedBy(MAX_CALLS).toNanos();
+        context.now()
+            + context.timing().callTimeout().multipliedBy(CALL_TIMEOUTS_PER_UPDATE).toNanos();
   }
 
   /** Starts an update. One of the two consumers is called. */
@@ -232,7 +233,7 @@ public final class RecordUpdate<T> {
   }
 
   private String timeoutMessage() {
-    Duration waited = context.timing().callTimeout().multipliedBy(MAX_CALLS);
+    Duration waited = context.timing().callTimeout().multipliedBy(CALL_TIMEOUTS_PER_UPDATE);
     String within = key + " within " + waited.plusMillis(999).toSeconds() + " s.";
     String reason =
         lastFailure.map(last -> " Last failure: " + withoutFullStop(last) + ".").orElse("");
