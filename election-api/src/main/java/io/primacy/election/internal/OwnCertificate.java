@@ -32,7 +32,7 @@ public final class OwnCertificate {
    * Returns a description of the validity date that makes new connections fail, as in {@link
    * TlsFiles#expired}, or empty if there is none. Reads no file.
    */
-  public Optional<String> expired() {
+  public Optional<String> describeExpiry() {
     if (areDatesValid()) {
       return Optional.empty(); // Saves checking the signatures.
     }

@@ -38,18 +38,21 @@ public final class VoterTexts {
     }
     return "%d of %d up to date%s. %s"
         .formatted(
-            group.count(State.UP_TO_DATE), group.voters().size(), problems(group), consequence);
+            group.count(State.UP_TO_DATE),
+            group.voters().size(),
+            describeProblems(group),
+            consequence);
   }
 
   /** Returns a clause for each voter that is not up to date, each preceded by a semicolon. */
-  public static String problems(VoterGroup group) {
+  public static String describeProblems(VoterGroup group) {
     return group.voters().stream()
         .filter(voter -> voter.state() != State.UP_TO_DATE)
-        .map(voter -> "; " + state(voter))
+        .map(voter -> "; " + describeState(voter))
         .collect(Collectors.joining());
   }
 
-  public static String state(VoterStatus voter) {
+  public static String describeState(VoterStatus voter) {
     String state =
         switch (voter.state()) {
           case UP_TO_DATE -> " is up to date";

@@ -21,7 +21,7 @@ public record WorkFailure(
   }
 
   /** Returns whether an operator must expect the node to fail again if it takes over. */
-  public boolean rulesOutSuccession() {
+  public boolean isLikelyToFailAgain() {
     return lastStartFailed && delaysFailback();
   }
 }

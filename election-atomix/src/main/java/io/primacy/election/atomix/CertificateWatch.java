@@ -28,14 +28,14 @@ final class CertificateWatch {
    */
   CompletableFuture<Optional<String>> checkExpiry() {
     CompletableFuture<OwnCertificate> current = reloadAsync();
-    return latest.expired().isEmpty()
+    return latest.describeExpiry().isEmpty()
         ? CompletableFuture.completedFuture(Optional.empty())
         : current.thenApply(CertificateWatch::describeExpiry);
   }
 
   private static Optional<String> describeExpiry(OwnCertificate certificate) {
     return certificate
-        .expired()
+        .describeExpiry()
         .map(reason -> reason + ". Replace it, or correct the clock of its machine");
   }
 

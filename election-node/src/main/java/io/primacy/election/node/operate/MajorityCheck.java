@@ -30,7 +30,8 @@ record MajorityCheck(boolean harmless, String sentence) {
             ? group.voters().stream().filter(voter -> voter.node().isEmpty()).toList()
             : matching;
     if (possiblyThisNode.isEmpty()) {
-      return new MajorityCheck(true, node + " is not a voter" + VoterTexts.problems(group) + ".");
+      return new MajorityCheck(
+          true, node + " is not a voter" + VoterTexts.describeProblems(group) + ".");
     }
     int lost = possiblyThisNode.stream().anyMatch(MajorityCheck::isUpToDate) ? 1 : 0;
     boolean mayBeVoter = matching.isEmpty();
@@ -43,7 +44,7 @@ record MajorityCheck(boolean harmless, String sentence) {
                 group.voters().size(),
                 group.majority(),
                 group.majority() == 1 ? "is" : "are",
-                VoterTexts.problems(group));
+                VoterTexts.describeProblems(group));
     if (remaining >= group.majority()) {
       return new MajorityCheck(true, explanation);
     }

@@ -152,7 +152,7 @@ public final class WitnessProcess {
         .flatMap(group -> group.voters().stream())
         .filter(voter -> voter.node().equals(Optional.of(config.node())))
         .filter(voter -> voter.state() == State.NOT_READY)
-        .map(voter -> "The voter " + VoterTexts.state(voter) + ".")
+        .map(voter -> "The voter " + VoterTexts.describeState(voter) + ".")
         .findFirst();
   }
 

@@ -103,7 +103,7 @@ public record ElectionSnapshot(
 
   /** Returns whether a candidate's work failed to start, and is expected to fail again. */
   public boolean failedToStart(Candidate candidate) {
-    return failure(candidate).filter(WorkFailure::rulesOutSuccession).isPresent();
+    return failure(candidate).filter(WorkFailure::isLikelyToFailAgain).isPresent();
   }
 
   /** Returns why it is normal that nobody leads; empty if there is, or should be, a leader. */

@@ -228,7 +228,7 @@ class StoredFeaturesTest {
       assertThat(ledger.failures()).containsOnlyKeys("n2");
       WorkFailure failure = ledger.failures().get("n2");
       assertThat(failure.error()).isEqualTo("the program ended with exit code 3");
-      assertThat(failure.rulesOutSuccession()).isTrue();
+      assertThat(failure.isLikelyToFailAgain()).isTrue();
       assertThat(ledger.failedTokens()).hasSize(1);
       assertThat(ledger.failback().orElseThrow().policy())
           .isEqualTo(new Candidacy.Failback(Duration.ofSeconds(5), 3));
