@@ -31,7 +31,7 @@ final class CheckedRecords implements RecordConnection {
   }
 
   private final RecordSql records;
-  private final HistorySql server;
+  private final HistorySql historySql;
   private final ServerIdentity identity;
   private final ServerHistory history;
   private final StoreStatus status;
@@ -42,13 +42,13 @@ final class CheckedRecords implements RecordConnection {
 
   CheckedRecords(
       RecordSql records,
-      HistorySql server,
+      HistorySql historySql,
       ServerIdentity identity,
       ServerHistory history,
       StoreStatus status,
       BackendContext context) {
     this.records = records;
-    this.server = server;
+    this.historySql = historySql;
     this.history = history;
     this.status = status;
     this.identity = identity;
@@ -80,10 +80,10 @@ final class CheckedRecords implements RecordConnection {
     if (isUsable && startNanos - nextCheck <= 0) {
       return true;
     }
-    if (!isUsable || server.mayHaveChanged(history.mayWrite())) {
-      isUsable = history.check(server, identity);
+    if (!isUsable || historySql.mayHaveChanged(history.mayWrite())) {
+      isUsable = history.check(historySql, identity);
       if (mustNoteServer) {
-        history.noteServer(server, identity);
+        history.noteServer(historySql, identity);
         mustNoteServer = false;
       }
       status.markUsable();
@@ -101,7 +101,7 @@ final class CheckedRecords implements RecordConnection {
     RecordSql.Found found = records.read(paths);
     Map<String, Long> versions = new HashMap<>();
     found.records().forEach((path, record) -> versions.put(path, record.version()));
-    history.checkRead(versions, found.areReplicated(), server, identity);
+    history.checkRead(versions, found.areReplicated(), historySql, identity);
     return found.records();
   }
 
@@ -112,7 +112,7 @@ final class CheckedRecords implements RecordConnection {
 
   private Map<String, Long> versionsChecked(Collection<String> paths) throws SQLException {
     Map<String, Long> versions = records.versions(paths);
-    history.checkVersions(versions, server, identity);
+    history.checkVersions(versions, historySql, identity);
     return versions;
   }
 
@@ -151,7 +151,7 @@ final class CheckedRecords implements RecordConnection {
       Map<String, Long> versions =
           batch.get(0).expectedVersion() == 0 ? records.create(batch) : records.replace(batch);
       committed.putAll(versions);
-      history.checkCommitted(versions, server);
+      history.checkCommitted(versions, historySql);
       // Notify before returning, because the process may exit as soon as it has the result.
       records.announce(batch, versions, purposes);
     }
@@ -215,10 +215,10 @@ final class CheckedRecords implements RecordConnection {
       return call.execute();
     } catch (SQLException e) {
       isUsable = false;
-      throw status.recordFailure(records.explain(e, history.mayWrite()));
+      throw status.reportFailure(records.explain(e, history.mayWrite()));
     } catch (RuntimeException e) {
       isUsable = false;
-      throw status.recordFailure(e);
+      throw status.reportFailure(e);
     }
   }
 

@@ -74,10 +74,10 @@ public final class Connector<C extends SqlConnection> implements Callable<Record
       return records;
     } catch (SQLException e) {
       connection.close();
-      throw status.recordFailure(dialect.explain(e));
+      throw status.reportFailure(dialect.explain(e));
     } catch (RuntimeException e) {
       connection.close();
-      throw status.recordFailure(e);
+      throw status.reportFailure(e);
     }
   }
 
@@ -108,6 +108,6 @@ public final class Connector<C extends SqlConnection> implements Callable<Record
     if (failure instanceof BackendException backendFailure && backendFailure.isRefusal()) {
       status.recordRefusal(backendFailure);
     }
-    return status.recordFailure(failure);
+    return status.reportFailure(failure);
   }
 }

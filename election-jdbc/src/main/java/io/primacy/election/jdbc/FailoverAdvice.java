@@ -27,11 +27,11 @@ public final class FailoverAdvice {
               "The setting recovery is manual, so nobody leads until you run "
                   + ACCEPT
                   + " To lose no commits, replicate synchronously.";
-          case WHEN_SAFE -> whenSafe(store, primary.loginsByAddress().size());
+          case WHEN_SAFE -> adviceForWhenSafePolicy(store, primary.loginsByAddress().size());
         };
   }
 
-  private static String whenSafe(String store, int hosts) {
+  private static String adviceForWhenSafePolicy(String store, int hosts) {
     // Nodes recover by themselves only if no leader can remain on the old primary: either every
     // application instance has moved over, or they can reach that server and find it read-only.
     String situation =

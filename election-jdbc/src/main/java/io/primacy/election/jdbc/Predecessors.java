@@ -16,17 +16,17 @@ import java.util.Set;
  * @param self the connected server
  * @param state the tables' owner, and how the connected server relates to it
  * @param note the owner's name and place, as stored in the tables; may be outdated
- * @param used the servers on which this process last worked or took part in a recovery
- * @param missedRaise whether this process remembers a write that this server lacks, although other
- *     nodes have already {@linkplain RaiseSql raised the versions} and resumed work here. That
- *     proves that the process comes from an earlier server, whatever the places suggest
+ * @param usedServers the servers on which this process last worked or took part in a recovery
+ * @param remembersLostWrite whether this process remembers a write that this server lacks, although
+ *     other nodes have already {@linkplain RaiseSql raised the versions} and resumed work here.
+ *     That proves that the process comes from an earlier server, whatever the places suggest
  */
 record Predecessors(
     ServerIdentity self,
     ServerState state,
     Optional<ServerNote> note,
-    List<ServerIdentity> used,
-    boolean missedRaise) {
+    List<ServerIdentity> usedServers,
+    boolean remembersLostWrite) {
 
   /** How {@code StoreRecovery.Servers} represents a server whose name is unknown. */
   static final String UNKNOWN = "";
@@ -34,15 +34,15 @@ record Predecessors(
   /**
    * Returns the names of the previous servers; empty if there were none.
    *
-   * @param hasProgress whether the tables hold the saved progress of a recovery
+   * @param isRecovering whether the tables hold the saved progress of a recovery
    */
-  Set<String> names(boolean hasProgress) {
+  Set<String> names(boolean isRecovering) {
     Set<String> names = new HashSet<>();
-    used.stream().filter(this::isElsewhere).forEach(each -> names.add(each.name()));
+    usedServers.stream().filter(this::isElsewhere).forEach(each -> names.add(each.name()));
     if (state.isMarked()) {
       // A recovery has overwritten the owner with its mark. Only its saved progress has the old
       // name.
-      if (!hasProgress) {
+      if (!isRecovering) {
         names.add(UNKNOWN);
       }
     } else if (currentNote().isEmpty()) {
@@ -54,7 +54,7 @@ record Predecessors(
   }
 
   private boolean isElsewhere(ServerIdentity server) {
-    return !isHere(server.place()) || (missedRaise && !server.id().equals(self.id()));
+    return !isHere(server.place()) || (remembersLostWrite && !server.id().equals(self.id()));
   }
 
   /*
@@ -69,7 +69,7 @@ record Predecessors(
   boolean wasWritableBesidePrimary() {
     return state.isAnotherServer()
         && currentNote()
-            .filter(found -> found.writableBeside().contains(self.address()))
+            .filter(found -> found.otherWritableAddresses().contains(self.address()))
             .isPresent();
   }
 
@@ -79,10 +79,10 @@ record Predecessors(
    * that all nodes have left that server.
    */
   boolean isFormerPrimary() {
-    return !missedRaise
+    return !remembersLostWrite
         && !state.isAnotherServer()
         && currentNote().filter(found -> isHere(found.place())).isPresent()
-        && used.stream().anyMatch(each -> !isHere(each.place()));
+        && usedServers.stream().anyMatch(each -> !isHere(each.place()));
   }
 
   private Optional<ServerNote> currentNote() {

@@ -184,7 +184,7 @@ final class ServerHistory {
     SortedSet<String> otherWritable = new TreeSet<>(listed.recordWritableBeside(self.id()));
     before
         .filter(note -> note.owner().equals(owner))
-        .ifPresent(note -> otherWritable.addAll(note.writableBeside()));
+        .ifPresent(note -> otherWritable.addAll(note.otherWritableAddresses()));
     otherWritable.removeIf(listed::isReadOnly);
     ServerNote note = new ServerNote(owner, self.name(), self.place(), otherWritable);
     if (!before.equals(Optional.of(note))) {

@@ -15,22 +15,23 @@ import java.util.TreeSet;
  *     table names another one, the note is stale: earlier releases do not update it
  * @param name identifies the server even after it has stopped being the primary
  * @param place identifies the server's installation even after a restore has replaced its data
- * @param writableBeside the host and port of each other server that accepted writes while this one
- *     was the primary
+ * @param otherWritableAddresses the host and port of each other server that accepted writes while
+ *     this one was the primary
  */
-record ServerNote(String owner, String name, String place, SortedSet<String> writableBeside) {
+record ServerNote(
+    String owner, String name, String place, SortedSet<String> otherWritableAddresses) {
 
   static final String PATH = "server";
 
   private static final int FIXED_LINES = 3;
 
   ServerNote withPlace(String newPlace) {
-    return new ServerNote(owner, name, newPlace, writableBeside);
+    return new ServerNote(owner, name, newPlace, otherWritableAddresses);
   }
 
   byte[] encode() {
     StringBuilder text = new StringBuilder(String.join("\n", owner, name, place));
-    writableBeside.forEach(address -> text.append('\n').append(address));
+    otherWritableAddresses.forEach(address -> text.append('\n').append(address));
     return text.toString().getBytes(StandardCharsets.UTF_8);
   }
 

@@ -46,7 +46,7 @@ public final class StoreStatus {
     report(title + " is responding slowly");
   }
 
-  <E extends RuntimeException> E recordFailure(E failure) {
+  <E extends RuntimeException> E reportFailure(E failure) {
     report(String.valueOf(failure.getMessage()));
     return failure;
   }
