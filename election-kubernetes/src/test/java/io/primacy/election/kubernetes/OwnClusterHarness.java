@@ -114,7 +114,7 @@ final class OwnClusterHarness implements BackendHarness {
     }
     // The object can remain from a run that was killed.
     if (answer.status() >= 400 && answer.status() != 409) {
-      throw answer.failure(administrator.access());
+      throw answer.toException(administrator.access());
     }
   }
 
@@ -176,7 +176,7 @@ final class OwnClusterHarness implements BackendHarness {
   public void deleteRecord(String namespace, RecordKey key) {
     Answer answer = ask("DELETE", leases() + "/" + LeaseObject.name(namespace + "/" + key), null);
     if (answer.status() != 200) {
-      throw answer.failure(administrator.access());
+      throw answer.toException(administrator.access());
     }
   }
 

@@ -77,7 +77,7 @@ public record Answer(int status, JsonNode body, Duration retryAfter, String date
    * @param isCreation whether the request creates the object. If so, a missing namespace is
    *     reported as not found, and a quota problem can be reported as a conflict
    */
-  public Kind kind(boolean isCreation) {
+  public Kind classify(boolean isCreation) {
     String reason = body.path("reason").asText();
     return switch (status) {
       case 200, 201 -> body.has("metadata") ? Kind.DONE : Kind.UNKNOWN;
@@ -95,13 +95,13 @@ public record Answer(int status, JsonNode body, Duration retryAfter, String date
   }
 
   /** Returns an exception that explains this unusable response, and suggests a remedy. */
-  public BackendException failure(Access access) {
-    return failure(access, "Primacy's Lease objects", LEASE_RBAC_RULE);
+  public BackendException toException(Access access) {
+    return toException(access, "Primacy's Lease objects", LEASE_RBAC_RULE);
   }
 
-  /** Like {@link #failure(Access)}, for a request about the leader's EndpointSlice. */
-  public BackendException failureOfEndpointSlice(Access access, String name) {
-    return failure(
+  /** Like {@link #toException(Access)}, for a request about the leader's EndpointSlice. */
+  public BackendException toEndpointSliceException(Access access, String name) {
+    return toException(
         access,
         "this EndpointSlice",
         "{apiGroups: [discovery.k8s.io], resources: [endpointslices], resourceNames: ["
@@ -109,7 +109,7 @@ public record Answer(int status, JsonNode body, Duration retryAfter, String date
             + "], verbs: [get, patch]}");
   }
 
-  private BackendException failure(Access access, String objects, String rule) {
+  private BackendException toException(Access access, String objects, String rule) {
     // Drop the long object name at the start, which says nothing about the cause.
     String serverMessage = body.path("message").asText().replaceFirst(".* is forbidden: ", "");
     String printable = serverMessage.replaceAll("\\p{C}", "?");
@@ -125,7 +125,7 @@ public record Answer(int status, JsonNode body, Duration retryAfter, String date
                     + ")")
             + ". "
             + remedy(access.namespace(), serverMessage, objects, rule);
-    return kind(false) == Kind.REFUSED || kind(true) == Kind.REFUSED
+    return classify(false) == Kind.REFUSED || classify(true) == Kind.REFUSED
         ? BackendException.refused(message)
         : new BackendException(message);
   }

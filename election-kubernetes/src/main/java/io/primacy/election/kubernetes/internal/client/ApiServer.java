@@ -70,7 +70,7 @@ public final class ApiServer {
     final byte @Nullable [] body;
     final long deadline;
     final CompletableFuture<Answer> answer = new CompletableFuture<>();
-    @Nullable CompletableFuture<?> sent;
+    @Nullable CompletableFuture<?> pendingResponse;
     @Nullable SharedHttpClient client; // Set once the request is sent.
     @Nullable Registration timer;
     boolean holdsSlot;
@@ -161,7 +161,7 @@ public final class ApiServer {
                   }
                 });
           } catch (IOException | BackendException | LinkageError e) {
-            link.markStale();
+            link.requestConfigReload();
             loop.execute(() -> finish(exchange, () -> fail(exchange, e)));
           }
         });
@@ -174,7 +174,7 @@ public final class ApiServer {
     // Make the server give up slightly earlier; otherwise a write could take effect a minute later.
     long serverTimeoutMillis = Math.max(1, Math.min(remaining * 7 / 8, MAX_TIMEOUT_MILLIS));
     HttpRequest.Builder request =
-        prepared.at(exchange.path + separator + "timeout=" + serverTimeoutMillis + "ms");
+        prepared.withPath(exchange.path + separator + "timeout=" + serverTimeoutMillis + "ms");
     if (exchange.body == null) {
       request.method(exchange.method, BodyPublishers.noBody());
     } else {
@@ -190,11 +190,11 @@ public final class ApiServer {
   }
 
   private void transmit(Exchange exchange, HttpRequest request, SharedHttpClient client) {
-    CompletableFuture<HttpResponse<byte[]>> sent =
+    CompletableFuture<HttpResponse<byte[]>> pendingResponse =
         send(request, client, head -> new LimitedBody(null));
-    exchange.sent = sent;
+    exchange.pendingResponse = pendingResponse;
     exchange.client = client;
-    sent.whenComplete(
+    pendingResponse.whenComplete(
         (response, failure) ->
             loop.execute(
                 () ->
@@ -213,14 +213,14 @@ public final class ApiServer {
 
   private CompletableFuture<HttpResponse<byte[]>> send(
       HttpRequest request, SharedHttpClient client, BodyHandler<byte[]> body) {
-    CompletableFuture<HttpResponse<byte[]>> sent = client.send(request, body);
-    Sent tracked = new Sent(sent);
+    CompletableFuture<HttpResponse<byte[]>> pendingResponse = client.send(request, body);
+    Sent tracked = new Sent(pendingResponse);
     inFlight.add(tracked);
-    sent.whenComplete((answer, failure) -> inFlight.remove(tracked));
+    pendingResponse.whenComplete((answer, failure) -> inFlight.remove(tracked));
     if (closed) {
-      sent.cancel(true);
+      pendingResponse.cancel(true);
     }
-    return sent;
+    return pendingResponse;
   }
 
   private void onResponse(Exchange exchange, HttpResponse<byte[]> response) {
@@ -230,7 +230,7 @@ public final class ApiServer {
     if (answer.status() == 401) {
       link.onCredentialsRejected();
     }
-    if (answer.kind(false) == Answer.Kind.BUSY) {
+    if (answer.classify(false) == Answer.Kind.BUSY) {
       Duration pause = answer.retryAfter();
       backoffEndNanos =
           time.nanoTime() + (pause.compareTo(maxBackoff) > 0 ? maxBackoff : pause).toNanos();
@@ -249,8 +249,8 @@ public final class ApiServer {
       finish(
           exchange,
           () -> {
-            if (exchange.sent != null && exchange.client != null) {
-              exchange.sent.cancel(true);
+            if (exchange.pendingResponse != null && exchange.client != null) {
+              exchange.pendingResponse.cancel(true);
               onConnectionFailure(exchange.client);
             }
             fail(exchange, failure);
@@ -288,7 +288,7 @@ public final class ApiServer {
   private void onConnectionFailure(SharedHttpClient client) {
     if (!closed) { // Closing aborts the requests, which says nothing about the shared connections.
       client.recordFailure();
-      link.markStale();
+      link.requestConfigReload();
     }
   }
 
@@ -305,7 +305,7 @@ public final class ApiServer {
         () -> {
           try {
             ServerLink.Prepared prepared = link.prepare();
-            HttpRequest request = prepared.at(path).GET().build();
+            HttpRequest request = prepared.withPath(path).GET().build();
             loop.execute(() -> stream(request, prepared.httpClient(), lineConsumer, completion));
           } catch (IOException | BackendException | LinkageError e) {
             loop.execute(() -> completion.completeExceptionally(link.toException(e)));
@@ -322,7 +322,7 @@ public final class ApiServer {
     if (closed || completion.isDone()) {
       return;
     }
-    CompletableFuture<HttpResponse<byte[]>> sent =
+    CompletableFuture<HttpResponse<byte[]>> pendingResponse =
         send(
             request,
             client,
@@ -330,10 +330,10 @@ public final class ApiServer {
     completion.whenComplete(
         (answer, failure) -> {
           if (completion.isCancelled()) {
-            sent.cancel(true);
+            pendingResponse.cancel(true);
           }
         });
-    sent.whenComplete(
+    pendingResponse.whenComplete(
         (response, failure) ->
             loop.execute(
                 () -> {
@@ -356,6 +356,6 @@ public final class ApiServer {
     closed = true;
     reservedThreads.forEach(Registration::close);
     link.close();
-    inFlight.forEach(sent -> sent.response.cancel(true));
+    inFlight.forEach(openRequest -> openRequest.response.cancel(true));
   }
 }

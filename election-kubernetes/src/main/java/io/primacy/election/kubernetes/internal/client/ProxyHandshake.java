@@ -32,9 +32,9 @@ final class ProxyHandshake {
   private ProxyHandshake() {}
 
   static void connect(Socket socket, URI proxy, String host, int port) throws IOException {
-    String user = proxy.getUserInfo();
+    String userInfo = proxy.getUserInfo();
     // Both protocols need a user and a password, so a missing password becomes an empty one.
-    String login = user == null || user.contains(":") ? user : user + ":";
+    String login = userInfo == null || userInfo.contains(":") ? userInfo : userInfo + ":";
     if (proxy.getScheme().startsWith("socks")) {
       socksLogin(socket, login);
       socksConnect(socket, host, port);

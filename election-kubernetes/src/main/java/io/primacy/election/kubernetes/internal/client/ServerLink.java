@@ -53,17 +53,17 @@ final class ServerLink {
   record Prepared(Route route, HttpRequest.Builder request, SharedHttpClient httpClient) {
 
     /** Sets the path and query, relative to the server's address. */
-    HttpRequest.Builder at(String path) {
+    HttpRequest.Builder withPath(String path) {
       return request.uri(URI.create(route.base() + path));
     }
   }
 
   /** The result of trying a route. */
-  private record Probe(Route route, Optional<String> toException) {}
+  private record Probe(Route route, Optional<String> failureReason) {}
 
   private final Supplier<Access> source;
   private final SharedRun<Access> accessRefresh = new SharedRun<>(this::refreshAccess);
-  private final AtomicBoolean isStale = new AtomicBoolean();
+  private final AtomicBoolean needsConfigReload = new AtomicBoolean();
   private final Map<Route, Tunnel> tunnels = new ConcurrentHashMap<>();
   private volatile Access access;
   // Keeps the client from being garbage collected, since the shared cache refers to it weakly.
@@ -89,7 +89,8 @@ final class ServerLink {
   /** Prepares a request. This may read files, run an exec plugin and probe routes. */
   Prepared prepare() throws IOException {
     // Several routes mean that none has been chosen yet.
-    Access current = isStale.get() || access.routes().size() > 1 ? accessRefresh.get() : access;
+    Access current =
+        needsConfigReload.get() || access.routes().size() > 1 ? accessRefresh.get() : access;
     Optional<String> token = current.credentials().token();
     Prepared prepared = prepare(current.routes().get(0), current.credentials().tls(current.tls()));
     current
@@ -147,18 +148,18 @@ final class ServerLink {
    * Makes the next request reload the configuration. Called after a request has failed, because the
    * certificates may have been replaced.
    */
-  void markStale() {
-    isStale.set(true);
+  void requestConfigReload() {
+    needsConfigReload.set(true);
   }
 
   /** Makes the next request get new credentials, after the server has rejected the current ones. */
   void onCredentialsRejected() {
     access.credentials().onRejected();
-    isStale.set(true);
+    needsConfigReload.set(true);
   }
 
   private Access refreshAccess() throws IOException, InterruptedException {
-    if (isStale.getAndSet(false)) {
+    if (needsConfigReload.getAndSet(false)) {
       reload();
     }
     if (access.routes().size() > 1) {
@@ -217,10 +218,10 @@ final class ServerLink {
         if (result == null && isLast) {
           problems.add("no answer on the rest of " + routes);
           break;
-        } else if (result != null && result.toException.isEmpty()) {
+        } else if (result != null && result.failureReason.isEmpty()) {
           return result.route;
         } else if (result != null) {
-          problems.add(result.route + ": " + result.toException.get().replaceFirst("\\.$", ""));
+          problems.add(result.route + ": " + result.failureReason.get().replaceFirst("\\.$", ""));
         }
       }
     } finally {
@@ -232,7 +233,7 @@ final class ServerLink {
   private CompletableFuture<?> probe(Route route, BlockingQueue<Probe> results) throws IOException {
     Prepared prepared = prepare(route, access.tls());
     CompletableFuture<HttpResponse<byte[]>> sent =
-        prepared.httpClient.send(prepared.at("/version").build(), h -> new LimitedBody(null));
+        prepared.httpClient.send(prepared.withPath("/version").build(), h -> new LimitedBody(null));
     sent.whenComplete(
         (answer, failure) -> {
           Optional<String> problem = Optional.empty();

@@ -150,7 +150,7 @@ public final class ChangeWatch {
             (answer, failure) -> {
               if (failure != null || era != records.era()) {
                 retryWithBackoff(this::list);
-              } else if (answer.kind(false) != Answer.Kind.DONE) {
+              } else if (answer.classify(false) != Answer.Kind.DONE) {
                 reportRefusal(answer);
                 retryWithBackoff(this::list);
               } else {
@@ -217,7 +217,7 @@ public final class ChangeWatch {
   }
 
   private void reportRefusal(Answer answer) {
-    String found = String.valueOf(answer.failure(api.access()).getMessage());
+    String found = String.valueOf(answer.toException(api.access()).getMessage());
     if (!found.equals(problem)) {
       LOG.log(Level.WARNING, "Changes to records will be noticed late: {0}", found);
     }

@@ -138,9 +138,9 @@ public final class KubernetesRecovery implements StoreRecovery {
             creates ? "POST" : "PATCH", creates ? records.collectionUrl() : url, body, deadline())
         .thenAccept(
             answer -> {
-              switch (answer.kind(creates)) {
+              switch (answer.classify(creates)) {
                 case DONE, MISSING, CONFLICT -> {}
-                default -> throw answer.failure(api.access());
+                default -> throw answer.toException(api.access());
               }
             });
   }

@@ -57,8 +57,8 @@ public final class LeaseListing {
         .exceptionallyCompose(failure -> page(selector, continueToken, FALLBACK_PAGE_SIZE))
         .thenCompose(
             answer -> {
-              if (answer.kind(false) != Answer.Kind.DONE) {
-                throw answer.failure(api.access());
+              if (answer.classify(false) != Answer.Kind.DONE) {
+                throw answer.toException(api.access());
               }
               for (JsonNode object : answer.body().path("items")) {
                 if (LeaseObject.isRecord(object)) {

@@ -93,7 +93,7 @@ public final class LeaseRecords {
     return check.thenAccept(
         answer -> {
           if (answer.isMissingNamespace()) {
-            throw answer.failure(api.access());
+            throw answer.toException(api.access());
           }
         });
   }
@@ -105,7 +105,7 @@ public final class LeaseRecords {
     return api.send("GET", objectUrl(path), null, deadline)
         .thenCompose(
             answer ->
-                switch (answer.kind(false)) {
+                switch (answer.classify(false)) {
                   case DONE ->
                       whenOffsetIsKnown(deadline)
                           .thenApply(
@@ -113,7 +113,7 @@ public final class LeaseRecords {
                                   Optional.of(
                                       record(path, answer.body(), minResourceVersion, era)));
                   case MISSING -> completedFuture(Optional.<StoredRecord>empty());
-                  default -> throw answer.failure(api.access());
+                  default -> throw answer.toException(api.access());
                 });
   }
 
@@ -178,7 +178,7 @@ public final class LeaseRecords {
     return api.send(method, url, body, deadline)
         .thenCompose(
             answer ->
-                switch (answer.kind(method.equals("POST"))) {
+                switch (answer.classify(method.equals("POST"))) {
                   case DONE -> {
                     requireEra(era);
                     Seen seen = seen(answer.body());
@@ -189,7 +189,7 @@ public final class LeaseRecords {
                   }
                   case MISSING -> completedFuture(new WriteOutcome.Conflict(Optional.empty()));
                   case CONFLICT -> readNow(path, deadline).thenApply(WriteOutcome.Conflict::new);
-                  default -> throw answer.failure(api.access());
+                  default -> throw answer.toException(api.access());
                 });
   }
 

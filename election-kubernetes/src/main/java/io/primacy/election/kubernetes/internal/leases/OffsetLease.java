@@ -114,10 +114,10 @@ final class OffsetLease {
     return api.send("GET", url(), null, deadline)
         .thenApply(
             answer ->
-                switch (answer.kind(false)) {
+                switch (answer.classify(false)) {
                   case DONE -> Optional.of(answer.body());
                   case MISSING -> Optional.empty();
-                  default -> throw answer.failure(api.access());
+                  default -> throw answer.toException(api.access());
                 });
   }
 
@@ -143,10 +143,10 @@ final class OffsetLease {
     return api.send(method, url, body, deadline)
         .thenCompose(
             answer ->
-                switch (answer.kind(method.equals("POST"))) {
+                switch (answer.classify(method.equals("POST"))) {
                   case DONE -> completedFuture(Optional.of(answer.body()));
                   case MISSING, CONFLICT -> get(deadline);
-                  default -> throw answer.failure(api.access());
+                  default -> throw answer.toException(api.access());
                 });
   }
 

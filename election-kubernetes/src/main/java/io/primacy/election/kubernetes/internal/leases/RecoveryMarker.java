@@ -23,10 +23,10 @@ record RecoveryMarker(JsonNode object) {
 
   /** Returns the marker from the response to a GET request. */
   static RecoveryMarker of(Answer answer, Access access) {
-    return switch (answer.kind(false)) {
+    return switch (answer.classify(false)) {
       case DONE -> new RecoveryMarker(answer.body());
       case MISSING -> new RecoveryMarker(MissingNode.getInstance());
-      default -> throw answer.failure(access);
+      default -> throw answer.toException(access);
     };
   }
 
