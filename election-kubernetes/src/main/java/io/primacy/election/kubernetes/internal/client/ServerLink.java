@@ -54,7 +54,7 @@ final class ServerLink {
 
     /** Sets the path and query, relative to the server's address. */
     HttpRequest.Builder withPath(String path) {
-      return request.uri(URI.create(route.base() + path));
+      return request.uri(URI.create(route.baseUrl() + path));
     }
   }
 

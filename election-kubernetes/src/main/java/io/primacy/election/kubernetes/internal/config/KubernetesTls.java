@@ -57,7 +57,7 @@ public record KubernetesTls(String authorities, String certificate, String key) 
     if (!authorities.isEmpty()) {
       KeyStore store = emptyStore();
       int number = 0;
-      for (Certificate authority : certificates(authorities)) {
+      for (Certificate authority : parseCertificates(authorities)) {
         store.setCertificateEntry("authority-" + number++, authority);
       }
       TrustManagerFactory factory =
@@ -68,7 +68,7 @@ public record KubernetesTls(String authorities, String certificate, String key) 
     KeyManager[] keyManagers = null;
     if (!certificate.isEmpty()) {
       KeyStore store = emptyStore();
-      Certificate[] chain = chain(certificates(certificate));
+      Certificate[] chain = orderChain(parseCertificates(certificate));
       store.setKeyEntry("client", privateKey(key), new char[0], chain);
       KeyManagerFactory factory =
           KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
@@ -87,7 +87,8 @@ public record KubernetesTls(String authorities, String certificate, String key) 
   }
 
   /* Like kubectl, this skips keys, comments and damaged certificates in the same file. */
-  private static List<X509Certificate> certificates(String pem) throws GeneralSecurityException {
+  private static List<X509Certificate> parseCertificates(String pem)
+      throws GeneralSecurityException {
     CertificateFactory factory = CertificateFactory.getInstance("X.509");
     List<String> blocks = CERTIFICATE.matcher(pem).results().map(MatchResult::group).toList();
     List<X509Certificate> found = new ArrayList<>();
@@ -112,7 +113,7 @@ public record KubernetesTls(String authorities, String certificate, String key) 
    * Orders the chain, because a key store accepts only the leaf certificate followed by its
    * issuers, without duplicates.
    */
-  private static Certificate[] chain(List<X509Certificate> all) {
+  private static Certificate[] orderChain(List<X509Certificate> all) {
     List<X509Certificate> chain = new ArrayList<>();
     Optional<X509Certificate> next = Optional.of(all.get(0));
     while (next.isPresent()) {
@@ -145,17 +146,17 @@ public record KubernetesTls(String authorities, String certificate, String key) 
     byte[] encoded =
         switch (found.group(1)) {
           case "RSA " ->
-              element(
+              derElement(
                   SEQUENCE,
                   VERSION_0,
-                  element(SEQUENCE, RSA_ALGORITHM_ID),
-                  element(OCTET_STRING, content));
+                  derElement(SEQUENCE, RSA_ALGORITHM_ID),
+                  derElement(OCTET_STRING, content));
           case "EC " ->
-              element(
+              derElement(
                   SEQUENCE,
                   VERSION_0,
-                  element(SEQUENCE, EC_ALGORITHM_ID, curve(content)),
-                  element(OCTET_STRING, content));
+                  derElement(SEQUENCE, EC_ALGORITHM_ID, curve(content)),
+                  derElement(OCTET_STRING, content));
           default -> content;
         };
     for (String algorithm : List.of("RSA", "EC", "EdDSA")) {
@@ -192,7 +193,7 @@ public record KubernetesTls(String authorities, String certificate, String key) 
   /*
    * Encodes one DER element.
    */
-  private static byte[] element(int tag, byte[]... parts) {
+  private static byte[] derElement(int tag, byte[]... parts) {
     ByteArrayOutputStream content = new ByteArrayOutputStream();
     for (byte[] part : parts) {
       content.writeBytes(part);

@@ -18,8 +18,8 @@ public record Route(URI server, Optional<URI> proxy, Optional<String> serverName
     return new Route(server, Optional.empty(), Optional.empty());
   }
 
-  public Route through(URI other) {
-    return new Route(server, Optional.of(other), serverName);
+  public Route through(URI proxyUrl) {
+    return new Route(server, Optional.of(proxyUrl), serverName);
   }
 
   public int port() {
@@ -40,7 +40,7 @@ public record Route(URI server, Optional<URI> proxy, Optional<String> serverName
   }
 
   /** Returns the prefix of request URLs. The client verifies the certificate against its host. */
-  public String base() {
+  public String baseUrl() {
     return serverName
         .map(name -> name.contains(":") ? "[" + name + "]" : name)
         .map(host -> "https://" + host + ":" + port() + server.getRawPath())
