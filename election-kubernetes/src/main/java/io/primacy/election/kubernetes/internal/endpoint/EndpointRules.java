@@ -28,17 +28,18 @@ record EndpointRules(String election, List<String> addresses) {
    * Returns the body of a PATCH, which succeeds only while the slice is unchanged; empty if nothing
    * has to change.
    *
-   * @param term the current leadership, which must have been read after the slice
+   * @param leadership the current leadership, which must have been read after the slice
    * @param localSession the session of this process
    * @throws BackendException if the slice cannot be used
    */
   Optional<ObjectNode> patchFor(
-      JsonNode slice, Optional<Term> term, Optional<Session> localSession) {
+      JsonNode slice, Optional<Term> leadership, Optional<Session> localSession) {
     JsonNode annotations = slice.path("metadata").path("annotations");
     requireNoOtherOwner(slice, annotations.path(ELECTION).asText());
     String address = address(slice);
     String sliceToken = annotations.path(TOKEN).asText();
-    boolean isCurrent = term.filter(t -> Long.toString(t.token()).equals(sliceToken)).isPresent();
+    boolean isCurrent =
+        leadership.filter(t -> Long.toString(t.token()).equals(sliceToken)).isPresent();
     JsonNode endpoints = slice.path("endpoints");
 
     ObjectNode patch = JsonNodeFactory.instance.objectNode();
@@ -47,10 +48,10 @@ record EndpointRules(String election, List<String> addresses) {
             .putObject("metadata")
             .put("resourceVersion", Long.toString(LeaseObject.resourceVersion(slice)))
             .putObject("annotations");
-    if (term.isPresent() && localSession.equals(term.map(Term::leader))) {
+    if (leadership.isPresent() && localSession.equals(leadership.map(Term::leader))) {
       // Writing the token changes the slice even if the address is the same, so older writes fail.
-      newAnnotations.put(ELECTION, election).put(TOKEN, Long.toString(term.get().token()));
-      newAnnotations.put(LEADER, term.get().leader().node());
+      newAnnotations.put(ELECTION, election).put(TOKEN, Long.toString(leadership.get().token()));
+      newAnnotations.put(LEADER, leadership.get().leader().node());
       ObjectNode endpoint = patch.putArray("endpoints").addObject();
       endpoint.putArray("addresses").add(address);
       endpoint.putObject("conditions").put("ready", true);
