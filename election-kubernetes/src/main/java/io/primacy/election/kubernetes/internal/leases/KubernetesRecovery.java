@@ -68,16 +68,17 @@ public final class KubernetesRecovery implements StoreRecovery {
               RecoveryMarker marker = RecoveryMarker.of(answer, api.access());
               return offsetLease
                   .findOrCreate(deadline())
-                  .thenCompose(lease -> list(marker, lease))
+                  .thenCompose(offsetObject -> list(marker, offsetObject))
                   .thenApply(leases -> new Steps(leases, findings(leases, serverTime(answer))));
             });
   }
 
-  private CompletableFuture<InspectedLeases> list(RecoveryMarker marker, Optional<JsonNode> lease) {
+  private CompletableFuture<InspectedLeases> list(
+      RecoveryMarker marker, Optional<JsonNode> offsetObject) {
     Map<String, JsonNode> objects = new HashMap<>();
     return new LeaseListing(api, records.collectionUrl(), Integer.MAX_VALUE, deadline())
         .forEachRecord(namespace, object -> objects.put(LeaseObject.path(object), object))
-        .thenApply(version -> new InspectedLeases(marker, lease, objects, version));
+        .thenApply(version -> new InspectedLeases(marker, offsetObject, objects, version));
   }
 
   /*
@@ -133,12 +134,15 @@ public final class KubernetesRecovery implements StoreRecovery {
    * failure: the next inspection shows what the other process wrote.
    */
   private CompletableFuture<Void> write(String url, long resourceVersion, byte[] body) {
-    boolean creates = resourceVersion == 0;
+    boolean isCreation = resourceVersion == 0;
     return api.send(
-            creates ? "POST" : "PATCH", creates ? records.collectionUrl() : url, body, deadline())
+            isCreation ? "POST" : "PATCH",
+            isCreation ? records.collectionUrl() : url,
+            body,
+            deadline())
         .thenAccept(
             answer -> {
-              switch (answer.classify(creates)) {
+              switch (answer.classify(isCreation)) {
                 case DONE, MISSING, CONFLICT -> {}
                 default -> throw answer.toException(api.access());
               }

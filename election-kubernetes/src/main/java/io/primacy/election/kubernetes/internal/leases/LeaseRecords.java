@@ -66,7 +66,7 @@ public final class LeaseRecords {
   }
 
   public CompletableFuture<Optional<StoredRecord>> read(String path, long deadline) {
-    return whenTrusted(
+    return runUnlessRecoveryNeeded(
         deadline,
         () ->
             readNow(path, deadline)
@@ -111,16 +111,16 @@ public final class LeaseRecords {
                           .thenApply(
                               known ->
                                   Optional.of(
-                                      record(path, answer.body(), minResourceVersion, era)));
+                                      toRecord(path, answer.body(), minResourceVersion, era)));
                   case MISSING -> completedFuture(Optional.<StoredRecord>empty());
                   default -> throw answer.toException(api.access());
                 });
   }
 
-  private StoredRecord record(String path, JsonNode object, long minResourceVersion, int era) {
+  private StoredRecord toRecord(String path, JsonNode object, long minResourceVersion, int era) {
     requireEra(era);
     long version = history.onRead(path, seen(object), minResourceVersion);
-    requireTrusted();
+    requireNoRecoveryNeeded();
     return new StoredRecord(version, LeaseObject.value(object));
   }
 
@@ -130,7 +130,7 @@ public final class LeaseRecords {
 
   public CompletableFuture<WriteOutcome> write(
       String path, long expectedVersion, byte[] value, long deadline) {
-    return whenTrusted(
+    return runUnlessRecoveryNeeded(
         deadline,
         () -> {
           if (expectedVersion == 0) {
@@ -184,7 +184,7 @@ public final class LeaseRecords {
                     Seen seen = seen(answer.body());
                     long version = history.onCommitted(path, seen, latestBeforeWrite);
                     freshness.onWrite(seen.resourceVersion(), sentAt);
-                    requireTrusted();
+                    requireNoRecoveryNeeded();
                     yield completedFuture(new WriteOutcome.Committed(version));
                   }
                   case MISSING -> completedFuture(new WriteOutcome.Conflict(Optional.empty()));
@@ -296,12 +296,12 @@ public final class LeaseRecords {
   /*
    * Runs a request on the loop unless a recovery is needed. Rereads the marker first if necessary.
    */
-  private <T> CompletableFuture<T> whenTrusted(
+  private <T> CompletableFuture<T> runUnlessRecoveryNeeded(
       long deadline, Supplier<CompletableFuture<T>> request) {
     return completedFuture(history)
         .thenComposeAsync(
             sameHistory -> {
-              requireTrusted();
+              requireNoRecoveryNeeded();
               return freshness.isFresh(time.nanoTime())
                   ? request.get()
                   : readMarker(deadline).thenCompose(unmarked -> request.get());
@@ -320,7 +320,7 @@ public final class LeaseRecords {
                     if (marker.progress().isPresent()) {
                       isRecovering = true;
                     }
-                    requireTrusted();
+                    requireNoRecoveryNeeded();
                     applyFloor(marker.floor()); // This process may have missed an entire recovery.
                     markFresh.run();
                   });
@@ -328,7 +328,7 @@ public final class LeaseRecords {
     return markerRead;
   }
 
-  private void requireTrusted() {
+  private void requireNoRecoveryNeeded() {
     Optional<String> cause = recoveryReason();
     if (cause.isPresent()) {
       throw BackendException.refused(

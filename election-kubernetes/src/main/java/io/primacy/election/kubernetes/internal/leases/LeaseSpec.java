@@ -54,10 +54,10 @@ final class LeaseSpec {
   }
 
   private static void putElectionFields(ObjectNode spec, RecordText record) {
-    Optional<Term> term = record.term();
-    if (term.isPresent()) {
-      putHolder(spec, term.get().leader().node());
-      if (record.number("transition", "token").equals(OptionalLong.of(term.get().token()))) {
+    Optional<Term> leadership = record.leadership();
+    if (leadership.isPresent()) {
+      putHolder(spec, leadership.get().leader().node());
+      if (record.number("transition", "token").equals(OptionalLong.of(leadership.get().token()))) {
         putTime(spec, ACQUIRED, record.number("transition", "at"));
       }
     }

@@ -19,7 +19,7 @@ final class MarkerFreshness {
   // Starts ahead of invalidationsAtRead, so that the first call reads the marker.
   private long invalidations = 1;
   private long invalidationsAtRead;
-  private long unchangedAt;
+  private long unchangedAtNanos;
   // The range of resourceVersions that the current watch has reported.
   private long watchedFrom = Long.MAX_VALUE;
   private long watchedTo;
@@ -32,7 +32,7 @@ final class MarkerFreshness {
   }
 
   synchronized boolean isFresh(long now) {
-    return invalidationsAtRead == invalidations && now - unchangedAt < maxAge;
+    return invalidationsAtRead == invalidations && now - unchangedAtNanos < maxAge;
   }
 
   /** Forces a read before the next call, because the marker may have changed. */
@@ -48,7 +48,7 @@ final class MarkerFreshness {
 
   private synchronized void finishRead(long invalidationsBefore, long sentAt) {
     invalidationsAtRead = invalidationsBefore;
-    unchangedAt = sentAt;
+    unchangedAtNanos = sentAt;
   }
 
   /**
@@ -80,8 +80,8 @@ final class MarkerFreshness {
   private void confirmAwaitedWrite() {
     if (awaitedVersion != 0 && awaitedVersion <= watchedTo) {
       awaitedVersion = 0;
-      if (awaitedSentAt - unchangedAt > 0) {
-        unchangedAt = awaitedSentAt;
+      if (awaitedSentAt - unchangedAtNanos > 0) {
+        unchangedAtNanos = awaitedSentAt;
       }
     }
   }
