@@ -45,7 +45,8 @@ final class Drivers {
   private static final List<String> DRIVER_CLASSES =
       List.of("org.mariadb.jdbc.Driver", "com.mysql.cj.jdbc.Driver");
 
-  private static final List<String> PACKAGES = List.of("com.mysql.cj.jdbc.", "org.mariadb.jdbc.");
+  private static final List<String> DRIVER_PACKAGE_PREFIXES =
+      List.of("com.mysql.cj.jdbc.", "org.mariadb.jdbc.");
 
   /** Describes the data sources for MySQL and MariaDB. */
   static final ApplicationDataSource.Kind KIND =
@@ -54,18 +55,18 @@ final class Drivers {
           "primacy.election.mysql.url",
           url -> accepts(url) || wrappingDriver(url).isPresent(),
           List.of("com.mysql.cj.jdbc.MysqlDataSource", "org.mariadb.jdbc.MariaDbDataSource"),
-          Drivers::dataSource);
+          Drivers::newDataSource);
 
   private Drivers() {}
 
   /** Instantiates the data source class that a connection pool names, if either driver has it. */
-  private static Optional<DataSource> dataSource(String type) {
-    if (PACKAGES.stream().noneMatch(type::startsWith)) {
+  private static Optional<DataSource> newDataSource(String className) {
+    if (DRIVER_PACKAGE_PREFIXES.stream().noneMatch(className::startsWith)) {
       return Optional.empty();
     }
     try {
       Object created =
-          Class.forName(type, true, Drivers.class.getClassLoader())
+          Class.forName(className, true, Drivers.class.getClassLoader())
               .getDeclaredConstructor()
               .newInstance();
       return created instanceof DataSource source ? Optional.of(source) : Optional.empty();
@@ -83,15 +84,16 @@ final class Drivers {
   /**
    * Connects with a driver that accepts the URL, or the same URL with the other scheme.
    *
-   * @param whenUnverified runs after connecting with either of the two drivers, unless this class
+   * @param warnIfTlsImplied runs after connecting with either of the two drivers, unless this class
    *     upgraded the connection to verified TLS. It decides whether to {@linkplain
    *     ImpliedTlsWarning warn}
    */
-  static Connection open(JdbcLogin login, Runnable whenUnverified) throws SQLException {
+  static Connection open(JdbcLogin login, Runnable warnIfTlsImplied) throws SQLException {
     Matcher url = URL.matcher(login.url());
     if (!url.matches()) {
-      Driver other = wrappingDriver(login.url()).orElse(null);
-      Connection connection = other == null ? null : other.connect(login.url(), login.options());
+      Driver wrapper = wrappingDriver(login.url()).orElse(null);
+      Connection connection =
+          wrapper == null ? null : wrapper.connect(login.url(), login.options());
       if (connection == null) {
         throw new SQLException("The database URL is not a MySQL or MariaDB URL.");
       }
@@ -99,16 +101,16 @@ final class Drivers {
     }
     boolean isMysql = login.url().startsWith("jdbc:mysql:");
     // Try the driver for the URL's scheme first.
-    for (int i : isMysql ? new int[] {1, 0} : new int[] {0, 1}) {
-      Optional<Driver> driver = loadDriver(DRIVER_CLASSES.get(i));
+    for (int driverIndex : isMysql ? new int[] {1, 0} : new int[] {0, 1}) {
+      Optional<Driver> driver = loadDriver(DRIVER_CLASSES.get(driverIndex));
       if (driver.isPresent()) {
-        String host = i == 0 ? Hosts.forMariadb(url.group("hosts")) : url.group("hosts");
+        String host = driverIndex == 0 ? Hosts.forMariadb(url.group("hosts")) : url.group("hosts");
         Connection connection =
             connect(
                 driver.get(),
-                SCHEMES.get(i) + "//" + host + url.group("database"),
+                SCHEMES.get(driverIndex) + "//" + host + url.group("database"),
                 login,
-                whenUnverified);
+                warnIfTlsImplied);
         if (connection != null) {
           return connection;
         }
@@ -135,7 +137,7 @@ final class Drivers {
    * The fallback is unverified TLS, or none if the server has no TLS.
    */
   private static @Nullable Connection connect(
-      Driver driver, String url, JdbcLogin login, Runnable whenUnverified) throws SQLException {
+      Driver driver, String url, JdbcLogin login, Runnable warnIfTlsImplied) throws SQLException {
     Matcher mode = PREFERS_TLS.matcher(url);
     String effectiveUrl = url;
     if (url.startsWith("jdbc:mariadb:") && mode.find()) {
@@ -151,7 +153,7 @@ final class Drivers {
     Connection connection = driver.connect(effectiveUrl, login.options());
     // This warns only if the command-line tool filled in a default sslMode. No such default
     // verifies the server, so the mode need not be checked here.
-    whenUnverified.run();
+    warnIfTlsImplied.run();
     return connection;
   }
 

@@ -23,7 +23,7 @@ record Membership(MysqlConnection database, Map<String, String> variables, List<
    * that server has restarted outside the group. Such nodes therefore write this row. A recovery
    * empties it, so that an operator can let the server continue alone.
    */
-  static final String PATH = "group";
+  static final String GROUP_ROW_PATH = "group";
 
   private static final int FUNCTION_REFUSED = 1123;
 
@@ -59,12 +59,12 @@ record Membership(MysqlConnection database, Map<String, String> variables, List<
   /** Writes the group row if the server is in a group, but {@code names} lacks the group's name. */
   void recordGroupIfNeeded() throws SQLException {
     if (names.size() == 1 && !groupName().isEmpty() && !isGroupRecorded() && isInGroup()) {
-      rows().put(PATH, groupName().getBytes(US_ASCII));
+      recoverySql().put(GROUP_ROW_PATH, groupName().getBytes(US_ASCII));
     }
   }
 
   private boolean isGroupRecorded() throws SQLException {
-    return rows().row(PATH).value().length > 0;
+    return recoverySql().row(GROUP_ROW_PATH).value().length > 0;
   }
 
   /*
@@ -114,7 +114,7 @@ record Membership(MysqlConnection database, Map<String, String> variables, List<
     return variables.getOrDefault("group_replication_group_name", "");
   }
 
-  private MysqlRecoverySql rows() {
+  private MysqlRecoverySql recoverySql() {
     return new MysqlRecoverySql(database, () -> names.get(0));
   }
 }

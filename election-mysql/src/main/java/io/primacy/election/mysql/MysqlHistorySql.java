@@ -35,7 +35,7 @@ final class MysqlHistorySql implements HistorySql {
   private final MysqlDurability durability;
   private @Nullable ServerState lastState;
   private @Nullable Membership membership; // Null if the storage is trusted.
-  private boolean isOutside;
+  private boolean isOutsideCluster;
 
   MysqlHistorySql(MysqlConnection database, MysqlDurability durability) {
     this.database = database;
@@ -46,39 +46,40 @@ final class MysqlHistorySql implements HistorySql {
   public Optional<ServerState> find() throws SQLException {
     Map<String, String> variables = database.variables();
     MysqlServerChecks.requireOnePrimary(variables);
-    MysqlServerChecks.requireSynced(variables, durability);
+    MysqlServerChecks.requireFlushedCommits(variables, durability);
     Optional<String> owner = storedOwner(database);
-    return owner.isEmpty() ? Optional.empty() : Optional.of(state(owner.get(), variables));
+    return owner.isEmpty() ? Optional.empty() : Optional.of(refreshState(owner.get(), variables));
   }
 
   @Override
   public ServerState create() throws SQLException {
     Map<String, String> variables = database.variables();
     if (!durability.trustsStorage(variables)
-        && new Membership(database, variables, names(database, variables)).isOutside("")) {
+        && new Membership(database, variables, serverNames(database, variables)).isOutside("")) {
       throw BackendException.refused(
           ("MySQL: %s runs outside its cluster, so Primacy creates no tables there. Let it rejoin. If it is to stay alone,"
                   + " ask an administrator to run this SQL, and then accept the server:\n%s")
               .formatted(Drivers.address(database.login()), MysqlTables.setupScript(database)));
     }
     MysqlTables.create(database);
-    return state(storedOwner(database).orElse(""), variables);
+    return refreshState(storedOwner(database).orElse(""), variables);
   }
 
-  private ServerState state(String owner, Map<String, String> variables) throws SQLException {
+  private ServerState refreshState(String owner, Map<String, String> variables)
+      throws SQLException {
     // Every version issued so far is below the block of versions that the next new record will get.
-    long lastVersion = Origins.counter(database) * Origins.PER_ORIGIN - 1;
+    long lastVersion = Origins.nextOrigin(database) * Origins.VERSIONS_PER_ORIGIN - 1;
     boolean trustsStorage = durability.trustsStorage(variables);
-    List<String> names = trustsStorage ? List.of() : names(database, variables);
+    List<String> names = trustsStorage ? List.of() : serverNames(database, variables);
     membership = trustsStorage ? null : new Membership(database, variables, names);
-    isOutside = membership != null && membership.isOutside(owner);
+    isOutsideCluster = membership != null && membership.isOutside(owner);
     String difference = trustsStorage ? "" : describeDifference(owner, names.get(0));
     // isPromoted and isReplicated are always false, because this store cannot prove either.
     // highestStored is 0, because no stored version exceeds lastVersion.
     lastState =
         new ServerState(
             owner,
-            owner.equals(MysqlRecoverySql.MARK),
+            owner.equals(MysqlRecoverySql.RECOVERY_MARK),
             false,
             names,
             difference,
@@ -91,7 +92,7 @@ final class MysqlHistorySql implements HistorySql {
 
   private String describeDifference(String owner, String name) {
     String tables = "its tables belong to " + owner + ", and ";
-    if (!isOutside) {
+    if (!isOutsideCluster) {
       return tables + "this is " + name;
     }
     return (owner.isEmpty() || owner.equals(name) ? "" : tables)
@@ -101,7 +102,7 @@ final class MysqlHistorySql implements HistorySql {
 
   @Override
   public boolean isOutsideCluster() {
-    return isOutside;
+    return isOutsideCluster;
   }
 
   @Override
@@ -145,7 +146,7 @@ final class MysqlHistorySql implements HistorySql {
    * Membership is therefore checked explicitly, because a former primary that was started
    * standalone has the same settings.
    */
-  static List<String> names(MysqlConnection database, Map<String, String> variables)
+  static List<String> serverNames(MysqlConnection database, Map<String, String> variables)
       throws SQLException {
     List<String> names = new ArrayList<>();
     if (MysqlConnection.isOn(variables, "wsrep_on")) {

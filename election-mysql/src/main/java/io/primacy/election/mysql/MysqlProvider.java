@@ -52,7 +52,7 @@ public final class MysqlProvider implements ElectionProvider, SqlProvider {
   static final Setting<String> USER =
       Setting.text("user", "the user of the database that Primacy uses").optional().verbatim();
 
-  static final Setting<String> PASSWORD_OF_USER =
+  static final Setting<String> PASSWORD =
       Setting.text("password", "the password of the user").optional().secret();
 
   /** How often a node polls for changed records, since MySQL sends no notifications. */
@@ -61,15 +61,12 @@ public final class MysqlProvider implements ElectionProvider, SqlProvider {
           .checked(MysqlProvider::requireNonZero)
           .withDefault(Duration.ofMillis(100));
 
-  private final LoginSettings logins;
+  private final LoginSettings loginSettings;
 
   private MysqlProvider(@Nullable ApplicationDataSource application) {
-    this.logins =
+    this.loginSettings =
         new LoginSettings(
-            URL,
-            USER,
-            PASSWORD_OF_USER,
-            Optional.ofNullable(application).map(source -> source::login));
+            URL, USER, PASSWORD, Optional.ofNullable(application).map(source -> source::login));
   }
 
   /** Uses the database that the settings name. */
@@ -112,7 +109,7 @@ public final class MysqlProvider implements ElectionProvider, SqlProvider {
 
   @Override
   public List<Setting<?>> settings() {
-    return logins.with(MysqlDurability.SETTING, POLL, StoreRecovery.Policy.SETTING);
+    return loginSettings.with(MysqlDurability.SETTING, POLL, StoreRecovery.Policy.SETTING);
   }
 
   @Override
@@ -126,22 +123,24 @@ public final class MysqlProvider implements ElectionProvider, SqlProvider {
             context.callTimeout(),
             new ImpliedTlsWarning(settings.find(UnlistedSettings.IMPLIED_TLS)));
     // A Primary remembers the servers that it last tried, so each of its users needs its own.
-    Supplier<Primary<MysqlConnection>> primary =
+    Supplier<Primary<MysqlConnection>> newPrimaryFinder =
         () -> new Primary<>(servers, () -> login(settings), context.callTimeout());
     Connector<MysqlConnection> connector =
         new Connector<>(
             context,
-            primary.get(),
+            newPrimaryFinder.get(),
             new MysqlDialect(
-                context, durability, () -> FailoverAdvice.of(name(), context, primary.get())),
+                context,
+                durability,
+                () -> FailoverAdvice.of(name(), context, newPrimaryFinder.get())),
             new StoreStatus(MysqlErrors.TITLE));
     return new BlockingBackend(context, MysqlErrors.TITLE, settings.get(POLL), connector)
-        .recoveredBy(connector.recovery(primary.get()));
+        .recoveredBy(connector.recovery(newPrimaryFinder.get()));
   }
 
   /** Builds the login afresh, because the application may have changed its password. */
   JdbcLogin login(Settings settings) {
-    JdbcLogin login = logins.login(settings);
+    JdbcLogin login = loginSettings.login(settings);
     // MariaDbDataSource masks the password in the URL that it returns.
     if (login.url().contains("password=***")) {
       throw BackendException.refused(

@@ -22,9 +22,11 @@ record MysqlRaiseSql(MysqlRecoverySql rows, String owner) implements RaiseSql {
    * lock. Assigning s.history to itself locks the server row (s), so that no recovery can begin
    * meanwhile.
    */
-  private static final String RAISE =
+  private static final String RAISE_EXISTING_RECORDS =
       "UPDATE primacy_server s JOIN primacy_record n LEFT JOIN primacy_record r"
-          + (" ON INSTR(r.path, '/') > 0 AND r.origin * " + Origins.PER_ORIGIN + " + r.writes <= ?")
+          + (" ON INSTR(r.path, '/') > 0 AND r.origin * "
+              + Origins.VERSIONS_PER_ORIGIN
+              + " + r.writes <= ?")
           + " SET s.history = s.history, n.value = ?, n.writes = ?, r.origin = ?, r.writes = ?"
           + " WHERE s.id = 1 AND s.history = ? AND n.path = ? AND n.writes = ?";
 
@@ -35,19 +37,19 @@ record MysqlRaiseSql(MysqlRecoverySql rows, String owner) implements RaiseSql {
   }
 
   @Override
-  public boolean raise(long expectedVersion, byte[] note, long floor) throws SQLException {
+  public boolean raise(long noteVersion, byte[] note, long floor) throws SQLException {
     // Before the first raise, create an empty note for the statements below to update.
-    if (expectedVersion == 0) {
-      rows.insert(NOTE, Origins.PER_ORIGIN, new byte[0]);
+    if (noteVersion == 0) {
+      rows.insertIfAbsent(NOTE, Origins.VERSIONS_PER_ORIGIN, new byte[0]);
     }
-    long origin = (floor + 1) / Origins.PER_ORIGIN;
-    long writes = (floor + 1) % Origins.PER_ORIGIN;
+    long newOrigin = (floor + 1) / Origins.VERSIONS_PER_ORIGIN;
+    long newWrites = (floor + 1) % Origins.VERSIONS_PER_ORIGIN;
     List<Object> parameters =
-        List.of(floor, note, expectedVersion + 1, origin, writes, owner, NOTE, expectedVersion);
+        List.of(floor, note, noteVersion + 1, newOrigin, newWrites, owner, NOTE, noteVersion);
     // Raise future records first, and then the existing ones. Both steps check the note's version,
     // so that only one of several racing nodes succeeds.
-    long recoveries = rows.row(RecoverySql.PROGRESS).version();
-    return rows.raiseNewVersions(NOTE, expectedVersion, floor, recoveries)
-        && rows.update(RAISE, parameters) > 0;
+    long progressVersion = rows.row(RecoverySql.PROGRESS).version();
+    return rows.raiseFutureVersions(NOTE, noteVersion, floor, progressVersion)
+        && rows.update(RAISE_EXISTING_RECORDS, parameters) > 0;
   }
 }

@@ -37,7 +37,7 @@ final class MysqlRecordSql implements RecordSql {
    */
   static final String VALUE = "LEFT(value, " + (StoredRecord.MAX_BYTES + 1) + ")";
 
-  static final String VERSION = "origin * " + Origins.PER_ORIGIN + " + writes";
+  static final String VERSION = "origin * " + Origins.VERSIONS_PER_ORIGIN + " + writes";
 
   private static final int MAX_ATTEMPTS = 3;
 
@@ -45,20 +45,20 @@ final class MysqlRecordSql implements RecordSql {
   private final MysqlDurability durability;
   private final Supplier<String> failoverAdvice;
   // Each write statement stores a new id in the column "writer", so that its rows can be found.
-  private long writer;
+  private long statementId;
 
   /**
-   * @param writer a random initial value for the ids of this connection's write statements
+   * @param statementId a random initial value for the ids of this connection's write statements
    */
   MysqlRecordSql(
       MysqlConnection database,
       MysqlDurability durability,
       Supplier<String> failoverAdvice,
-      long writer) {
+      long statementId) {
     this.database = database;
     this.durability = durability;
     this.failoverAdvice = failoverAdvice;
-    this.writer = writer;
+    this.statementId = statementId;
   }
 
   @Override
@@ -131,14 +131,14 @@ final class MysqlRecordSql implements RecordSql {
       MysqlConnection database,
       String condition,
       Collection<String> paths,
-      String value,
+      String valueSql,
       SqlConnection.RowReader reader)
       throws SQLException {
     database.query(
         "SELECT r.path, r."
             + VERSION.replace("writes", "r.writes")
             + ", s.here, "
-            + value
+            + valueSql
             + " FROM (SELECT "
             + condition
             + " AS here) s LEFT JOIN primacy_record r ON r.path IN ("
@@ -157,8 +157,8 @@ final class MysqlRecordSql implements RecordSql {
 
   @Override
   public Map<String, Long> replace(List<Write> writes) throws SQLException {
-    writer++;
-    List<Object> parameters = new ArrayList<>(List.of(writer));
+    statementId++;
+    List<Object> parameters = new ArrayList<>(List.of(statementId));
     StringBuilder values = new StringBuilder();
     StringBuilder records = new StringBuilder();
     for (Write write : writes) {
@@ -196,7 +196,7 @@ final class MysqlRecordSql implements RecordSql {
 
   private Collection<String> pathsWrittenByLastStatement(Collection<String> paths)
       throws SQLException {
-    List<Object> parameters = new ArrayList<>(List.of(writer));
+    List<Object> parameters = new ArrayList<>(List.of(statementId));
     parameters.addAll(paths);
     List<String> written = new ArrayList<>();
     database.query(
@@ -253,9 +253,9 @@ final class MysqlRecordSql implements RecordSql {
     insertRows(
         writes,
         database.sameServerCondition() + " AND " + reserved.stillAppliesSql(),
-        reserved.firstOrigin() + ", LAST_INSERT_ID(" + reserved.firstWritesSql() + ")");
+        reserved.firstOrigin() + ", LAST_INSERT_ID(" + reserved.initialWritesColumnSql() + ")");
     Map<String, Long> versions = new HashMap<>();
-    long first = reserved.firstOrigin() * Origins.PER_ORIGIN;
+    long first = reserved.firstOrigin() * Origins.VERSIONS_PER_ORIGIN;
     // Without "0 +", a proxy may answer the query itself, and return the origin instead.
     long version = first + database.number("SELECT 0 + LAST_INSERT_ID()");
     writes.forEach(write -> versions.put(write.path(), version));
@@ -272,7 +272,7 @@ final class MysqlRecordSql implements RecordSql {
         row -> {
           long origin = row.getLong(1);
           for (Write write : writes) {
-            versions.put(write.path(), origin * Origins.PER_ORIGIN);
+            versions.put(write.path(), origin * Origins.VERSIONS_PER_ORIGIN);
             origin += row.getLong(2);
           }
         });
@@ -282,9 +282,9 @@ final class MysqlRecordSql implements RecordSql {
   /* If the condition fails, the path evaluates to NULL and the INSERT is rejected. */
   private void insertRows(List<Write> writes, String condition, String originAndWrites)
       throws SQLException {
-    writer++;
+    statementId++;
     List<Object> parameters = new ArrayList<>();
-    writes.forEach(write -> parameters.addAll(List.of(write.path(), writer, write.value())));
+    writes.forEach(write -> parameters.addAll(List.of(write.path(), statementId, write.value())));
     String row = "(IF(" + condition + ", ?, NULL), ?, ?, " + originAndWrites + ")";
     updateWithRetries(
         "INSERT INTO primacy_record (path, writer, value, origin, writes) VALUES "

@@ -30,7 +30,7 @@ final class MysqlRecoverySql implements RecoverySql {
    * Replaces the name in the server table during a recovery, so that no node uses the tables.
    * Earlier releases print it in their errors.
    */
-  static final String MARK = "a recovery that is under way";
+  static final String RECOVERY_MARK = "a recovery that is under way";
 
   /*
    * The rate at which a recovery converts the server's time into a version. It allows for one new
@@ -61,7 +61,7 @@ final class MysqlRecoverySql implements RecoverySql {
 
   @Override
   public void put(String path, byte[] value) throws SQLException {
-    if (!insert(path, Origins.PER_ORIGIN, value)) {
+    if (!insertIfAbsent(path, Origins.VERSIONS_PER_ORIGIN, value)) {
       update("UPDATE primacy_record SET value = ? WHERE path = ?", List.of(value, path));
     }
   }
@@ -70,14 +70,18 @@ final class MysqlRecoverySql implements RecoverySql {
    * Inserts a row, or returns false if it exists. It checks first, because the driver would log a
    * failed INSERT as a warning.
    */
-  boolean insert(String path, long version, byte[] value) throws SQLException {
+  boolean insertIfAbsent(String path, long version, byte[] value) throws SQLException {
     if (database.query("SELECT 1 FROM primacy_record WHERE path = ?", row -> {}, path) > 0) {
       return false;
     }
     update(
         "INSERT IGNORE INTO primacy_record (path, origin, writes, value)"
             + " SELECT ?, ?, ?, ? FROM DUAL WHERE TRUE",
-        List.of(path, version / Origins.PER_ORIGIN, version % Origins.PER_ORIGIN, value));
+        List.of(
+            path,
+            version / Origins.VERSIONS_PER_ORIGIN,
+            version % Origins.VERSIONS_PER_ORIGIN,
+            value));
     return true;
   }
 
@@ -109,17 +113,17 @@ final class MysqlRecoverySql implements RecoverySql {
   @Override
   public void save(long expectedVersion, byte[] progress) throws SQLException {
     if (expectedVersion == 0) {
-      insert(PROGRESS, Origins.PER_ORIGIN, new byte[0]);
+      insertIfAbsent(PROGRESS, Origins.VERSIONS_PER_ORIGIN, new byte[0]);
     }
-    replaceProgress(expectedVersion, progress, MARK);
+    replaceProgress(expectedVersion, progress, RECOVERY_MARK);
   }
 
-  private void replaceProgress(long expectedVersion, byte[] progress, String history)
+  private void replaceProgress(long expectedVersion, byte[] progress, String newOwner)
       throws SQLException {
     update(
         "UPDATE primacy_record r, primacy_server s SET r.value = ?, r.writes = r.writes + 1,"
             + " s.history = ? WHERE r.path = ? AND r.writes = ?",
-        List.of(progress, history, PROGRESS, expectedVersion));
+        List.of(progress, newOwner, PROGRESS, expectedVersion));
   }
 
   @Override
@@ -131,7 +135,7 @@ final class MysqlRecoverySql implements RecoverySql {
     List<Object> expected = new ArrayList<>();
     for (Rewrite record : records) {
       if (record.version() == 0) {
-        insert(record.path(), newVersion, record.value().orElseThrow());
+        insertIfAbsent(record.path(), newVersion, record.value().orElseThrow());
         continue;
       }
       if (record.value().isPresent()) {
@@ -142,7 +146,9 @@ final class MysqlRecoverySql implements RecoverySql {
       expected.addAll(List.of(record.path(), record.version()));
     }
     if (!conditions.isEmpty()) {
-      parameters.addAll(List.of(newVersion / Origins.PER_ORIGIN, newVersion % Origins.PER_ORIGIN));
+      parameters.addAll(
+          List.of(
+              newVersion / Origins.VERSIONS_PER_ORIGIN, newVersion % Origins.VERSIONS_PER_ORIGIN));
       parameters.addAll(expected);
       update(
           "UPDATE primacy_record FORCE INDEX (PRIMARY) SET value = CASE path"
@@ -156,10 +162,10 @@ final class MysqlRecoverySql implements RecoverySql {
 
   @Override
   public void finish(long expectedVersion, long floor) throws SQLException {
-    if (raiseNewVersions(PROGRESS, expectedVersion, floor, expectedVersion + 1)) {
+    if (raiseFutureVersions(PROGRESS, expectedVersion, floor, expectedVersion + 1)) {
       update(
           "UPDATE primacy_record SET value = ? WHERE path = ?",
-          List.of(new byte[0], Membership.PATH));
+          List.of(new byte[0], Membership.GROUP_ROW_PATH));
       replaceProgress(expectedVersion, new byte[0], owner.get());
     }
   }
@@ -172,7 +178,7 @@ final class MysqlRecoverySql implements RecoverySql {
    * @param progressVersion the version of the recovery's row once the floor applies
    * @return false if the internal row at {@code path} does not have the expected version
    */
-  boolean raiseNewVersions(String path, long expectedVersion, long floor, long progressVersion)
+  boolean raiseFutureVersions(String path, long expectedVersion, long floor, long progressVersion)
       throws SQLException {
     ReservedVersions reserved =
         new ReservedVersions(
@@ -181,7 +187,7 @@ final class MysqlRecoverySql implements RecoverySql {
     update(
         "UPDATE primacy_record SET origin = GREATEST(origin, ?) WHERE path = ? AND writes = ?",
         List.of(origin, path, expectedVersion));
-    boolean isRaised = Origins.counter(database) > origin;
+    boolean isRaised = Origins.nextOrigin(database) > origin;
     if (row(path).version() != expectedVersion) {
       return false;
     }
@@ -200,7 +206,7 @@ final class MysqlRecoverySql implements RecoverySql {
     }
     // Store the reserved range, unless another process has stored one with the same or a higher
     // floor.
-    insert(ReservedVersions.PATH, Origins.PER_ORIGIN, new byte[0]);
+    insertIfAbsent(ReservedVersions.PATH, Origins.VERSIONS_PER_ORIGIN, new byte[0]);
     update(
         "UPDATE primacy_record SET writes = ?, value = ? WHERE path = ? AND writes < ?",
         List.of(floor, reserved.encode(), ReservedVersions.PATH, floor));

@@ -36,7 +36,7 @@ final class MysqlServerChecks {
    * Refuses a server that confirms commits before they are on its disk. After a power failure it
    * could grant a token twice, and the loss would go unnoticed because it is still the same server.
    */
-  static void requireSynced(Map<String, String> variables, MysqlDurability durability) {
+  static void requireFlushedCommits(Map<String, String> variables, MysqlDurability durability) {
     Optional<String> unsynced = durability.unsyncedVariable(variables);
     if (unsynced.isPresent()) {
       throw unsyncedRefusal(unsynced.get(), String.valueOf(variables.get(unsynced.get())));

@@ -78,7 +78,7 @@ final class MysqlServerSql implements ServerSql<MysqlConnection> {
   @Override
   public ServerIdentity identify(MysqlConnection database) throws SQLException {
     Map<String, String> variables = database.variables();
-    return identify(database, variables, MysqlHistorySql.names(database, variables));
+    return identify(database, variables, MysqlHistorySql.serverNames(database, variables));
   }
 
   private ServerIdentity identify(
@@ -118,14 +118,15 @@ final class MysqlServerSql implements ServerSql<MysqlConnection> {
   public WritableServer<MysqlConnection> inspect(MysqlConnection database, JdbcLogin server)
       throws SQLException {
     Map<String, String> variables = database.variables();
-    List<String> names = MysqlHistorySql.names(database, variables);
-    boolean isManaged = durability.trustsStorage(variables); // If so, the tables name no server.
+    List<String> names = MysqlHistorySql.serverNames(database, variables);
+    boolean trustsStorage =
+        durability.trustsStorage(variables); // If so, the tables name no server.
 
     return new WritableServer<>(
         database,
         Drivers.address(server),
         identify(database, variables, names).id(),
-        ownsTables(database, variables, names, isManaged),
+        ownsTables(database, variables, names, trustsStorage),
         Optional.empty());
   }
 
@@ -144,7 +145,7 @@ final class MysqlServerSql implements ServerSql<MysqlConnection> {
       MysqlConnection database,
       Map<String, String> variables,
       List<String> names,
-      boolean isManaged)
+      boolean trustsStorage)
       throws SQLException {
     if (database.lacksTables()) {
       return false;
@@ -152,9 +153,9 @@ final class MysqlServerSql implements ServerSql<MysqlConnection> {
     try {
       Optional<String> matchingOwner =
           MysqlHistorySql.storedOwner(database)
-              .filter(owner -> isManaged || owner.isEmpty() || names.contains(owner));
+              .filter(owner -> trustsStorage || owner.isEmpty() || names.contains(owner));
       return matchingOwner.isPresent()
-          && (isManaged
+          && (trustsStorage
               || !new Membership(database, variables, names).isOutside(matchingOwner.get()));
     } catch (BackendException e) {
       if (e.getCause() instanceof SQLException cause && MysqlErrors.isConnectionError(cause)) {

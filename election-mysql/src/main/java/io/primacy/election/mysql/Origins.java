@@ -12,7 +12,7 @@ import java.util.regex.Pattern;
 final class Origins {
 
   /** The number of versions in the block of one origin. */
-  static final long PER_ORIGIN = 1_000_000_000;
+  static final long VERSIONS_PER_ORIGIN = 1_000_000_000;
 
   /*
    * Matches the counter in a table's definition. A new table has no such clause, and starts at 1.
@@ -23,7 +23,7 @@ final class Origins {
 
   /** Returns whether any record has drawn an origin higher than the given one. */
   static boolean hasDrawnAfter(long origin, MysqlConnection database) throws SQLException {
-    long distance = counter(database) - origin;
+    long distance = nextOrigin(database) - origin;
     // If none has, the counter is at most one increment ahead. The first test only saves a query.
     return distance > 1 && distance > database.number("SELECT @@auto_increment_increment");
   }
@@ -32,7 +32,7 @@ final class Origins {
    * Returns the origin of the next record. After a MySQL crash, information_schema shows a stale
    * value until a statement opens the table, so this uses SHOW CREATE TABLE, which opens it.
    */
-  static long counter(MysqlConnection database) throws SQLException {
+  static long nextOrigin(MysqlConnection database) throws SQLException {
     String definition;
     try {
       definition =

@@ -24,12 +24,12 @@ import java.util.regex.Pattern;
  * lost, the next floor would be below its tokens, which could repeat. Ticks pass faster than a
  * record can be written, so a deleted record still comes back with a higher version.
  *
- * @param since the server's time in ticks, before any raised record was written
- * @param recoveries the version of the row that holds the recovery's progress. An older release
- *     changes that row when it sets a higher floor, but does not update this reserve, so a
+ * @param startTicks the server's time in ticks, before any raised record was written
+ * @param progressVersion the version of the row that holds the recovery's progress. An older
+ *     release changes that row when it sets a higher floor, but does not update this reserve, so a
  *     different version makes the reserve void
  */
-record ReservedVersions(long floor, long since, long recoveries) {
+record ReservedVersions(long floor, long startTicks, long progressVersion) {
 
   /**
    * The path of the internal row. Its column {@code writes} holds the floor, so that the highest
@@ -45,9 +45,9 @@ record ReservedVersions(long floor, long since, long recoveries) {
    * The number of reserved versions. They last three and a half days, in which the version clock
    * advances by 900 origins.
    */
-  private static final long SIZE = 3 * Origins.PER_ORIGIN;
+  private static final long SIZE = 3 * Origins.VERSIONS_PER_ORIGIN;
 
-  private static final String RECOVERIES =
+  private static final String PROGRESS_VERSION =
       "(SELECT COALESCE(MAX(p.writes), 0) FROM primacy_record p WHERE p.path = '" + PROGRESS + "')";
 
   private static final Pattern VALUE = Pattern.compile("since=(\\d{1,18}) recoveries=(\\d{1,18})");
@@ -57,7 +57,7 @@ record ReservedVersions(long floor, long since, long recoveries) {
     List<ReservedVersions> found = new ArrayList<>();
     database.query(
         "SELECT writes, %s, %s, %s FROM primacy_record WHERE path = ?"
-            .formatted(MysqlRecordSql.VALUE, TICKS, RECOVERIES),
+            .formatted(MysqlRecordSql.VALUE, TICKS, PROGRESS_VERSION),
         row -> {
           Optional<ReservedVersions> stored = decode(row.getLong(1), row.getBytes(2));
           if (stored.isPresent() && stored.get().applies(row.getLong(3), row.getLong(4))) {
@@ -82,11 +82,13 @@ record ReservedVersions(long floor, long since, long recoveries) {
   }
 
   byte[] encode() {
-    return ("since=" + since + " recoveries=" + recoveries).getBytes(US_ASCII);
+    return ("since=" + startTicks + " recoveries=" + progressVersion).getBytes(US_ASCII);
   }
 
-  private boolean applies(long ticks, long presentRecoveries) {
-    return since < ticks && ticks < since + SIZE && presentRecoveries == recoveries;
+  private boolean applies(long ticks, long currentProgressVersion) {
+    return startTicks < ticks
+        && ticks < startTicks + SIZE
+        && currentProgressVersion == progressVersion;
   }
 
   /**
@@ -96,25 +98,25 @@ record ReservedVersions(long floor, long since, long recoveries) {
   String stillAppliesSql() {
     return TICKS
         + " BETWEEN "
-        + since
+        + startTicks
         + " AND "
-        + (since + SIZE)
+        + (startTicks + SIZE)
         + " AND "
-        + RECOVERIES
+        + PROGRESS_VERSION
         + " = "
-        + recoveries;
+        + progressVersion;
   }
 
   long firstOrigin() {
-    return (floor + 1) / Origins.PER_ORIGIN;
+    return (floor + 1) / Origins.VERSIONS_PER_ORIGIN;
   }
 
   /**
    * Returns the SQL expression for a new record's {@code writes}, its offset from {@link
    * #firstOrigin}.
    */
-  String firstWritesSql() {
-    return TICKS + " - " + since + " + " + (floor + 1) % Origins.PER_ORIGIN;
+  String initialWritesColumnSql() {
+    return TICKS + " - " + startTicks + " + " + (floor + 1) % Origins.VERSIONS_PER_ORIGIN;
   }
 
   /**
@@ -122,6 +124,6 @@ record ReservedVersions(long floor, long since, long recoveries) {
    * which leaves each record room for 10^9 writes.
    */
   long lastOrigin() {
-    return (floor + 1 + SIZE) / Origins.PER_ORIGIN + 1;
+    return (floor + 1 + SIZE) / Origins.VERSIONS_PER_ORIGIN + 1;
   }
 }

@@ -77,7 +77,7 @@ final class FailoverTest {
       await("an answer").until(() -> read(backend, "ledger").matches("(?s)1|.*may lack commits.*"));
       assertEquals("1", read(backend, "ledger"));
 
-      long last = committed(write(backend, "last", 0, "1")) / Origins.PER_ORIGIN;
+      long last = committed(write(backend, "last", 0, "1")) / Origins.VERSIONS_PER_ORIGIN;
       sql(server.url(), "DELETE FROM primacy_record WHERE path LIKE '%/last'");
       sql(server.url(), "ALTER TABLE primacy_record AUTO_INCREMENT = " + last);
       await("the server is refused")

@@ -96,7 +96,7 @@ final class GroupTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"history", "''", "'" + MysqlRecoverySql.MARK + "'"})
+  @ValueSource(strings = {"history", "''", "'" + MysqlRecoverySql.RECOVERY_MARK + "'"})
   @Tag("service")
   void aMemberOutsideItsGroupGetsNoWriteUntilItIsAccepted(String owner) throws Exception {
     assumeTrue(MysqlServer.isMysql(), "MariaDB has no Group Replication");

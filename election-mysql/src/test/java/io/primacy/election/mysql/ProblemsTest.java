@@ -117,7 +117,7 @@ final class ProblemsTest {
   void auroraIsTrustedWithAWarningUnlessTheDurabilityIsSet() {
     Map<String, String> aurora =
         Map.of("aurora_version", "3.08.0", "innodb_flush_log_at_trx_commit", "0");
-    MysqlServerChecks.requireSynced(aurora, MysqlDurability.AUTO);
+    MysqlServerChecks.requireFlushedCommits(aurora, MysqlDurability.AUTO);
     assertThat(MysqlServerChecks.assumedStorageWarning(aurora, MysqlDurability.AUTO).orElseThrow())
         .contains("Global");
     assertThat(MysqlServerChecks.assumedStorageWarning(aurora, MysqlDurability.MANAGED)).isEmpty();
@@ -125,7 +125,7 @@ final class ProblemsTest {
     assertFalse(MysqlDurability.REPLICATION.trustsStorage(aurora));
     assertThrows(
         BackendException.class,
-        () -> MysqlServerChecks.requireSynced(aurora, MysqlDurability.REPLICATION));
+        () -> MysqlServerChecks.requireFlushedCommits(aurora, MysqlDurability.REPLICATION));
   }
 
   private static SQLException linkFailure(Exception cause) {

@@ -132,7 +132,8 @@ final class RecordsTest {
 
       assertInstanceOf(WriteOutcome.Conflict.class, write(backend, "existing", 0, "2"));
 
-      assertEquals(first + Origins.PER_ORIGIN, committed(write(backend, "following", 0, "1")));
+      assertEquals(
+          first + Origins.VERSIONS_PER_ORIGIN, committed(write(backend, "following", 0, "1")));
     }
   }
 

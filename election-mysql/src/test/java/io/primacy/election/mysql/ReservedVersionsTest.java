@@ -43,7 +43,7 @@ final class ReservedVersionsTest {
     backend = Nodes.open("n1", Nodes.url(server));
     create("first");
     raised = stored("old");
-    assertThat(raised).isGreaterThan(1000 * Origins.PER_ORIGIN);
+    assertThat(raised).isGreaterThan(1000 * Origins.VERSIONS_PER_ORIGIN);
   }
 
   @Test
@@ -56,7 +56,7 @@ final class ReservedVersionsTest {
     for (int i = 0; i < writes.size(); i++) {
       assertThat(committed(Nodes.get(writes.get(i))))
           .isEqualTo(stored("r" + i))
-          .isStrictlyBetween(raised, raised + Origins.PER_ORIGIN / 100);
+          .isStrictlyBetween(raised, raised + Origins.VERSIONS_PER_ORIGIN / 100);
     }
   }
 
@@ -91,7 +91,7 @@ final class ReservedVersionsTest {
   void aRecordDrawsAnOriginAboveTheReserveIfThatIsUnusable(String change) throws Exception {
     sql(change);
 
-    assertThat(create("next")).isGreaterThan(raised + 4 * Origins.PER_ORIGIN);
+    assertThat(create("next")).isGreaterThan(raised + 4 * Origins.VERSIONS_PER_ORIGIN);
   }
 
   private long create(String name) throws Exception {
