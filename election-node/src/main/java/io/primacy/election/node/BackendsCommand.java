@@ -51,7 +51,9 @@ final class BackendsCommand implements Callable<Integer> {
 
   private static String text(List<Found> found) {
     StringBuilder text = new StringBuilder();
-    text.append("Backends in ").append(InstalledBackends.place()).append(":%n".formatted());
+    text.append("Backends in ")
+        .append(InstalledBackends.describeSearchPath())
+        .append(":%n".formatted());
     if (found.isEmpty()) {
       return text.append("  none%n".formatted()).toString();
     }
@@ -89,7 +91,7 @@ final class BackendsCommand implements Callable<Integer> {
 
   private static String json(List<Found> found) {
     ObjectNode object = Json.object();
-    object.put("place", InstalledBackends.place());
+    object.put("place", InstalledBackends.describeSearchPath());
     var list = object.putArray("backends");
     for (Found backend : found) {
       ObjectNode entry = list.addObject();

@@ -88,7 +88,8 @@ public final class InstalledBackends {
     return directories().isEmpty()
         ? Providers.onClassPath()
         : Providers.in(
-            "a folder of its own in " + place(), folders().map(BackendFolder::loader).toList());
+            "a folder of its own in " + describeSearchPath(),
+            folders().map(BackendFolder::loader).toList());
   }
 
   /** Describes all backends, in the order of folders and names. */
@@ -107,7 +108,7 @@ public final class InstalledBackends {
   }
 
   /** Describes the searched directories. */
-  public static String place() {
+  public static String describeSearchPath() {
     List<String> names = directories().stream().map(Path::toString).toList();
     return names.isEmpty() ? CLASS_PATH : String.join(" or ", names);
   }
