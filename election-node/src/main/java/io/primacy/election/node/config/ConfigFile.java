@@ -104,14 +104,15 @@ record ConfigFile(SourceFiles files) {
             : value;
   }
 
-  private static SettingTree tree(ConfigValue value) {
+  private static SettingTree toSettingTree(ConfigValue value) {
     if (value instanceof ConfigObject object) {
       Map<String, SettingTree> fields = new TreeMap<>();
-      object.forEach((name, inner) -> fields.put(name, tree(inner)));
+      object.forEach((name, inner) -> fields.put(name, toSettingTree(inner)));
       return SettingTree.object(fields, value.origin());
     }
     if (value instanceof ConfigList list) {
-      return SettingTree.list(list.stream().map(ConfigFile::tree).toList(), value.origin());
+      return SettingTree.list(
+          list.stream().map(ConfigFile::toSettingTree).toList(), value.origin());
     }
     // The library keeps a number's original text, but unwrapped() does not return it.
     String written = value.unwrapped() == null ? "null" : value.atKey("text").getString("text");
@@ -131,12 +132,12 @@ record ConfigFile(SourceFiles files) {
       if (isDeeperThan(MAX_DEPTH, config.root())) {
         throw tooDeep();
       }
-      return tree(config.root());
+      return toSettingTree(config.root());
     } catch (StackOverflowError e) { // The HOCON library recurses for each level of nesting.
       throw tooDeep();
     } catch (ConfigException.UnresolvedSubstitution e) {
       throw refused(
-          locationPrefix(e) + unresolved(e) + " Set it in the environment or in the file.");
+          locationPrefix(e) + describeUnresolved(e) + " Set it in the environment or in the file.");
     } catch (ConfigException e) {
       throw refused(
           files
@@ -167,7 +168,7 @@ record ConfigFile(SourceFiles files) {
     return files.place(e.origin()) + ": ";
   }
 
-  private static String unresolved(ConfigException e) {
+  private static String describeUnresolved(ConfigException e) {
     Matcher matcher = SUBSTITUTION.matcher(String.valueOf(e.getMessage()));
     return (matcher.find() ? matcher.group() : "a substitution") + " has no value.";
   }

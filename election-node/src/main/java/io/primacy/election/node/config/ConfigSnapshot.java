@@ -49,7 +49,7 @@ public final class ConfigSnapshot {
       Path file,
       Section primacy,
       Map<String, String> interpretedValues,
-      Set<String> changeable,
+      Set<String> reloadableSections,
       ElectionProvider provider,
       Optional<String> nodeAsWritten) {
     Map<String, String> values = new TreeMap<>();
@@ -59,7 +59,7 @@ public final class ConfigSnapshot {
         .forEach(
             (name, value) -> {
               String section = name.replaceFirst("[.\\[].*", "");
-              if (changeable.contains(section)) {
+              if (reloadableSections.contains(section)) {
                 return;
               }
               String key = primacy.key() + "." + name;

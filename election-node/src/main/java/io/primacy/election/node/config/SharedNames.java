@@ -111,11 +111,11 @@ record SharedNames(Map<String, String> values, List<String> elections) {
    * Returns an error message if the first release reads different names from the same file, in
    * which case this node must not start.
    *
-   * @param released the names that the first release read
+   * @param firstRelease the names that the first release read
    * @param file the configuration file, without a directory
    */
-  Optional<String> conflictWith(SharedNames released, Path file) {
-    return released.values.entrySet().stream()
+  Optional<String> conflictWith(SharedNames firstRelease, Path file) {
+    return firstRelease.values.entrySet().stream()
         .filter(name -> !name.getValue().equals(values.get(name.getKey())))
         .findFirst()
         .map(
@@ -124,7 +124,7 @@ record SharedNames(Map<String, String> values, List<String> elections) {
                     name.getKey(), name.getValue(), values.getOrDefault(name.getKey(), ""), file))
         .or(
             () ->
-                released.elections.stream()
+                firstRelease.elections.stream()
                     .filter(election -> !elections.contains(election))
                     .findFirst()
                     .map(lost -> conflict("primacy.elections", lost, elections.toString(), file)));

@@ -232,28 +232,28 @@ final class SourceFiles implements ConfigIncluder, ConfigIncluderFile {
    * properties also allow.
    */
   String propertiesText() {
-    byte[] content = readBytes(main, describeMainFile(), "");
+    byte[] content = readBytes(main, mainFileMessagePrefix(), "");
     String text = new String(content, StandardCharsets.UTF_8);
     if (text.indexOf('\0') >= 0) {
-      throw refused(describeMainFile() + "is not text in UTF-8. Save it as UTF-8.");
+      throw refused(mainFileMessagePrefix() + "is not text in UTF-8. Save it as UTF-8.");
     }
     return text.contains("\uFFFD") ? new String(content, StandardCharsets.ISO_8859_1) : text;
   }
 
-  private String describeMainFile() {
+  private String mainFileMessagePrefix() {
     return "Configuration file '" + Excerpt.of(main.toString()) + "' ";
   }
 
   /** Parses the main file with everything that it includes. */
   ConfigObject parse() {
-    String file = describeMainFile();
+    String messagePrefix = mainFileMessagePrefix();
     if (!Files.exists(main)) {
-      throw refused(file + "does not exist. Name an existing one with --config.");
+      throw refused(messagePrefix + "does not exist. Name an existing one with --config.");
     }
     // The syntax is set, so that the name of the file does not matter.
     ConfigParseOptions options =
         ConfigParseOptions.defaults().setSyntax(ConfigSyntax.CONF).setIncluder(this);
-    return parse(main, name(), "", read(main, file, ""), options);
+    return parse(main, name(), "", read(main, messagePrefix, ""), options);
   }
 
   private ConfigObject parse(
@@ -284,7 +284,7 @@ final class SourceFiles implements ConfigIncluder, ConfigIncluderFile {
       }
       firstReleaseIgnoresInclude = true;
     }
-    List<Path> found = existing(from.path.toAbsolutePath().resolveSibling(named));
+    List<Path> found = existingFiles(from.path.toAbsolutePath().resolveSibling(named));
     return found.isEmpty()
         ? includeWithLibrary(context, target, include)
         : includeAll(context, include, found);
@@ -294,7 +294,7 @@ final class SourceFiles implements ConfigIncluder, ConfigIncluderFile {
   @Override
   public ConfigObject includeFile(ConfigIncludeContext context, File target) {
     Include include = openFiles.getFirst().next();
-    List<Path> found = existing(path(target.getPath(), include));
+    List<Path> found = existingFiles(path(target.getPath(), include));
     if (found.isEmpty()) {
       reportMissing(context, target.getPath(), include);
     }
@@ -323,7 +323,8 @@ final class SourceFiles implements ConfigIncluder, ConfigIncluderFile {
   }
 
   private void reportMissing(ConfigIncludeContext context, String target, Include include) {
-    String message = describeInclude(target) + "does not exist. Create it, or correct the line.";
+    String message =
+        includeMessagePrefix(target) + "does not exist. Create it, or correct the line.";
     if (!context.parseOptions().getAllowMissing()) {
       throw refused(place(include) + ": " + message);
     }
@@ -340,7 +341,7 @@ final class SourceFiles implements ConfigIncluder, ConfigIncluderFile {
 
   private ConfigObject parseIncluded(ConfigIncludeContext context, Include include, Path file) {
     String name = nameOf(file);
-    String subject = place(include) + ": " + describeInclude(name);
+    String subject = place(include) + ": " + includeMessagePrefix(name);
     if (openFiles.size() > MAX_INCLUDE_DEPTH) {
       throw refused(
           subject + "includes itself, or too many files include each other. Remove that.");
@@ -352,11 +353,11 @@ final class SourceFiles implements ConfigIncluder, ConfigIncluderFile {
         name.endsWith(".json")
             ? ConfigSyntax.JSON
             : name.endsWith(".properties") ? ConfigSyntax.PROPERTIES : ConfigSyntax.CONF;
-    String text = read(file, subject, CAUTION);
+    String text = read(file, subject, STOP_NODES_ADVICE);
     return parse(file, name, include.parentKey(), text, context.parseOptions().setSyntax(syntax));
   }
 
-  private static String describeInclude(String name) {
+  private static String includeMessagePrefix(String name) {
     return "the included file '" + Excerpt.of(name) + "' ";
   }
 
@@ -377,7 +378,7 @@ final class SourceFiles implements ConfigIncluder, ConfigIncluderFile {
    * Returns the files that an include refers to. Like the library, this tries every known extension
    * if the name has none.
    */
-  private static List<Path> existing(Path path) {
+  private static List<Path> existingFiles(Path path) {
     String name = path.toString();
     return EXTENSIONS.stream().anyMatch(name::endsWith)
         ? Stream.of(path).filter(SourceFiles::mayExist).toList()
@@ -400,7 +401,11 @@ final class SourceFiles implements ConfigIncluder, ConfigIncluderFile {
       return Path.of(text);
     } catch (InvalidPathException e) {
       throw refused(
-          place(include) + ": " + describeInclude(text) + "has no valid name: " + e.getReason());
+          place(include)
+              + ": "
+              + includeMessagePrefix(text)
+              + "has no valid name: "
+              + e.getReason());
     }
   }
 
@@ -417,7 +422,7 @@ final class SourceFiles implements ConfigIncluder, ConfigIncluderFile {
    * nodes may still be running with other node, namespace, election or store names than that file
    * sets.
    */
-  private static final String CAUTION =
+  private static final String STOP_NODES_ADVICE =
       " If it contains the name of a node, namespace, election or store, stop all nodes first.";
 
   /* Reads a file. An error message consists of 'subject', the reason and 'caution'. */

@@ -53,9 +53,10 @@ final class SuspiciousValues {
   /**
    * Returns the warnings for all values of a file.
    *
-   * @param quoting may replace advice about quotes, which is wrong for a file meant as properties
+   * @param adaptQuotingAdvice may replace advice about quotes, which is wrong for a file meant as
+   *     properties
    */
-  static List<Warning> find(WrittenText written, UnaryOperator<String> quoting) {
+  static List<Warning> find(WrittenText written, UnaryOperator<String> adaptQuotingAdvice) {
     List<Warning> warnings = new ArrayList<>();
     Map<String, Integer> lists = new HashMap<>();
     Map<String, Value> earlierValues = new HashMap<>();
@@ -69,7 +70,7 @@ final class SuspiciousValues {
           isUnsplitCommand(previous, value, next)
               ? Optional.of(UNSPLIT_COMMAND_WARNING)
               : Optional.empty();
-      checkValue(value, quoting)
+      checkValue(value, adaptQuotingAdvice)
           .or(() -> replaced)
           .or(() -> oneProgram)
           .ifPresent(
@@ -141,12 +142,13 @@ final class SuspiciousValues {
   }
 
   /** Returns the first warning that applies to a value on its own. */
-  private static Optional<String> checkValue(Value value, UnaryOperator<String> quoting) {
+  private static Optional<String> checkValue(
+      Value value, UnaryOperator<String> adaptQuotingAdvice) {
     String text = value.text();
     if (value.isCutByComment()) {
       return Optional.of(
           "a # or // begins a comment, so the value ends before it. "
-              + quoting.apply(
+              + adaptQuotingAdvice.apply(
                   "If it belongs to the value, write the value in double quotes (\"...\"); otherwise, put a space before it."));
     }
     if (text.isEmpty()) {
@@ -163,17 +165,19 @@ final class SuspiciousValues {
     if (first == '\'' || last == '\'') {
       return Optional.of(
           "single quotes belong to the value. "
-              + quoting.apply("Write double quotes (\"...\") instead, or around them."));
+              + adaptQuotingAdvice.apply("Write double quotes (\"...\") instead, or around them."));
     }
     if (isTypographic(first) || isTypographic(last)) {
       return Optional.of(
           "typographic quotes belong to the value. "
-              + quoting.apply("Write straight double quotes (\"...\") instead, or around them."));
+              + adaptQuotingAdvice.apply(
+                  "Write straight double quotes (\"...\") instead, or around them."));
     }
     if (last == ';' && !value.isElement()) {
       return Optional.of(
           "the semicolon at the end belongs to the value. "
-              + quoting.apply("Remove it, or write the value in double quotes (\"...\")."));
+              + adaptQuotingAdvice.apply(
+                  "Remove it, or write the value in double quotes (\"...\")."));
     }
     if (HOME.matcher(text).matches()) {
       return Optional.of("~ is not replaced. Write the path in full, or begin it with ${HOME}.");
@@ -181,7 +185,7 @@ final class SuspiciousValues {
     if (VARIABLE.matcher(text).matches() && !COMMAND.matcher(value.key()).matches()) {
       return Optional.of(
           "this is not replaced by a variable. "
-              + quoting.apply("Write ${NAME} without quotes if it is one."));
+              + adaptQuotingAdvice.apply("Write ${NAME} without quotes if it is one."));
     }
     if (value.isElement()
         && COMMAND.matcher(value.key()).matches()
@@ -190,7 +194,7 @@ final class SuspiciousValues {
           "no shell reads this command, so the program gets "
               + text.replace("\"", "")
               + " as an argument. "
-              + quoting.apply("For a shell, write [sh, -c, \"...\"]."));
+              + adaptQuotingAdvice.apply("For a shell, write [sh, -c, \"...\"]."));
     }
     boolean isOneWord = text.indexOf(' ') < 0 || text.indexOf(',') >= 0;
     if (HEALTH_COMMAND.matcher(value.key()).matches() && !value.isElement() && !isOneWord) {
@@ -200,7 +204,7 @@ final class SuspiciousValues {
     if (quoted.indexOf('}', Math.max(0, quoted.indexOf("${"))) > 0 && quoted.contains("${")) {
       return Optional.of(
           "between quotes, ${...} is not replaced. "
-              + quoting.apply("Write it without quotes, or outside of them."));
+              + adaptQuotingAdvice.apply("Write it without quotes, or outside of them."));
     }
     if (quoted.contains("\\b") || quoted.contains("\\f") || quoted.contains("\\t")) {
       return Optional.of(

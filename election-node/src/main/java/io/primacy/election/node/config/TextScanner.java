@@ -79,18 +79,19 @@ final class TextScanner {
       char next = text.charAt(position);
       Frame frame = frames.peek();
       if (next == '}' || next == ']') {
-        close(next);
+        closeBracket(next);
       } else if (frame != null && frame.isList()) {
         scanValue(frame.fullKey(), true, false);
       } else if (next == '{') {
-        open(fullKey(""), false);
+        openBracket(fullKey(""), false);
       } else if (!scanInclude()) {
         scanMember();
       }
     }
     Frame open = unclosed != null ? unclosed : frames.peek();
     if (!frames.isEmpty() && open != null) {
-      syntaxError(open.line(), "a bracket that opens in this line is never closed. Close it.");
+      recordSyntaxError(
+          open.line(), "a bracket that opens in this line is never closed. Close it.");
     }
   }
 
@@ -117,13 +118,13 @@ final class TextScanner {
     String key = fullKey(isAppended ? name.substring(0, name.length() - 1).strip() : name);
     char next = position < text.length() ? text.charAt(position) : '\n';
     if (next == '{') {
-      open(key, false);
+      openBracket(key, false);
       values.add(new Value(key, startLine, Shape.OBJECT, "", false, false, false));
     } else if (next == '=' || next == ':') {
       position++;
       scanValue(key, false, isAppended);
     } else {
-      syntaxError(startLine, missingValueMessage(name, start, startLine));
+      recordSyntaxError(startLine, missingValueMessage(name, start, startLine));
       if (position == start) {
         position++;
       }
@@ -173,18 +174,18 @@ final class TextScanner {
           boolean isYaml = text.charAt(position - 1) == ':' && nextIndentation > indentation();
           String remedy =
               isYaml ? YAML_ADVICE : isValueCommentedOut() ? COMMENT_ADVICE : EMPTY_VALUE_ADVICE;
-          syntaxError(startLine, "this line has no value. " + remedy);
+          recordSyntaxError(startLine, "this line has no value. " + remedy);
         }
         return;
       }
       if (next.startsWith("- ")) {
-        syntaxError(startLine, "this line has no value. " + YAML_ADVICE);
+        recordSyntaxError(startLine, "this line has no value. " + YAML_ADVICE);
       }
       skipBlanks(true);
     }
     char next = text.charAt(position);
     if (text.startsWith("{{", position)) {
-      syntaxError(
+      recordSyntaxError(
           startLine,
           "a placeholder {{...}} is left from a template. Write the value, or run the"
               + " template engine first.");
@@ -199,9 +200,9 @@ final class TextScanner {
               isElement,
               isAppended,
               false));
-      open(key, next == '[');
+      openBracket(key, next == '[');
     } else if (next == ',' || next == '}' || next == ']') {
-      syntaxError(startLine, "a key in this line has no value. " + EMPTY_VALUE_ADVICE);
+      recordSyntaxError(startLine, "a key in this line has no value. " + EMPTY_VALUE_ADVICE);
     } else {
       scanScalar(key, isElement, isAppended);
     }
@@ -231,7 +232,7 @@ final class TextScanner {
         skipQuoted();
       } else if (text.startsWith("${", position)) {
         if (readUntil("}\n").indexOf(':') >= 0) {
-          syntaxError(
+          recordSyntaxError(
               startLine,
               "a substitution cannot contain a default. Write key = default, and in the next line"
                   + " key = ${?NAME}.");
@@ -249,11 +250,12 @@ final class TextScanner {
         if (SUBSTITUTIONS.matcher(text.substring(start, position)).matches()) {
           break;
         }
-        syntaxError(startLine, specialCharacterMessage(next, text.substring(start, position)));
+        recordSyntaxError(
+            startLine, specialCharacterMessage(next, text.substring(start, position)));
         readUntil("\n");
       } else if (SPECIAL.indexOf(next) >= 0) {
         boolean isKey = isElement && next == '=';
-        syntaxError(
+        recordSyntaxError(
             startLine,
             isKey ? KEY_IN_LIST : specialCharacterMessage(next, text.substring(start, position)));
         readUntil("\n");
@@ -269,7 +271,7 @@ final class TextScanner {
       boolean isList = text.charAt(position) == '[';
       values.add(
           new Value(key, line, isList ? Shape.LIST : Shape.OBJECT, "", isElement, true, false));
-      open(key, isList);
+      openBracket(key, isList);
     }
   }
 
@@ -310,7 +312,7 @@ final class TextScanner {
       }
       int next = end < 0 ? text.length() : end + 3;
       if (end < 0) {
-        syntaxError(
+        recordSyntaxError(
             line, "three double quotes that open in this line are never closed. Close them.");
       }
       for (; position < next; position++) {
@@ -324,12 +326,13 @@ final class TextScanner {
     position++;
     while (position < text.length() && text.charAt(position) != '"') {
       if (text.charAt(position) == '\n') {
-        syntaxError(line, "the double quote in this line is never closed. Close it.");
+        recordSyntaxError(line, "the double quote in this line is never closed. Close it.");
         return;
       }
       if (text.charAt(position) == '\\') {
         if (position + 1 < text.length() && "\"\\/bfnrtu".indexOf(text.charAt(position + 1)) < 0) {
-          syntaxError(line, "a backslash between double quotes must be written twice (\\\\).");
+          recordSyntaxError(
+              line, "a backslash between double quotes must be written twice (\\\\).");
         }
         position++;
       }
@@ -338,16 +341,16 @@ final class TextScanner {
     position = Math.min(position + 1, text.length());
   }
 
-  private void open(String key, boolean isList) {
+  private void openBracket(String key, boolean isList) {
     frames.push(new Frame(key, isList, line, indentation()));
     position++;
   }
 
-  private void close(char bracket) {
+  private void closeBracket(char bracket) {
     Frame frame = frames.peek();
     if (frame == null || frame.isList() != (bracket == ']')) {
       String inner = frame == null ? "" : frame.isList() ? " A [ is open." : " A { is open.";
-      syntaxError(
+      recordSyntaxError(
           line, "this " + bracket + " closes nothing." + inner + " Close or open the right one.");
     }
     if (frame != null) {
@@ -389,7 +392,7 @@ final class TextScanner {
         lineStart = position;
       } else if (next == ',' && acrossLines) {
         if (hasComma) {
-          syntaxError(line, "there are two commas in a row. Remove one.");
+          recordSyntaxError(line, "there are two commas in a row. Remove one.");
         }
         hasComma = true;
         position++;
@@ -450,7 +453,7 @@ final class TextScanner {
   }
 
   /** Records a syntax error, unless an earlier one has been recorded. */
-  private void syntaxError(int errorLine, String message) {
+  private void recordSyntaxError(int errorLine, String message) {
     if (syntaxError == null) {
       syntaxError = new SyntaxError(errorLine, message);
     }

@@ -35,7 +35,7 @@ public record WatchdogConfig(
   private static final Setting<Duration> RESTART_LONGEST_PAUSE =
       Setting.duration("restart.longest-pause", "the maximum delay, up to which it doubles")
           .withDefault(Duration.ofSeconds(30));
-  private static final Setting<Integer> RESTART_MOST =
+  private static final Setting<Integer> RESTART_MAX_COUNT =
       Setting.integer("restart.most", "the maximum number of restarts").withDefault(5);
   private static final Setting<Duration> RESTART_WITHIN =
       Setting.duration("restart.within", "the window in which restarts are counted")
@@ -58,12 +58,12 @@ public record WatchdogConfig(
                 START_LIMIT,
                 RESTART_FIRST_PAUSE,
                 RESTART_LONGEST_PAUSE,
-                RESTART_MOST,
+                RESTART_MAX_COUNT,
                 RESTART_WITHIN,
                 DEVICE));
     Optional<Duration> stall = settings.find(STALL_LIMIT);
     Duration first = settings.get(RESTART_FIRST_PAUSE);
-    int maxRestarts = settings.get(RESTART_MOST);
+    int maxRestarts = settings.get(RESTART_MAX_COUNT);
     // The stall limit must be shorter than the lease, after which another node takes over anyway.
     stall.ifPresent(
         limit -> section.requireWithin(STALL_LIMIT, limit, MIN_LIMIT, lease.minusMillis(1)));
@@ -76,7 +76,7 @@ public record WatchdogConfig(
         RESTART_WITHIN, settings.get(RESTART_WITHIN), Duration.ofSeconds(1), Duration.ofDays(1));
     if (maxRestarts < 0 || maxRestarts > MAX_RESTARTS) {
       section.problem(
-          RESTART_MOST.name(),
+          RESTART_MAX_COUNT.name(),
           section.key() + ".restart.most = " + maxRestarts + ": write 0 to " + MAX_RESTARTS + ".");
     }
     return new WatchdogConfig(
