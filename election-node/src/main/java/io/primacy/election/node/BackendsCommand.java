@@ -103,6 +103,6 @@ final class BackendsCommand implements Callable<Integer> {
       backend.problems().forEach(entry.withArray("problems")::add);
     }
     InstalledBackends.warnings().forEach(warning -> object.withArray("warnings").add(warning));
-    return Json.line(object);
+    return Json.toLine(object);
   }
 }

@@ -67,7 +67,7 @@ class AdviceTest {
     var result = Json.object().put("count", 1).putNull("leader");
     result.putArray("findings").addObject().put("remedy", "Run 'primacy doctor'.");
 
-    assertThat(Json.line(Json.mapStrings(result, Advice.forNamespace("shop")::complete)))
+    assertThat(Json.toLine(Json.mapStrings(result, Advice.forNamespace("shop")::complete)))
         .isEqualTo(
             "{\"count\":1,\"leader\":null,\"findings\":[{\"remedy\":\"Run 'primacy doctor -n shop'.\"}]}");
   }

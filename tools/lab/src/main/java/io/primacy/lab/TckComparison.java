@@ -226,7 +226,7 @@ final class TckComparison {
       titles.keySet().forEach(id -> verdicts.put(id, raw(report, id)));
       report.rules().forEach((id, rule) -> addLeniency(one, id, rule));
     }
-    return Json.line(object);
+    return Json.toLine(object);
   }
 
   private static void addLeniency(ObjectNode backend, String id, KitReport.Rule rule) {

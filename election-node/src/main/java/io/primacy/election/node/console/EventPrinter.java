@@ -84,6 +84,6 @@ public final class EventPrinter implements EventSink {
     ObjectNode object = Json.object();
     object.put("at", now.toString()).put("node", node.get()).put("event", event.kind());
     object.setAll(Json.object(event.fields()));
-    return Json.line(Json.mapStrings(object, advice::complete));
+    return Json.toLine(Json.mapStrings(object, advice::complete));
   }
 }

@@ -68,12 +68,12 @@ public final class Json {
   }
 
   /** Returns an enum constant as it appears in output, such as {@code not-eligible}. */
-  public static String word(Enum<?> value) {
+  public static String enumName(Enum<?> value) {
     return value.name().toLowerCase(Locale.ROOT).replace('_', '-');
   }
 
   /** Returns the result with which a command reports what it did to an election. */
-  public static ObjectNode done(String election, String description) {
+  public static ObjectNode successResult(String election, String description) {
     return object().put("election", election).put("done", true).put("what", description);
   }
 
@@ -111,7 +111,7 @@ public final class Json {
   }
 
   /** Serializes a value as one line, without a line terminator. */
-  public static String line(JsonNode node) {
+  public static String toLine(JsonNode node) {
     try {
       return Mapper.MAPPER.writeValueAsString(node);
     } catch (JsonProcessingException e) {

@@ -91,7 +91,7 @@ public final class Output {
       ObjectNode object = Json.object();
       object.put("event", "error").put("exit", exitCode);
       messages.forEach(object.putArray("problems")::add);
-      return Json.line(object);
+      return Json.toLine(object);
     }
   }
 }

@@ -77,7 +77,7 @@ public final class StatusDocument {
   public StatusDocument addThisNode(SessionView session, List<HealthCheck.Status> checks) {
     document
         .putObject("session")
-        .put("state", Json.word(session.state()))
+        .put("state", Json.enumName(session.state()))
         .put("incarnation", session.incarnation())
         .put("lease_ms", session.lease().toMillis())
         .put("remaining_ms", session.remaining().toMillis())

@@ -41,7 +41,7 @@ interface Endpoint {
     }
 
     static Response json(int status, ObjectNode object) {
-      return new Response(status, "application/json", Json.line(object) + "\n");
+      return new Response(status, "application/json", Json.toLine(object) + "\n");
     }
 
     static Response yesOrNo(boolean yes, ObjectNode object) {

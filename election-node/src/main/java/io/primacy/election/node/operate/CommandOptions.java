@@ -213,7 +213,7 @@ public final class CommandOptions {
     PrintWriter out = out();
     out.println(
         output.json()
-            ? Json.line(Json.mapStrings(object.get(), this::completeAdvice))
+            ? Json.toLine(Json.mapStrings(object.get(), this::completeAdvice))
             : completeAdvice(text.get()));
     out.flush();
   }

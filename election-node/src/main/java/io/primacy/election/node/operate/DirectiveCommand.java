@@ -104,7 +104,7 @@ abstract class DirectiveCommand implements Callable<Integer> {
       String text = Texts.directive(directive, Clock.systemUTC());
       print(
           election + ": " + text + ".",
-          Json.done(election, Json.word(directive.kind()))
+          Json.successResult(election, Json.enumName(directive.kind()))
               .set("directive", StatusDocument.directive(directive)));
     }
   }
@@ -123,7 +123,8 @@ abstract class DirectiveCommand implements Callable<Integer> {
       operator.awaitChange(
           "change " + election, operator.operations().clear(election, kind, node, by));
       String text = Texts.cleared(kind, node, wasSet);
-      ObjectNode json = Json.done(election, "lift " + Json.word(kind)).put("was_there", wasSet);
+      ObjectNode json =
+          Json.successResult(election, "lift " + Json.enumName(kind)).put("was_there", wasSet);
       List<String> relatedChanges = clearRelatedState(operator, election, json);
       if (!relatedChanges.isEmpty()) {
         text = (wasSet ? text + ", and " : "") + String.join(", and ", relatedChanges);

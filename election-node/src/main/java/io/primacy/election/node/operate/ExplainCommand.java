@@ -62,7 +62,7 @@ public final class ExplainCommand implements Callable<Integer> {
           .election()
           .work()
           .filter(work -> work != WorkState.ACTIVE)
-          .ifPresent(work -> sentences.add("Its work is still " + Json.word(work) + "."));
+          .ifPresent(work -> sentences.add("Its work is still " + Json.enumName(work) + "."));
       sentences.addAll(preview.failedWork().describeAll());
       sentences.addAll(new LostLeaders(preview.election()).describeAll());
       preview.restartWarning().ifPresent(sentences::add);

@@ -201,7 +201,7 @@ public final class HandoverCommands {
             + after.token().map(token -> ", token " + token).orElse("")
             + "."
             + start.map(work -> " " + work.describe()).orElse(""),
-        Json.done(election, "handover")
+        Json.successResult(election, "handover")
             .put("done", done)
             .put("outcome", outcome.name())
             .put("work", start.map(WorkStart::jsonResult).orElse(null))

@@ -51,7 +51,7 @@ record LockReport(String namespace, LockSetView view, long now) {
         quoteIfNeeded(key.key()),
         state == SessionState.ENDED ? "stale" : role,
         claim.node(),
-        state == SessionState.RENEWED ? "alive" : Json.word(state),
+        state == SessionState.RENEWED ? "alive" : Json.enumName(state),
         Texts.duration(Duration.ofMillis(ageMillis(claim))),
         Long.toString(claim.token().value()),
         claim.owner());
@@ -96,7 +96,7 @@ record LockReport(String namespace, LockSetView view, long now) {
     return Json.object()
         .put("node", claim.node())
         .put("incarnation", claim.session())
-        .put("session_state", Json.word(state(claim)))
+        .put("session_state", Json.enumName(state(claim)))
         .put("owner", claim.owner())
         .put("token", claim.token().value())
         .put("requested_at", StoredTime.instant(claim.requestedAt()).toString())

@@ -63,7 +63,8 @@ public final class RetireCommand implements Callable<Integer> {
       operator.awaitChange(
           "change " + election, operator.administration().retire(found.view(), actor));
       options.print(
-          election + " is retired until a candidate joins it.", Json.done(election, "retire"));
+          election + " is retired until a candidate joins it.",
+          Json.successResult(election, "retire"));
       if (operator.commandConfig().elections().contains(election)) {
         options.warn(
             "The file still lists " + election + ", so commands with this file expect a leader.");

@@ -78,7 +78,7 @@ record WatchedElection(
             .toList();
     line.append("; candidates ")
         .append(candidates.isEmpty() ? "none" : String.join(", ", candidates));
-    work.ifPresent(found -> line.append("; work ").append(Json.word(found)));
+    work.ifPresent(found -> line.append("; work ").append(Json.enumName(found)));
     view.directives().all().forEach(d -> line.append("; ").append(Texts.directive(d, clock)));
     view.request().ifPresent(request -> line.append("; requested: ").append(request.want()));
     return line.toString();
@@ -93,7 +93,7 @@ record WatchedElection(
             .put("token", view.token().map(FencingToken::value).orElse(null))
             .put("confirmed", view.confirmed())
             .put("leads", state.leads())
-            .put("work", work.map(Json::word).orElse(null));
+            .put("work", work.map(Json::enumName).orElse(null));
     ArrayNode candidates = object.putArray("candidates");
     view.candidates().forEach(candidate -> candidates.add(candidate.node()));
     ArrayNode directives = object.putArray("directives");

@@ -49,7 +49,7 @@ record WorkStart(
    * depend on how quickly the run ends.
    */
   String jsonResult() {
-    return Json.word(hasRun() ? Result.ACTIVE : result);
+    return Json.enumName(hasRun() ? Result.ACTIVE : result);
   }
 
   String describe() {

@@ -73,7 +73,7 @@ final class SupervisorEvents {
         };
     return NodeEvent.of("session-closed", description + ", " + millis + " ms after it exited")
         .with("pid", pid)
-        .with("outcome", Json.word(outcome))
+        .with("outcome", Json.enumName(outcome))
         .with("millis", millis);
   }
 

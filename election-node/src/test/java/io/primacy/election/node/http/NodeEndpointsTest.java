@@ -276,7 +276,7 @@ class NodeEndpointsTest {
     ObjectNode printed = (ObjectNode) command.path("elections").path(0);
     assertEquals("[]", printed.remove("successors").toString(), "a node does not know all of them");
     printed.remove(List.of("work", "idle", "needs_leader", "on_demand", "retired", "jobs"));
-    assertEquals(Json.line(printed), Json.line(endpoint));
+    assertEquals(Json.toLine(printed), Json.toLine(endpoint));
   }
 
   @Test

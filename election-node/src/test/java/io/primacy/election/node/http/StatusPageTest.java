@@ -142,7 +142,7 @@ class StatusPageTest {
   }
 
   private JsonNode json() {
-    return Json.parse(Json.line(Json.object(snapshot.document()))).orElseThrow();
+    return Json.parse(Json.toLine(Json.object(snapshot.document()))).orElseThrow();
   }
 
   private static String readAt(JsonNode answer) {

@@ -194,7 +194,7 @@ class StatusReportTest {
 
   @Test
   void theJsonContainsTheSameFactsAsTheText() {
-    var elections = Json.parse(Json.line(report().json())).orElseThrow().path("elections");
+    var elections = Json.parse(Json.toLine(report().json())).orElseThrow().path("elections");
 
     var ledger = elections.path(0);
     assertEquals("n2", ledger.path("leader").path("node").asText());
@@ -224,7 +224,7 @@ class StatusReportTest {
 
     String text = report.text(Ansi.OFF);
     assertThat(text).doesNotContain("auto");
-    var found = Json.parse(Json.line(report.json())).orElseThrow().path("interruptions");
+    var found = Json.parse(Json.toLine(report.json())).orElseThrow().path("interruptions");
     assertEquals(
         "{\"longest_ms\":700,\"observed_ms\":604800000,\"suitable_lease_ms\":2100,"
             + "\"failover_ms\":2221}",
@@ -462,7 +462,7 @@ class StatusReportTest {
     String colourless = report.text(Ansi.ON).replaceAll("\u001b\\[[0-9;]*m", "");
     assertEquals(text, colourless.replaceAll(" +\n", "\n")); // A colour may end behind blanks.
 
-    String json = Json.line(report.json());
+    String json = Json.toLine(report.json());
     assertEquals("", json.replaceAll("[^\\p{Cc}\\p{Cf}]", ""), json);
     var ledger = Json.parse(json).orElseThrow().path("elections").path(0);
     assertEquals(rack, ledger.path("candidates").path(0).path("attributes").path("rack").asText());
@@ -501,7 +501,7 @@ class StatusReportTest {
     StatusReport report = report(List.of(extreme), List.of());
     String year = time < 0 ? "0001-" : "9999-";
     assertThat(report.text(Ansi.OFF)).contains(year);
-    String json = Json.line(report.json());
+    String json = Json.toLine(report.json());
     assertEquals(6, json.split("\"" + year, -1).length - 1, json);
 
     String history =
@@ -554,7 +554,7 @@ class StatusReportTest {
             + " repair books --reason damaged-record'.";
     String text = report.text(Ansi.OFF).replaceAll("\\s+", " ");
     assertThat(text).contains("unreadable " + sentence + " ");
-    assertThat(Json.line(report.json()))
+    assertThat(Json.toLine(report.json()))
         .contains(
             "\"unreadable\":[{\"record\":\"elections/books\",\"version\":7,\"problem\":\""
                 + sentence.replace("damaged-record'", "damaged-record -n demo'")
@@ -737,7 +737,7 @@ class StatusReportTest {
         "{\"group\":\"flows\",\"shards\":1000,\"owned\":{\"n1\":499,\"n2\":500},\"problems\":"
             + "[{\"shard\":\"17\",\"problem\":\"no-owner\",\"owner\":null},"
             + "{\"shard\":\"18\",\"problem\":\"no-standby\",\"owner\":\"n1\"}]}",
-        Json.line(report.json().get("shard_groups").get(0)));
+        Json.toLine(report.json().get("shard_groups").get(0)));
   }
 
   @Test
@@ -751,7 +751,7 @@ class StatusReportTest {
                 + " \"south\"). Stop all instances of one application, and give it another"
                 + " primacy.election.namespace.");
     assertThat(withApplications(portal, portal).text(Ansi.OFF)).doesNotContain("applications");
-    String json = Json.line(withApplications(portal, other).json());
+    String json = Json.toLine(withApplications(portal, other).json());
     assertThat(json).contains("\"application\":\"portal\",\"schema\":\"south\"");
   }
 

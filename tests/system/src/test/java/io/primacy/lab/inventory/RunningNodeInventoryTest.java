@@ -180,7 +180,7 @@ class RunningNodeInventoryTest {
       // Its status has the same fields as the output of the command.
       ObjectNode cluster = (ObjectNode) Json.parse(request(node, "/cluster")).orElseThrow();
       cluster.replace("status", cluster.path("status").path("namespace"));
-      answers.add("GET /cluster", Json.line(cluster));
+      answers.add("GET /cluster", Json.toLine(cluster));
     }
   }
 

@@ -284,7 +284,7 @@ class StatusPageBrowserTest {
     private JsonNode call(String path, ObjectNode body) throws IOException, InterruptedException {
       HttpRequest request =
           HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + path))
-              .POST(HttpRequest.BodyPublishers.ofString(Json.line(body)))
+              .POST(HttpRequest.BodyPublishers.ofString(Json.toLine(body)))
               .timeout(LIMIT)
               .build();
       String answer = client.send(request, HttpResponse.BodyHandlers.ofString()).body();

@@ -131,7 +131,7 @@ final class MeasurementProcess implements AutoCloseable {
       var console = requireNonNull(spec).commandLine().getOut();
       console.println(
           settings.output.json()
-              ? Json.line(Json.object(result))
+              ? Json.toLine(Json.object(result))
               : Measurements.report(List.of(result)).text(Ansi.AUTO));
       console.flush();
       List<String> busy = JvmStatistics.busyThreads(IDLE_WITHIN);

@@ -40,7 +40,7 @@ public final class Ledger implements AutoCloseable {
     private String line() {
       ObjectNode object = Json.object();
       object.put("sequence", sequence).put("token", token).put("highest", highest);
-      return Json.line(object.put("node", node).put("id", id));
+      return Json.toLine(object.put("node", node).put("id", id));
     }
 
     private static Entry parse(Path file, String line) throws IOException {

@@ -77,7 +77,7 @@ public final class Operator {
     ArrayNode array = request.putArray("arguments");
     List.of(arguments).forEach(array::add);
     array.add("--config").add(cluster.configFile(node.name()).toString());
-    process.writeLine(Json.line(request));
+    process.writeLine(Json.toLine(request));
     @Nullable JsonNode result = results.poll(limit.toMillis(), TimeUnit.MILLISECONDS);
     if (result == null) {
       throw new ClusterException(
@@ -126,7 +126,7 @@ public final class Operator {
         primacy.setOut(new PrintWriter(output)).setErr(new PrintWriter(output));
         int exitCode = primacy.execute(arguments.toArray(String[]::new));
         results.println(
-            Json.line(Json.object().put("exitCode", exitCode).put("output", output.toString())));
+            Json.toLine(Json.object().put("exitCode", exitCode).put("output", output.toString())));
         results.flush();
       }
       return ExitCode.OK;

@@ -347,7 +347,7 @@ abstract class DemoOutput {
     }
 
     private void print(ObjectNode object) {
-      out.println(Json.line(object));
+      out.println(Json.toLine(object));
       out.flush();
     }
   }

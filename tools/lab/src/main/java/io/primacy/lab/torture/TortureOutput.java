@@ -181,7 +181,7 @@ interface TortureOutput {
     }
 
     private void print(ObjectNode object) {
-      out.println(Json.line(object));
+      out.println(Json.toLine(object));
       out.flush();
     }
   }
