@@ -81,7 +81,7 @@ public final class CommandOptions {
    * Validates the options, limits the log to errors, and loads the store's configuration from the
    * command line or the environment.
    */
-  CommandConfig store() {
+  CommandConfig loadConfig() {
     if (wait < 1 || wait > MAX_WAIT_SECONDS) {
       throw usageError("--wait " + wait + ": write 1 to " + MAX_WAIT_SECONDS + " seconds.");
     }
@@ -91,7 +91,7 @@ public final class CommandOptions {
 
   /** Returns the namespaces that the command may refer to. */
   Namespaces namespaces() {
-    return namespaces(store());
+    return namespaces(loadConfig());
   }
 
   /**
@@ -107,7 +107,7 @@ public final class CommandOptions {
     List<String> names =
         spec.positionalParameters().stream().flatMap(each -> each.stringValues().stream()).toList();
     Optional<String> chosen = all.contents().flatMap(found -> CronNamespace.choose(found, names));
-    chosen.ifPresent(name -> setAdviceNamespace(name, all));
+    chosen.ifPresent(name -> setNamespaceForSuggestions(name, all));
     return chosen
         .map(name -> new Namespaces(config.inNamespace(name), all.timeout(), all.contents()))
         .orElse(all);
@@ -117,8 +117,8 @@ public final class CommandOptions {
    * Adds this namespace to the commands that later output suggests, if the store has several
    * namespaces. Without it, a suggested command might choose another one.
    */
-  void setAdviceNamespace(String namespace, Namespaces all) {
-    if (all.contents().filter(StoreContents::isShared).isPresent()) {
+  void setNamespaceForSuggestions(String namespace, Namespaces all) {
+    if (all.contents().filter(StoreContents::hasSeveralNamespaces).isPresent()) {
       advice = Advice.forNamespace(namespace);
     }
   }
@@ -126,17 +126,20 @@ public final class CommandOptions {
   /**
    * Adds the namespace to the commands that a text suggests, so that they can be run as printed.
    */
-  private String completeAdvice(String text) {
-    return advice.complete(store.completeAdvice(text));
+  private String addNamespaceToSuggestions(String text) {
+    return advice.complete(store.addNamespaceToSuggestions(text));
   }
 
-  /** Like {@link #completeAdvice(String)}, but for the error of any command. */
-  public static Output.Failure completeAdvice(Output.Failure failure, CommandLine command) {
+  /** Like {@link #addNamespaceToSuggestions(String)}, but for the error of any command. */
+  public static Output.Failure addNamespaceToSuggestions(
+      Output.Failure failure, CommandLine command) {
     for (Object mixin : command.getMixins().values()) {
       if (mixin instanceof CommandOptions options) {
         return new Output.Failure(
             failure.exitCode(),
-            failure.messages().stream().map(text -> options.completeAdvice(text)).toList());
+            failure.messages().stream()
+                .map(text -> options.addNamespaceToSuggestions(text))
+                .toList());
       }
     }
     return failure;
@@ -146,7 +149,7 @@ public final class CommandOptions {
   OperatorSession openWithLocks() {
     Namespaces all = namespaces();
     OperatorSession operator = all.openWithLocks();
-    setAdviceNamespace(operator.config().namespace(), all);
+    setNamespaceForSuggestions(operator.config().namespace(), all);
     return operator;
   }
 
@@ -160,7 +163,7 @@ public final class CommandOptions {
    * unavailable voters.
    */
   Namespaces namespacesForDiagnosis() {
-    CommandConfig config = store();
+    CommandConfig config = loadConfig();
     try {
       return namespaces(config);
     } catch (CommandException e) {
@@ -170,7 +173,7 @@ public final class CommandOptions {
 
   /** Like {@link #open}, for a store that may refuse to list its namespaces and elections. */
   OperatorSession openForRecovery() {
-    return Namespaces.openForRecovery(store(), Duration.ofSeconds(wait));
+    return Namespaces.openForRecovery(loadConfig(), Duration.ofSeconds(wait));
   }
 
   /**
@@ -213,8 +216,8 @@ public final class CommandOptions {
     PrintWriter out = out();
     out.println(
         output.json()
-            ? Json.toLine(Json.mapStrings(object.get(), this::completeAdvice))
-            : completeAdvice(text.get()));
+            ? Json.toLine(Json.mapStrings(object.get(), this::addNamespaceToSuggestions))
+            : addNamespaceToSuggestions(text.get()));
     out.flush();
   }
 
@@ -234,14 +237,14 @@ public final class CommandOptions {
         spec == null
             ? new PrintWriter(System.err, false, Charset.defaultCharset())
             : spec.commandLine().getErr();
-    err.println(Table.wrapped("Warning: " + completeAdvice(message), 2));
+    err.println(Table.wrapped("Warning: " + addNamespaceToSuggestions(message), 2));
     err.flush();
   }
 
   /** Prints a progress message, unless {@code --json} is set. */
   void printProgress(String text) {
     if (!output.json()) {
-      out().println(completeAdvice(text));
+      out().println(addNamespaceToSuggestions(text));
       out().flush();
     }
   }
@@ -289,7 +292,7 @@ public final class CommandOptions {
       if (options.json()) {
         throw CommandException.refused(whatWillHappen + " To confirm, add --yes.");
       }
-      options.out().print(options.completeAdvice(whatWillHappen) + " Continue? [y/N] ");
+      options.out().print(options.addNamespaceToSuggestions(whatWillHappen) + " Continue? [y/N] ");
       options.out().flush();
       try {
         String answer = new ShortLines(System.in).next();

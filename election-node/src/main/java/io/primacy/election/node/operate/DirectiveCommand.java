@@ -45,10 +45,10 @@ abstract class DirectiveCommand implements Callable<Integer> {
    * and reports the unreadable ones at the end.
    */
   final List<ElectionView> readElections(OperatorSession operator, List<String> elections) {
-    return operator.views(elections, this::reportLater);
+    return operator.views(elections, this::recordUnreadable);
   }
 
-  private void reportLater(DamagedRecordException damaged) {
+  private void recordUnreadable(DamagedRecordException damaged) {
     unreadable.put(damaged.key(), String.valueOf(damaged.getMessage()));
   }
 
@@ -98,7 +98,7 @@ abstract class DirectiveCommand implements Callable<Integer> {
       try {
         operator.awaitChange("change " + election, operator.operations().set(election, directive));
       } catch (DamagedRecordException e) {
-        reportLater(e);
+        recordUnreadable(e);
         continue;
       }
       String text = Texts.directive(directive, Clock.systemUTC());

@@ -52,7 +52,7 @@ public final class DirectiveCommands {
     }
 
     private OperatorSession open(CommandOptions options) {
-      return election == null ? options.open() : options.namespaces().openOnly();
+      return election == null ? options.open() : options.namespaces().openSingle();
     }
   }
 

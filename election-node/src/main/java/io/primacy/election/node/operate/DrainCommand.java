@@ -64,7 +64,8 @@ public final class DrainCommand extends DirectiveCommand {
     previews.forEach(preview -> IdleLeader.takeoverWarning(preview, name).ifPresent(options::warn));
     previews.stream()
         .filter(preview -> preview.isLedBy(name))
-        .forEach(preview -> preview.failedWork().describeSuccessors(name).forEach(options::warn));
+        .forEach(
+            preview -> preview.failedWork().describeFailingSuccessors(name).forEach(options::warn));
     List<String> withoutSuccessor = withoutSuccessor(previews, name);
     confirmation.confirm(
         options,
@@ -129,7 +130,7 @@ public final class DrainCommand extends DirectiveCommand {
     }
   }
 
-  private static String remedy(String name) {
+  private static String undrainAdvice(String name) {
     return " %s is still drained. Let it lead again with 'primacy undrain %s --reason no-successor'."
         .formatted(name, name);
   }
@@ -144,7 +145,8 @@ public final class DrainCommand extends DirectiveCommand {
     // its start can fail.
     boolean wasDone = false;
     while (true) {
-      ClusterSnapshot snapshot = operator.snapshots().everything(drain.groups(), List.of());
+      ClusterSnapshot snapshot =
+          operator.snapshots().readWithShardsAndJobs(drain.groups(), List.of());
       boolean hasTimedOut = System.nanoTime() - deadline >= 0;
       Optional<String> pending = drain.pending(snapshot);
       Optional<String> problem =
@@ -152,7 +154,7 @@ public final class DrainCommand extends DirectiveCommand {
       if (problem.isPresent()) {
         // Keep the first sentence as it is: the runbook's prepare_stop script matches it.
         throw new CommandException(
-            ExitCode.NO, "Not all shards work. " + problem.get() + remedy(drain.node()));
+            ExitCode.NO, "Not all shards work. " + problem.get() + undrainAdvice(drain.node()));
       }
       if (pending.isEmpty() && (wasDone || hasTimedOut)) {
         drain.warnings(snapshot).forEach(options::warn);
@@ -163,7 +165,8 @@ public final class DrainCommand extends DirectiveCommand {
         Thread.sleep(SHARD_POLL_INTERVAL.toMillis());
       } catch (InterruptedException e) {
         Thread.currentThread().interrupt();
-        throw new CommandException(ExitCode.NO, "The wait was interrupted." + remedy(drain.node()));
+        throw new CommandException(
+            ExitCode.NO, "The wait was interrupted." + undrainAdvice(drain.node()));
       }
     }
   }
@@ -174,7 +177,7 @@ public final class DrainCommand extends DirectiveCommand {
     if (!preview.isLedBy(name) && !isRepeated) {
       return;
     }
-    String remedy = remedy(name);
+    String remedy = undrainAdvice(name);
     Optional<String> trouble = isRepeated ? leaderProblem(preview) : Optional.empty();
     if (trouble.isPresent()) {
       throw new CommandException(ExitCode.NO, before.election() + ": " + trouble.get() + remedy);
@@ -232,7 +235,10 @@ public final class DrainCommand extends DirectiveCommand {
   private static List<String> withoutSuccessor(List<SuccessionPreview> previews, String name) {
     return previews.stream()
         .filter(preview -> preview.isLedBy(name))
-        .filter(preview -> preview.successorOf(name).isEmpty() || preview.pause(name).isPresent())
+        .filter(
+            preview ->
+                preview.reliableSuccessorOf(name).isEmpty()
+                    || preview.pauseAffecting(name).isPresent())
         .map(preview -> preview.view().election())
         .toList();
   }

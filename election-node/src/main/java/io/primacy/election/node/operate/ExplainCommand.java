@@ -181,15 +181,15 @@ public final class ExplainCommand implements Callable<Integer> {
       String next =
           ableToLead.stream()
               .map(Candidate::node)
-              .filter(node -> preview.pause(node).isEmpty())
+              .filter(node -> preview.pauseAffecting(node).isEmpty())
               .findFirst()
               .orElse(ableToLead.get(0).node());
       return noLeader
           + preview
               .succession()
               .lastLeader()
-              .flatMap(preview::pause)
-              .or(() -> preview.pause(next))
+              .flatMap(preview::pauseAffecting)
+              .or(() -> preview.pauseAffecting(next))
               .map(this::howToResume)
               .orElseGet(
                   () ->

@@ -41,7 +41,7 @@ record FailedWork(ElectionSnapshot election) {
    * Like {@link #describeAll}, but only for the other nodes whose last start failed, and which
    * would therefore probably fail again.
    */
-  List<String> describeSuccessors(String node) {
+  List<String> describeFailingSuccessors(String node) {
     return withRemedy(
         election.view().candidates().stream()
             .filter(each -> !each.node().equals(node) && election.failedToStart(each))

@@ -61,7 +61,7 @@ public final class HandoverCommands {
         ElectionView view = operator.view(operator.requireElection(election));
         String targetNode = operator.requireNode(target, List.of(view));
         Actor actor = confirmation.actor(options);
-        String leader = leader(view);
+        String leader = leaderName(view);
         if (leader.equals(targetNode)) {
           return print(
               options, operator, election, HandoverOutcome.ALREADY_LEADER, Optional.empty());
@@ -167,7 +167,7 @@ public final class HandoverCommands {
     }
   }
 
-  private static String leader(ElectionView view) {
+  private static String leaderName(ElectionView view) {
     return view.leader().map(ElectionView.Holder::node).orElse("the leader");
   }
 

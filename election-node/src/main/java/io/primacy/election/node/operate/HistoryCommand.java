@@ -99,7 +99,8 @@ public final class HistoryCommand implements Callable<Integer> {
     /** Returns a table of the last changes of leader, oldest first. */
     Table table(int maxRows) {
       Table table =
-          new Table("when", "token#", "from", "to", "cause", "no leader", heading()).compact();
+          new Table("when", "token#", "from", "to", "cause", "no leader", requesterHeading())
+              .compact();
       List<Transition> all = details.view().transitions();
       for (Transition transition : all.subList(Math.max(0, all.size() - maxRows), all.size())) {
         table.row(
@@ -116,7 +117,7 @@ public final class HistoryCommand implements Callable<Integer> {
 
     /** Returns a table of the most recently cleared directives. */
     Table cleared() {
-      Table table = new Table("when", "cleared", heading()).compact();
+      Table table = new Table("when", "cleared", requesterHeading()).compact();
       for (Cleared cleared : details.view().cleared()) {
         table.row(
             Texts.timestamp(cleared.wallMillis()),
@@ -126,7 +127,7 @@ public final class HistoryCommand implements Callable<Integer> {
       return table;
     }
 
-    private String heading() {
+    private String requesterHeading() {
       return certificates.isEmpty() ? "requested by (" + SELF_REPORTED + ")" : "requested by";
     }
 

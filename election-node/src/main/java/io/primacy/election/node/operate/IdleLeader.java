@@ -78,7 +78,7 @@ final class IdleLeader {
    * over.
    */
   static Optional<String> takeoverWarning(SuccessionPreview preview, String node) {
-    return preview.successorOf(node).flatMap(next -> takeoverWarning(preview, node, next));
+    return preview.reliableSuccessorOf(node).flatMap(next -> takeoverWarning(preview, node, next));
   }
 
   /** Like {@link #takeoverWarning(SuccessionPreview, String)}, but for a given successor. */

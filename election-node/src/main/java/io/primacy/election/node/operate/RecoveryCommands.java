@@ -320,7 +320,7 @@ public final class RecoveryCommands {
         Files.write(
             target, stored.value(), StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE);
       } catch (FileAlreadyExistsException e) {
-        if (!contains(target, stored.value())) {
+        if (!hasContent(target, stored.value())) {
           throw cannotSave(target, "the file exists and has other content");
         }
       } catch (IOException e) {
@@ -329,7 +329,7 @@ public final class RecoveryCommands {
       return target;
     }
 
-    private static boolean contains(Path target, byte[] value) {
+    private static boolean hasContent(Path target, byte[] value) {
       try {
         return Files.size(target) == value.length
             && Arrays.equals(Files.readAllBytes(target), value);

@@ -64,7 +64,7 @@ public final class ServeCommand implements Callable<Integer> {
       throw options.usageError("--port " + port + ": write a number from 1 to " + MAX_PORT + ".");
     }
     HttpConfig http = new HttpConfig(bind, port, hostNames);
-    try (OperatorSession operator = options.namespaces().openOnly()) {
+    try (OperatorSession operator = options.namespaces().openSingle()) {
       if (operator.electionNames().isEmpty()) {
         options.warn(operator.noElectionsMessage());
       }
@@ -89,7 +89,10 @@ public final class ServeCommand implements Callable<Integer> {
   private Registration open(HttpConfig http, OperatorSession operator) {
     try {
       return StatusPageServer.open(
-          http, operator.elections(), operator.commandConfig().elections(), () -> names(operator));
+          http,
+          operator.elections(),
+          operator.commandConfig().elections(),
+          () -> cachedElectionNames(operator));
     } catch (ConfigurationException e) {
       // Replace the configuration keys in the messages with this command's options.
       throw new ConfigurationException(
@@ -103,7 +106,7 @@ public final class ServeCommand implements Callable<Integer> {
     }
   }
 
-  private synchronized CompletionStage<List<String>> names(OperatorSession operator) {
+  private synchronized CompletionStage<List<String>> cachedElectionNames(OperatorSession operator) {
     long now = System.nanoTime();
     if (cachedNames == null || now - listedAt >= LIST_INTERVAL.toNanos()) {
       cachedNames = operator.listAgain();

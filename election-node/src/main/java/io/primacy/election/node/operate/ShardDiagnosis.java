@@ -29,7 +29,8 @@ final class ShardDiagnosis {
       group.members().stream()
           .flatMap(member -> failedCheck(group, member).stream())
           .forEach(text -> findings.add(Finding.failedCheck(subject, text)));
-      differentLists(group).ifPresent(text -> findings.add(Finding.note(subject, text)));
+      describeShardCountMismatch(group)
+          .ifPresent(text -> findings.add(Finding.note(subject, text)));
       drainAdvice(group).ifPresent(text -> findings.add(Finding.note(subject, text)));
     }
     findings.addAll(troubledShards(snapshot.troubledShards()));
@@ -43,17 +44,20 @@ final class ShardDiagnosis {
     if (withoutOwner > 0) {
       return Finding.bad(
           subject,
-          someHave(withoutOwner, group) + " no owner. See 'primacy status " + group.group() + "'");
+          formatCountWithVerb(withoutOwner, group)
+              + " no owner. See 'primacy status "
+              + group.group()
+              + "'");
     }
     return withoutStandby > 0
-        ? Finding.note(subject, someHave(withoutStandby, group) + " no live standby")
+        ? Finding.note(subject, formatCountWithVerb(withoutStandby, group) + " no live standby")
         : Finding.good(
             subject,
             (group.shards() == 1 ? "the only one has" : "all " + group.shards() + " have")
                 + " an owner and a standby");
   }
 
-  private static String someHave(long count, ShardGroupView group) {
+  private static String formatCountWithVerb(long count, ShardGroupView group) {
     return count + " of " + group.shards() + (count == 1 ? " has" : " have");
   }
 
@@ -73,7 +77,7 @@ final class ShardDiagnosis {
    * Describes the members whose number of shards differs from the plan. This is only worth a note,
    * because it is normal while a new list of named shards is rolled out.
    */
-  private static Optional<String> differentLists(ShardGroupSnapshot group) {
+  private static Optional<String> describeShardCountMismatch(ShardGroupSnapshot group) {
     List<String> mismatches =
         group.membersWithOtherCount().stream()
             .map(

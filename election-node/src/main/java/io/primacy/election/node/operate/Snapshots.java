@@ -64,7 +64,7 @@ final class Snapshots {
    * @param named the elections that the command line or the configuration file names, which are
    *     always expected to have a leader
    */
-  ClusterSnapshot everything(Collection<String> elections, Collection<String> named) {
+  ClusterSnapshot readWithShardsAndJobs(Collection<String> elections, Collection<String> named) {
     return toSnapshot(store.await(reader.readAll(elections)), named);
   }
 

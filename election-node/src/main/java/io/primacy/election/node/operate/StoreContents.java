@@ -75,7 +75,7 @@ final class StoreContents {
   }
 
   /** Returns whether a command could mean more than one namespace. */
-  boolean isShared() {
+  boolean hasSeveralNamespaces() {
     int used = namespacesWithNodes().size();
     return (used > 0 ? used : records.size()) > 1;
   }

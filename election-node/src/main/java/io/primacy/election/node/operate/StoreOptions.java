@@ -128,7 +128,7 @@ public final class StoreOptions {
   }
 
   /** Adds the given {@code --namespace} to the commands that a text suggests. */
-  String completeAdvice(String text) {
+  String addNamespaceToSuggestions(String text) {
     return namespace == null || !Names.isValid(namespace)
         ? text
         : Advice.forNamespace(namespace).complete(text);

@@ -74,15 +74,15 @@ record SuccessionPreview(ElectionSnapshot election) {
    * Returns the first candidate in the takeover order whose last start has not failed. Callers must
    * check separately whether a pause blocks any takeover from {@code node}.
    */
-  Optional<Candidate> successorOf(String node) {
-    return followersOf(node).stream().filter(next -> !election.failedToStart(next)).findFirst();
+  Optional<Candidate> reliableSuccessorOf(String node) {
+    return takeoverOrder(node).stream().filter(next -> !election.failedToStart(next)).findFirst();
   }
 
   /**
    * Returns the candidates that would try to take over from a node, best first. Unlike {@link
-   * #successorOf}, it includes those whose start is expected to fail.
+   * #reliableSuccessorOf}, it includes those whose start is expected to fail.
    */
-  List<Candidate> followersOf(String node) {
+  List<Candidate> takeoverOrder(String node) {
     return succession().successorsOf(node).stream().filter(this::continuesTheWork).toList();
   }
 
@@ -104,7 +104,7 @@ record SuccessionPreview(ElectionSnapshot election) {
    * Returns the operator's pause directive that blocks changes of leader to or from this node. A
    * pause covers either the whole election or a single node.
    */
-  Optional<Directive> pause(String node) {
+  Optional<Directive> pauseAffecting(String node) {
     return succession().pause(node);
   }
 

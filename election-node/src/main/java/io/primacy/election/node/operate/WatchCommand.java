@@ -124,7 +124,7 @@ public final class WatchCommand implements Callable<Integer> {
    * Prints the elections whose state has changed. The views come from the observers, which deliver
    * changes in order. A fresh snapshot adds only the sessions and the work state.
    */
-  private void printChanges(Snapshots snapshots, List<ElectionView> views, boolean isChange) {
+  private void printChanges(Snapshots snapshots, List<ElectionView> views, boolean fromObserver) {
     ClusterSnapshot snapshot;
     try {
       snapshot = snapshots.withSessionsOf(views);
@@ -132,7 +132,7 @@ public final class WatchCommand implements Callable<Integer> {
       views.forEach(
           view ->
               printIfChanged(
-                  WatchedElection.unknown(view, String.valueOf(e.getMessage())), isChange));
+                  WatchedElection.unknown(view, String.valueOf(e.getMessage())), fromObserver));
       return;
     }
     Map<String, ElectionSnapshot> current = new HashMap<>();
@@ -141,21 +141,23 @@ public final class WatchCommand implements Callable<Integer> {
       Optional<ElectionSnapshot> sameVersion =
           Optional.ofNullable(current.get(view.election()))
               .filter(found -> found.view().version() == view.version());
-      Optional<String> problem = damage(snapshot, view);
+      Optional<String> problem = describeDamagedRecord(snapshot, view);
       if (problem.isPresent()) {
-        printIfChanged(WatchedElection.unknown(view, problem.get()), isChange);
-      } else if (isChange
+        printIfChanged(WatchedElection.unknown(view, problem.get()), fromObserver);
+      } else if (fromObserver
           // A poll skips an outdated view, whose change an observer will report.
           || sameVersion.isPresent()) {
         Succession succession =
             new Succession(view, snapshot.sessions(), snapshot.readAt().toEpochMilli());
         printIfChanged(
-            WatchedElection.of(succession, sameVersion.flatMap(ElectionSnapshot::work)), isChange);
+            WatchedElection.of(succession, sameVersion.flatMap(ElectionSnapshot::work)),
+            fromObserver);
       }
     }
   }
 
-  private static Optional<String> damage(ClusterSnapshot snapshot, ElectionView view) {
+  private static Optional<String> describeDamagedRecord(
+      ClusterSnapshot snapshot, ElectionView view) {
     Set<String> needed = new HashSet<>(Set.of("elections/" + view.election()));
     view.leader().ifPresent(leader -> needed.add("sessions/" + leader.node()));
     return snapshot.damaged().stream()
@@ -164,9 +166,9 @@ public final class WatchCommand implements Callable<Integer> {
         .map(Throwable::getMessage);
   }
 
-  private void printIfChanged(WatchedElection now, boolean isChange) {
+  private void printIfChanged(WatchedElection now, boolean fromObserver) {
     WatchedElection before = shown.put(now.view().election(), now);
-    if (isChange || before == null || !now.hasSameStateAs(before)) {
+    if (fromObserver || before == null || !now.hasSameStateAs(before)) {
       Clock clock = Clock.fixed(Instant.now().truncatedTo(ChronoUnit.MILLIS), ZoneOffset.UTC);
       options.print(() -> now.line(clock), () -> now.json(clock));
       // Java ignores SIGPIPE, so 'watch | grep -m 1' would never return without this check.

@@ -120,7 +120,7 @@ record WorkStart(
         result,
         millis,
         // The reason is a failed health check, or else the error that ended this leadership.
-        health(view, node)
+        failedHealthChecks(view, node)
             .or(
                 () ->
                     view.candidate(node)
@@ -150,11 +150,12 @@ record WorkStart(
             .anyMatch(
                 each -> each.from().equals(Optional.of(node)) && !each.cause().equals("failback"));
     return lost
-        ? new WorkStart(node, Result.ENDED, millis + held.toMillis(), health(now, node), isProgram)
+        ? new WorkStart(
+            node, Result.ENDED, millis + held.toMillis(), failedHealthChecks(now, node), isProgram)
         : this;
   }
 
-  private static Optional<String> health(ElectionView view, String node) {
+  private static Optional<String> failedHealthChecks(ElectionView view, String node) {
     return view.candidate(node).flatMap(SuccessionPreview::failedHealthChecks);
   }
 

@@ -384,7 +384,7 @@ class StatusReportTest {
 
     ElectionView pausedN2 = withoutLeader(List.of(n2, n3), released, "n2");
     preview = new SuccessionPreview(pausedN2, sessions, NOW);
-    assertEquals(Optional.of(n3), preview.successorOf("n1"));
+    assertEquals(Optional.of(n3), preview.reliableSuccessorOf("n1"));
     why = new ExplainCommand.Explanation(preview, config.timing()).sentences().get(0);
     assertThat(why).startsWith("ledger has no leader now: n3 takes over within");
   }

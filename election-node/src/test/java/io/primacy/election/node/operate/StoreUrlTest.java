@@ -106,7 +106,7 @@ class StoreUrlTest {
     StoreOptions options = CommandLine.populateCommand(new StoreOptions(), "-n", "shop");
     assertEquals(
         "by 'primacy run'. See 'primacy explain a -n shop'.",
-        options.completeAdvice("by 'primacy run'. See 'primacy explain a'."));
+        options.addNamespaceToSuggestions("by 'primacy run'. See 'primacy explain a'."));
   }
 
   @Test
