@@ -19,7 +19,7 @@ final class IdleLeader {
    */
   static Optional<String> detect(SuccessionPreview preview) {
     return leader(preview)
-        .filter(NodeCommand.RUN::started)
+        .filter(NodeCommand.RUN::isOriginOf)
         .flatMap(
             leader ->
                 NodeCommand.describeWorker(preview.succession())
@@ -43,7 +43,7 @@ final class IdleLeader {
             .filter(preview::isAlive)
             .filter(preview.view()::mayLead)
             .toList();
-    List<Candidate> idle = alive.stream().filter(NodeCommand.RUN::started).toList();
+    List<Candidate> idle = alive.stream().filter(NodeCommand.RUN::isOriginOf).toList();
     if (!idle.isEmpty() && idle.size() < alive.size()) {
       return Optional.of(
           idle.get(0).node()
@@ -85,8 +85,8 @@ final class IdleLeader {
   static Optional<String> takeoverWarning(SuccessionPreview preview, String node, Candidate next) {
     boolean losesWork =
         preview.isLedBy(node)
-            && preview.view().candidate(node).filter(NodeCommand.RUN::started).isEmpty()
-            && NodeCommand.RUN.started(next)
+            && preview.view().candidate(node).filter(NodeCommand.RUN::isOriginOf).isEmpty()
+            && NodeCommand.RUN.isOriginOf(next)
             && NodeCommand.describeWorker(preview.succession()).isPresent();
     return losesWork
         ? Optional.of(
@@ -106,7 +106,7 @@ final class IdleLeader {
    * the sessions.
    */
   static boolean hasIdleCompetitor(ElectionView view) {
-    return view.candidates().stream().map(NodeCommand.RUN::started).distinct().count() > 1;
+    return view.candidates().stream().map(NodeCommand.RUN::isOriginOf).distinct().count() > 1;
   }
 
   private static Optional<Candidate> leader(SuccessionPreview preview) {

@@ -136,7 +136,7 @@ record WorkStart(
                                                 .contains(start.token().value()))
                                     .isPresent())
                         .map(WorkFailure::error)),
-        view.candidate(node).filter(NodeCommand.EXEC::started).isPresent());
+        view.candidate(node).filter(NodeCommand.EXEC::isOriginOf).isPresent());
   }
 
   /**

@@ -38,7 +38,8 @@ final class ApplicationWarning {
           .election(election)
           .view()
           .filter(
-              view -> view.candidates().stream().anyMatch(each -> !NodeCommand.RUN.started(each)))
+              view ->
+                  view.candidates().stream().anyMatch(each -> !NodeCommand.RUN.isOriginOf(each)))
           .filter(this::isLocalCandidateIdle)
           .ifPresentOrElse(this::check, () -> reported.remove(election));
     }
@@ -46,7 +47,7 @@ final class ApplicationWarning {
 
   private boolean isLocalCandidateIdle(ElectionView view) {
     return view.candidate(node.elections().node())
-        .filter(NodeCommand.RUN::started)
+        .filter(NodeCommand.RUN::isOriginOf)
         .filter(view::mayLead)
         .isPresent();
   }

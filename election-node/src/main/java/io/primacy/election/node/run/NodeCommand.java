@@ -31,7 +31,7 @@ public enum NodeCommand {
 
   /** Adds this command to a candidacy, if there is room for it. */
   public Candidacy mark(Candidacy candidacy) {
-    return withAttribute(candidacy, ATTRIBUTE, word());
+    return withAttribute(candidacy, ATTRIBUTE, attributeValue());
   }
 
   /** Marks a candidate that leaves after one run, so that its election may be without a leader. */
@@ -53,11 +53,11 @@ public enum NodeCommand {
   /**
    * Returns whether this command started a candidate. Always false for nodes of earlier releases.
    */
-  public boolean started(Candidate candidate) {
-    return word().equals(candidate.attributes().get(ATTRIBUTE));
+  public boolean isOriginOf(Candidate candidate) {
+    return attributeValue().equals(candidate.attributes().get(ATTRIBUTE));
   }
 
-  private String word() {
+  private String attributeValue() {
     return name().toLowerCase(Locale.ROOT);
   }
 
@@ -67,7 +67,7 @@ public enum NodeCommand {
    */
   public static Optional<String> describeWorker(Succession election) {
     return election.view().candidates().stream()
-        .filter(candidate -> !RUN.started(candidate) && election.isAlive(candidate))
+        .filter(candidate -> !RUN.isOriginOf(candidate) && election.isAlive(candidate))
         .flatMap(
             candidate ->
                 describeWork(candidate, election.sessions())
@@ -78,7 +78,7 @@ public enum NodeCommand {
 
   /** Describes what a candidate does when it leads. Empty if that is unknown. */
   public static Optional<String> describeWork(Candidate candidate, Map<String, NodeView> sessions) {
-    return EXEC.started(candidate)
+    return EXEC.isOriginOf(candidate)
         ? Optional.of("a program under 'primacy exec'")
         : Optional.ofNullable(sessions.get(candidate.node()))
             .flatMap(NodeView::application)

@@ -28,7 +28,7 @@ final class NodeEnding {
   private volatile boolean mustStop;
 
   /** Completes when a stop need not wait any longer. The value is whether the process stays. */
-  private final CompletableFuture<Boolean> mayExit = new CompletableFuture<>();
+  private final CompletableFuture<Boolean> closeResult = new CompletableFuture<>();
 
   NodeEnding(ElectionService service, EventSink events) {
     this.service = service;
@@ -44,7 +44,7 @@ final class NodeEnding {
             try {
               closePatiently();
             } finally {
-              mayExit.complete(false);
+              closeResult.complete(false);
               // The shutdown hook replaces this exit code, unless the node has failed.
               System.exit(ExitCode.SOFTWARE);
             }
@@ -61,10 +61,10 @@ final class NodeEnding {
         service.close();
         events.accept(NodeEvents.closed());
       } finally {
-        mayExit.complete(false);
+        closeResult.complete(false);
       }
     }
-    return mayExit.join();
+    return closeResult.join();
   }
 
   /**
@@ -98,6 +98,6 @@ final class NodeEnding {
         mustStop
             ? NodeEvents.sessionLeftOpen()
             : NodeEvents.waitingToCloseSession(MAX_STAY.toMillis()));
-    mayExit.complete(true);
+    closeResult.complete(true);
   }
 }

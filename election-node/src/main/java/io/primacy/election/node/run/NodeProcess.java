@@ -39,7 +39,7 @@ public final class NodeProcess {
      *
      * @param refresh to be called when the result of {@link #adjust} has changed
      */
-    default void adjustedBy(Runnable refresh) {}
+    default void setRefreshCallback(Runnable refresh) {}
 
     /** Called before the node becomes a candidate. */
     default void opened(Elections elections) {}
@@ -101,7 +101,7 @@ public final class NodeProcess {
     try {
       ConfigReload reload = new ConfigReload(config, service, events, work::adjust);
       HangupSignal.onSignal(reload);
-      work.adjustedBy(reload::refresh);
+      work.setRefreshCallback(reload::refresh);
       supervisor.ifPresent(work::supervisedBy);
       ending.deferClosingDuring(
           () -> {

@@ -82,7 +82,7 @@ public final class WitnessProcess {
    * @throws BackendException if this process is not configured as a voter
    * @throws io.primacy.election.ConfigurationException if the port cannot be opened
    */
-  public static void run(ElectionsConfig config, EventSink events, Port port)
+  public static void run(ElectionsConfig config, EventSink events, Port portOpener)
       throws InterruptedException {
     ElectionBackend backend = StoreProbe.open(config);
     if (!(backend instanceof EmbeddedBackend embedded && embedded.isVoter())) {
@@ -91,7 +91,7 @@ public final class WitnessProcess {
     }
     WitnessProcess witness;
     try {
-      witness = new WitnessProcess(config, backend, events, port);
+      witness = new WitnessProcess(config, backend, events, portOpener);
     } catch (RuntimeException e) {
       backend.close();
       throw e;
@@ -111,7 +111,7 @@ public final class WitnessProcess {
         NodeEvents.started(
             config.namespace(), config.provider().name(), ProcessHandle.current().pid()));
     try {
-      witness.watch();
+      witness.monitorUntilStopped();
     } catch (RuntimeException | Error e) {
       witness.exitCode = ExitCode.SOFTWARE;
       throw e;
@@ -156,7 +156,7 @@ public final class WitnessProcess {
         .findFirst();
   }
 
-  private void watch() throws InterruptedException {
+  private void monitorUntilStopped() throws InterruptedException {
     Optional<Boolean> wasAvailable = Optional.empty();
     do {
       unavailableReason = StoreProbe.whyUnavailable(backend, config).or(this::whyNotReady);

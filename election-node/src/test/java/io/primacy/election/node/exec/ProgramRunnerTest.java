@@ -453,7 +453,7 @@ class ProgramRunnerTest {
   void aProgramThatSucceededPassesTheCheckAndItsRestartIsAnnounced() throws Exception {
     ProgramRunner runner = runner("exit 0");
     BlockingQueue<Boolean> eligible = new LinkedBlockingQueue<>();
-    runner.adjustedBy(() -> eligible.add(runner.adjust(Candidacy.plain()).eligible()));
+    runner.setRefreshCallback(() -> eligible.add(runner.adjust(Candidacy.plain()).eligible()));
 
     runner.granted(leadership);
 
