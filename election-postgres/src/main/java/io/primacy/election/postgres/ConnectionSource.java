@@ -18,7 +18,7 @@ final class ConnectionSource {
   private final BackendContext context;
   private final Supplier<JdbcLogin> login;
   private final String schema;
-  private final boolean isManaged;
+  private final boolean trustsStorage;
   private final ConnectionName name;
   private volatile Set<String> schemasAtLogin = Set.of();
 
@@ -29,17 +29,17 @@ final class ConnectionSource {
    * @param schema the schema that contains Primacy's tables
    */
   ConnectionSource(
-      BackendContext context, Supplier<JdbcLogin> login, String schema, boolean isManaged) {
+      BackendContext context, Supplier<JdbcLogin> login, String schema, boolean trustsStorage) {
     this.context = context;
     this.login = login;
     this.schema = schema;
-    this.isManaged = isManaged;
+    this.trustsStorage = trustsStorage;
     this.name = ConnectionName.of(context);
   }
 
   /** Returns whether the underlying storage keeps every commit, so that a failover loses none. */
-  boolean isManaged() {
-    return isManaged;
+  boolean trustsStorage() {
+    return trustsStorage;
   }
 
   /**
@@ -51,7 +51,7 @@ final class ConnectionSource {
   Primary<PostgresConnection> primary(String purpose) {
     Duration timeout = context.callTimeout();
     return new Primary<>(
-        new PostgresServerSql(name, purpose, schema, isManaged, timeout), login, timeout);
+        new PostgresServerSql(name, purpose, schema, trustsStorage, timeout), login, timeout);
   }
 
   Policy policy() {

@@ -14,13 +14,13 @@ record PostgresDialect(ConnectionSource connections, RequestMonitor requests)
   public RecordSql records(PostgresConnection database) throws SQLException {
     // This is called once for each new connection for reads and writes, so register it here.
     connections.rememberSchemas(database);
-    requests.adopt(database);
+    requests.startMonitoring(database);
     return new PostgresRecordSql(database);
   }
 
   @Override
   public HistorySql history(PostgresConnection database) {
-    return new PostgresHistorySql(database, connections.isManaged());
+    return new PostgresHistorySql(database, connections.trustsStorage());
   }
 
   @Override

@@ -33,19 +33,19 @@ final class PostgresHistorySql implements HistorySql, PostgresRecoverySql.Server
           + " FROM pg_control_system()";
 
   private final PostgresConnection database;
-  private final boolean isManaged;
+  private final boolean trustsStorage;
   private @Nullable State lastState;
-  private boolean lacksKey; // See ServerKey.
+  private boolean lacksPrimaryKey; // See ServerKey.
 
   /**
    * Creates the SQL for one connection.
    *
-   * @param isManaged whether the underlying storage keeps every commit, so that a failover loses
-   *     none
+   * @param trustsStorage whether the underlying storage keeps every commit, so that a failover
+   *     loses none
    */
-  PostgresHistorySql(PostgresConnection database, boolean isManaged) {
+  PostgresHistorySql(PostgresConnection database, boolean trustsStorage) {
     this.database = database;
-    this.isManaged = isManaged;
+    this.trustsStorage = trustsStorage;
   }
 
   /**
@@ -99,7 +99,7 @@ final class PostgresHistorySql implements HistorySql, PostgresRecoverySql.Server
   private ServerState toServerState(State state) throws SQLException {
     ServerState.requireFormat(PostgresProblems.TITLE, state.format);
     lastState = state;
-    lacksKey = ServerKey.isMissing(database);
+    lacksPrimaryKey = ServerKey.isMissing(database);
     String owner = state.system == 0 ? "" : serverName(state.system, state.timeline);
     String actualServer = serverName(state.actualSystem, state.actualTimeline);
     boolean isCopy = state.system != state.actualSystem;
@@ -113,7 +113,7 @@ final class PostgresHistorySql implements HistorySql, PostgresRecoverySql.Server
         isCopy
             ? "its tables were copied from another server"
             : "it was promoted or restored, and commits did not wait for a standby before",
-        isManaged,
+        trustsStorage,
         state.isReplicated,
         state.lastVersion,
         state.highestVersion);
@@ -129,7 +129,7 @@ final class PostgresHistorySql implements HistorySql, PostgresRecoverySql.Server
    */
   @Override
   public boolean mayHaveChanged(boolean mayWrite) throws SQLException {
-    return (lacksKey && mayWrite)
+    return (lacksPrimaryKey && mayWrite)
         || database.query(
                 HAS_CHANGED, row -> {}, PostgresRecoverySql.RECOVERY_MARK, lastState().isReplicated)
             > 0;
@@ -138,10 +138,10 @@ final class PostgresHistorySql implements HistorySql, PostgresRecoverySql.Server
   @Override
   public void claim() throws SQLException {
     State state = Objects.requireNonNull(lastState);
-    if (lacksKey) {
-      lacksKey = !ServerKey.add(database);
+    if (lacksPrimaryKey) {
+      lacksPrimaryKey = !ServerKey.add(database);
     }
-    if (!isManaged && (!state.isSameServer() || state.wasReplicated != state.isReplicated)) {
+    if (!trustsStorage && (!state.isSameServer() || state.wasReplicated != state.isReplicated)) {
       // This commit waits for a standby too, so once it returns, all earlier commits are
       // replicated.
       update(
@@ -156,13 +156,13 @@ final class PostgresHistorySql implements HistorySql, PostgresRecoverySql.Server
 
   @Override
   public void update(String sql, Object... parameters) throws SQLException {
-    if (lacksKey) {
-      lacksKey = !ServerKey.add(database);
+    if (lacksPrimaryKey) {
+      lacksPrimaryKey = !ServerKey.add(database);
     }
     try {
       database.query(sql, row -> {}, parameters);
     } catch (SQLException e) {
-      if (lacksKey && NO_REPLICA_IDENTITY.equals(e.getSQLState())) {
+      if (lacksPrimaryKey && NO_REPLICA_IDENTITY.equals(e.getSQLState())) {
         throw BackendException.refused(ServerKey.problem(database.schema()), e);
       }
       throw e;
@@ -171,7 +171,7 @@ final class PostgresHistorySql implements HistorySql, PostgresRecoverySql.Server
 
   private Optional<State> queryState() throws SQLException {
     // Not every managed service supports the functions that SYSTEM_AND_TIMELINE calls.
-    String server = isManaged ? "SELECT 0::bigint, 0::bigint" : SYSTEM_AND_TIMELINE;
+    String server = trustsStorage ? "SELECT 0::bigint, 0::bigint" : SYSTEM_AND_TIMELINE;
     List<State> states = new ArrayList<>();
     database.query(
         "SELECT s.format, s.system, s.timeline, s.replicated, a.system, a.timeline,"
@@ -216,8 +216,8 @@ final class PostgresHistorySql implements HistorySql, PostgresRecoverySql.Server
   @Override
   public String claimedOwner() {
     State state = lastState();
-    long system = isManaged ? state.system : state.actualSystem;
-    long timeline = isManaged ? state.timeline : state.actualTimeline;
+    long system = trustsStorage ? state.system : state.actualSystem;
+    long timeline = trustsStorage ? state.timeline : state.actualTimeline;
     return system == 0 ? "" : serverName(system, timeline);
   }
 

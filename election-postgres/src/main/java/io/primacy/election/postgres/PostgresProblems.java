@@ -167,7 +167,7 @@ final class PostgresProblems {
    */
   static List<String> durabilityWarnings(PostgresConnection database, ConnectionSource source)
       throws SQLException {
-    boolean isManaged = source.isManaged();
+    boolean trustsStorage = source.trustsStorage();
     List<String> warnings = new ArrayList<>();
     ServerSettings server = ServerSettings.read(database);
 
@@ -189,7 +189,7 @@ final class PostgresProblems {
               + " Primacy's commits are safe, because it uses its own setting. Set"
               + " synchronous_commit = on.");
     }
-    if (!isManaged) {
+    if (!trustsStorage) {
       replicationWarning(names, server.standbys(), source.failoverAdvice())
           .ifPresent(warnings::add);
       MixedStandbys.problem(names, MixedStandbys.connected(database), source.policy())
@@ -197,7 +197,7 @@ final class PostgresProblems {
       version(names, server.version()).ifPresent(warnings::add);
     }
     // Standbys do not matter if the storage replicates commits.
-    FalseStandbys.problem(isManaged ? "" : names, FalseStandbys.names(database))
+    FalseStandbys.problem(trustsStorage ? "" : names, FalseStandbys.names(database))
         .ifPresent(warnings::add);
     if (ServerKey.isMissing(database)) {
       warnings.add(ServerKey.problem(database.schema()));

@@ -49,11 +49,10 @@ record PostgresRaiseSql(PostgresConnection database, long system, long timeline)
   }
 
   @Override
-  public boolean raise(long expectedVersion, byte[] note, long floor) throws SQLException {
-    if (expectedVersion == 0) {
+  public boolean raise(long noteVersion, byte[] note, long floor) throws SQLException {
+    if (noteVersion == 0) {
       PostgresRecoverySql.createRow(database, NOTE);
     }
-    return database.query(RAISE, row -> {}, floor, system, timeline, note, NOTE, expectedVersion)
-        > 0;
+    return database.query(RAISE, row -> {}, floor, system, timeline, note, NOTE, noteVersion) > 0;
   }
 }

@@ -123,17 +123,17 @@ final class PostgresRecordSql implements RecordSql {
   private static Found read(PostgresConnection database, String sql, Collection<String> paths)
       throws SQLException {
     Map<String, StoredRecord> records = new HashMap<>();
-    Set<Boolean> replicated = new HashSet<>();
+    Set<Boolean> waitsForStandby = new HashSet<>();
     database.query(
         sql,
         row -> {
           records.put(
               row.getString(1),
               new StoredRecord(row.getLong(2), FROM_BASE64.decode(row.getString(3))));
-          replicated.add(row.getBoolean(4));
+          waitsForStandby.add(row.getBoolean(4));
         },
         (Object) paths.toArray(String[]::new));
-    return new Found(records, replicated.contains(true));
+    return new Found(records, waitsForStandby.contains(true));
   }
 
   @Override

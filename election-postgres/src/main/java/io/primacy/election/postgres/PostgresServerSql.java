@@ -40,23 +40,27 @@ final class PostgresServerSql implements ServerSql<PostgresConnection> {
   private final String applicationNamePrefix;
   private final String name;
   private final String schema;
-  private final boolean isManaged;
+  private final boolean trustsStorage;
   private final Duration callTimeout;
 
   /**
    * Creates the SQL for the connections that serve one purpose.
    *
    * @param purpose distinguishes the connections of one backend for administrators
-   * @param isManaged whether the storage keeps every commit; if so, the tables name no server
+   * @param trustsStorage whether the storage keeps every commit; if so, the tables name no server
    * @param callTimeout the timeout for each step; rounded up to at least one second
    */
   PostgresServerSql(
-      ConnectionName name, String purpose, String schema, boolean isManaged, Duration callTimeout) {
+      ConnectionName name,
+      String purpose,
+      String schema,
+      boolean trustsStorage,
+      Duration callTimeout) {
     // These form the application_name in pg_stat_activity, which is limited to 63 bytes.
     this.applicationNamePrefix = name.node() + " " + purpose + " ";
     this.name = applicationNamePrefix + name.run();
     this.schema = schema;
-    this.isManaged = isManaged;
+    this.trustsStorage = trustsStorage;
     this.callTimeout = callTimeout;
   }
 
@@ -137,7 +141,7 @@ final class PostgresServerSql implements ServerSql<PostgresConnection> {
     Optional<Lineage> lineage = Optional.empty();
     boolean ownsTables;
     try {
-      lineage = isManaged ? lineage : Optional.of(lineage(database));
+      lineage = trustsStorage ? lineage : Optional.of(lineage(database));
       ownsTables = ownsTables(database, lineage);
     } catch (SQLException e) {
       // SQLSTATE class 08 means that the connection has failed.

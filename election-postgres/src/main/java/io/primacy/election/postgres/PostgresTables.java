@@ -110,7 +110,7 @@ final class PostgresTables {
     }
     String schema = database.schema();
     // A new schema with the role's name could hide the application's tables.
-    Optional<String> searchPathFix = SearchPath.read(database).remedy();
+    Optional<String> searchPathFix = SearchPath.read(database).reorderingSql();
     // A role that owns its schema may still lack the privilege to create schemas, and then even
     // CREATE SCHEMA IF NOT EXISTS fails.
     String sql = (database.text(SCHEMA_OWNER).isEmpty() ? CREATE_SCHEMA : "") + CREATE;
@@ -210,7 +210,7 @@ final class PostgresTables {
     return (tablesExist || owner.isEmpty()
             ? sql.strip()
             : "SET ROLE " + owner + ";\n" + sql + "RESET ROLE;")
-        + SearchPath.read(database).remedy().map(remedy -> "\n" + remedy).orElse("")
+        + SearchPath.read(database).reorderingSql().map(remedy -> "\n" + remedy).orElse("")
         + Dialect.END_OF_SQL;
   }
 

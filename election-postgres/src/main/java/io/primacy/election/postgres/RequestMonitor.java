@@ -37,7 +37,7 @@ final class RequestMonitor {
    *
    * @throws BackendException if such a statement is still running after the call timeout
    */
-  void adopt(PostgresConnection connection) throws SQLException {
+  void startMonitoring(PostgresConnection connection) throws SQLException {
     // If the last connection broke while its commit was waiting for a standby, that commit is still
     // waiting. Wait for it here, so that the server has at most one extra connection. Give up after
     // the call timeout, because the next connection may reach a new primary.

@@ -90,7 +90,7 @@ final class SearchPath {
    * Returns the statement that protects the application's tables. Empty if no table is at risk, or
    * if some are already in Primacy's schema, because reordering the path could then hide those.
    */
-  Optional<String> remedy() throws SQLException {
+  Optional<String> reorderingSql() throws SQLException {
     boolean isAtRisk =
         path.indexOf(ApplicationSchema.USER_PLACEHOLDER) == 0
             && !tablesInOtherSchemas.isEmpty()
@@ -130,7 +130,7 @@ final class SearchPath {
               + ". Stop the application, merge each pair, and drop the table in Primacy's schema."
               + " Then run 'primacy doctor' as this role before you start it.");
     }
-    return remedy()
+    return reorderingSql()
         .map(
             sql ->
                 cause

@@ -18,15 +18,15 @@ record StandbyNames(int needed, List<String> names) {
    * Matches "FIRST 1 (a, b)", "ANY 1 (a, b)" or "1 (a, b)". With a plain list of names, commits
    * wait for one standby.
    */
-  private static final Pattern QUORUM =
+  private static final Pattern COUNT_AND_NAMES =
       Pattern.compile("(?is)\\s*(?:FIRST|ANY)?\\s*(\\d{1,9})\\s*\\((.*)\\)\\s*");
 
   static StandbyNames parse(String setting) {
-    Matcher quorum = QUORUM.matcher(setting);
-    boolean hasQuorum = quorum.matches();
-    String list = hasQuorum ? quorum.group(2) : setting;
+    Matcher matcher = COUNT_AND_NAMES.matcher(setting);
+    boolean hasCount = matcher.matches();
+    String list = hasCount ? matcher.group(2) : setting;
     return new StandbyNames(
-        hasQuorum ? Integer.parseInt(quorum.group(1)) : 1,
+        hasCount ? Integer.parseInt(matcher.group(1)) : 1,
         Arrays.stream(list.split(","))
             .map(name -> name.strip().replace("\"", "").toLowerCase(Locale.ROOT))
             .filter(name -> !name.isEmpty())
