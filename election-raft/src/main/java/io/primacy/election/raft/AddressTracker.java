@@ -137,10 +137,10 @@ final class AddressTracker {
 
   /* Returns whether check() could find a reason to leave. If not, it is not worth a thread. */
   private boolean mayLeave(OwnAddress addressInUse, boolean hasLeader) {
-    boolean hasName = OwnAddress.isMachineName(stack.self().host());
+    boolean hasHostName = OwnAddress.isMachineName(stack.self().host());
     return hasLeader
-        ? hasName && !isLocal(addressInUse)
-        : hasName || !listensWhereAdvertised(addressInUse);
+        ? hasHostName && !isLocal(addressInUse)
+        : hasHostName || !listensWhereAdvertised(addressInUse);
   }
 
   private void check(OwnAddress addressInUse, boolean hasLeader, Runnable leave) {

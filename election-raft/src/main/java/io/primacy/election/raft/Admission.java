@@ -49,7 +49,7 @@ final class Admission {
    * ClusterId#randomTerm random term}.
    */
   boolean isFounderOf(ClusterId cluster) {
-    return !admitted && cluster.isFirstLogEntry() && termsVotedIn.contains(cluster.term());
+    return !admitted && cluster.isInFirstLogEntry() && termsVotedIn.contains(cluster.term());
   }
 
   /** Stores the admission permanently. Idempotent. */

@@ -133,7 +133,7 @@ final class ClientListener implements AutoCloseable {
       isAccepted = true;
     } finally {
       if (!isAccepted) {
-        end(client);
+        disconnect(client);
       }
     }
     return () -> {
@@ -144,7 +144,7 @@ final class ClientListener implements AutoCloseable {
       } catch (IOException e) {
         LOG.log(Level.DEBUG, "The connection to a client ended: " + e);
       } finally {
-        end(client);
+        disconnect(client);
       }
     };
   }
@@ -168,7 +168,7 @@ final class ClientListener implements AutoCloseable {
     }
   }
 
-  private void end(ClientConnection client) {
+  private void disconnect(ClientConnection client) {
     connections.remove(client);
     client.close();
   }
@@ -392,7 +392,7 @@ final class ClientListener implements AutoCloseable {
      * @throws ProtocolException if the client violated the protocol
      */
     void serve() throws IOException {
-      Registration state = voter.whenOpen(this::sendState);
+      Registration state = voter.addOpenListener(this::sendState);
       try {
         while (!plainSocket.isClosed()) {
           handle(wire.receive());

@@ -31,7 +31,7 @@ interface ClientService {
    * Tells a listener whether reads are being served, immediately and after each change. The
    * listener must not block.
    */
-  Registration whenOpen(Consumer<Boolean> listener);
+  Registration addOpenListener(Consumer<Boolean> listener);
 
   /** Returns whether this voter serves reads. */
   boolean isOpen();

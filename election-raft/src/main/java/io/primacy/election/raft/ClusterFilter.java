@@ -64,7 +64,7 @@ final class ClusterFilter extends Protocol {
 
   private boolean passes(Message message) {
     Address sender = message.getSrc();
-    if (sender == null || foreignVoters.renewIfForeign(sender)) {
+    if (sender == null || foreignVoters.recognizeAsForeign(sender)) {
       return false;
     }
     LogOrigin local = localOrigin.get();
@@ -94,7 +94,9 @@ final class ClusterFilter extends Protocol {
     boolean beganAtRandomTerm =
         local
             .committedId()
-            .filter(known -> known.isFirstLogEntry() && ClusterId.isRandom(known.term()))
+            .filter(
+                clusterId ->
+                    clusterId.isInFirstLogEntry() && ClusterId.isInRandomRange(clusterId.term()))
             .isPresent();
     if (!beganAtRandomTerm
         || voter.isEmpty()
@@ -107,7 +109,7 @@ final class ClusterFilter extends Protocol {
     }
     // A voter at term 0 has not taken part in any cluster yet.
     boolean termMatchesCluster =
-        response.currTerm() == 0 || ClusterId.isRandom(response.currTerm());
+        response.currTerm() == 0 || ClusterId.isInRandomRange(response.currTerm());
     if (termMatchesCluster) {
       verifiedLegacyVoters.put(voter.get(), sender);
     } else {

@@ -46,7 +46,7 @@ record ClusterId(long number, long index, long term) {
   }
 
   /** Returns whether a term was counted from a {@link #randomTerm}. */
-  static boolean isRandom(long term) {
+  static boolean isInRandomRange(long term) {
     return term >= MIN_RANDOM_TERM;
   }
 
@@ -80,7 +80,7 @@ record ClusterId(long number, long index, long term) {
   }
 
   /** Returns whether the log began with this id, rather than gaining it in an upgrade. */
-  boolean isFirstLogEntry() {
+  boolean isInFirstLogEntry() {
     return index == 1;
   }
 

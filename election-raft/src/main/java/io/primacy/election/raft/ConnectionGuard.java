@@ -156,14 +156,14 @@ final class ConnectionGuard {
    * because members can get new addresses.
    */
   boolean isMember(InetAddress address) {
-    if (isKnown(address) || isLocalAddress(address)) {
+    if (isCachedMemberAddress(address) || isLocalAddress(address)) {
       return true;
     }
     resolveMembers();
-    return isKnown(address);
+    return isCachedMemberAddress(address);
   }
 
-  private boolean isKnown(InetAddress address) {
+  private boolean isCachedMemberAddress(InetAddress address) {
     return members.values().stream().anyMatch(addresses -> addresses.contains(address));
   }
 
@@ -196,7 +196,8 @@ final class ConnectionGuard {
   private synchronized boolean tryAcquireSlot(InetAddress from) {
     int total = checksPerAddress.values().stream().mapToInt(Integer::intValue).sum();
     int checksFromAddress = checksPerAddress.getOrDefault(from, 0);
-    if (checksFromAddress >= MAX_CHECKS_PER_ADDRESS || (total >= MAX_CHECKS && !isKnown(from))) {
+    if (checksFromAddress >= MAX_CHECKS_PER_ADDRESS
+        || (total >= MAX_CHECKS && !isCachedMemberAddress(from))) {
       return false;
     }
     checksPerAddress.put(from, checksFromAddress + 1);

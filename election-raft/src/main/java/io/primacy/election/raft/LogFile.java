@@ -74,7 +74,7 @@ final class LogFile {
     }
   }
 
-  static void put(ByteBuffer out, long index, LogEntry entry) {
+  static void writeEntry(ByteBuffer out, long index, LogEntry entry) {
     out.put((byte) 1).putInt(HEADER_BYTES + entry.length()).putLong(entry.term()).putLong(index);
     out.put((byte) (entry.internal() ? 1 : 0)).putInt(entry.length());
     if (entry.length() > 0) {
@@ -82,7 +82,7 @@ final class LogFile {
     }
   }
 
-  static LogEntry entry(ByteBuffer in) {
+  static LogEntry readEntry(ByteBuffer in) {
     long term = in.getLong(1 + Integer.BYTES);
     boolean internal = in.get(HEADER_BYTES - Integer.BYTES - 1) == 1;
     byte[] command = new byte[in.limit() - HEADER_BYTES];
@@ -91,7 +91,7 @@ final class LogFile {
   }
 
   /** Returns whether an entry begins at a position, in a log that was checked. */
-  static boolean beginsAt(ByteBuffer log, int position) {
+  static boolean hasEntryAt(ByteBuffer log, int position) {
     return log.limit() - position >= HEADER_BYTES && log.get(position) == 1;
   }
 
@@ -118,7 +118,7 @@ final class LogFile {
     int position = 0;
     while (isIntactAt(position)) {
       lastIndex = indexAt(bytes, position);
-      LogEntry entry = entry(bytes.slice(position, entryLengthAt(bytes, position)));
+      LogEntry entry = readEntry(bytes.slice(position, entryLengthAt(bytes, position)));
       requireKnownFormat(entry);
       requirePlausibleHeader(entry);
       position += entryLengthAt(bytes, position);
@@ -144,7 +144,7 @@ final class LogFile {
   }
 
   private boolean isIntactAt(int position) {
-    if (!beginsAt(bytes, position) || entryLengthAt(bytes, position) > bytes.limit() - position) {
+    if (!hasEntryAt(bytes, position) || entryLengthAt(bytes, position) > bytes.limit() - position) {
       return false;
     }
     int length = bytes.getInt(position + HEADER_BYTES - Integer.BYTES);

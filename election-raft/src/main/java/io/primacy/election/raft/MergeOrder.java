@@ -65,18 +65,18 @@ final class MergeOrder extends Protocol {
    * @param groups the voters that take part in the merge, one group for each side of the partition.
    *     A group can be smaller than the view that its members had
    * @param views the view that each voter had before the merge, where known
-   * @param self the voter that runs the merge, which JGroups calls the merge leader
+   * @param initiator the voter that runs the merge, which JGroups calls the merge leader
    */
   static List<Address> merge(
-      Collection<Collection<Address>> groups, Map<Address, View> views, Address self) {
-    List<Address> all = groups.stream().flatMap(Collection::stream).toList();
+      Collection<Collection<Address>> groups, Map<Address, View> views, Address initiator) {
+    List<Address> participants = groups.stream().flatMap(Collection::stream).toList();
     return groups.stream()
         .sorted(
             Comparator.comparing(
-                    (Collection<Address> group) -> !startsWithBridge(group, views, all))
+                    (Collection<Address> group) -> !startsWithBridge(group, views, participants))
                 .thenComparing(group -> hasLostMembers(group, views))
                 .thenComparing(group -> -group.size())
-                .thenComparing(group -> group.contains(self)))
+                .thenComparing(group -> group.contains(initiator)))
         .flatMap(Collection::stream)
         .distinct()
         .toList();
@@ -88,8 +88,10 @@ final class MergeOrder extends Protocol {
    * does not.
    */
   private static boolean startsWithBridge(
-      Collection<Address> group, Map<Address, View> views, List<Address> reachable) {
-    return viewOf(group, views).filter(view -> !reachable.contains(view.getCoord())).isPresent();
+      Collection<Address> group, Map<Address, View> views, List<Address> participants) {
+    return viewOfFirstMember(group, views)
+        .filter(view -> !participants.contains(view.getCoord()))
+        .isPresent();
   }
 
   /*
@@ -98,10 +100,13 @@ final class MergeOrder extends Protocol {
    * A would exclude B again.
    */
   private static boolean hasLostMembers(Collection<Address> group, Map<Address, View> views) {
-    return viewOf(group, views).filter(view -> !group.containsAll(view.getMembers())).isPresent();
+    return viewOfFirstMember(group, views)
+        .filter(view -> !group.containsAll(view.getMembers()))
+        .isPresent();
   }
 
-  private static Optional<View> viewOf(Collection<Address> group, Map<Address, View> views) {
+  private static Optional<View> viewOfFirstMember(
+      Collection<Address> group, Map<Address, View> views) {
     return group.stream().findFirst().map(views::get);
   }
 }

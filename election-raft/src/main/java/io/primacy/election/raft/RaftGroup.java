@@ -138,7 +138,7 @@ final class RaftGroup {
       return false;
     }
     try {
-      byte[] encoded = command.encode(format(current.channel().getView()));
+      byte[] encoded = command.encode(commandFormat(current.channel().getView()));
       if (leader.get().address().equals(current.channel().getAddress())) {
         append(current.raft(), encoded);
       } else {
@@ -152,7 +152,7 @@ final class RaftGroup {
   }
 
   /* Returns the format of a command that is sent or appended now. */
-  private int format(View connected) {
+  private int commandFormat(View connected) {
     return Formats.next(
         applier.records().format(), stack.names(), Formats.announced(connected.getMembers()));
   }
@@ -511,7 +511,7 @@ final class RaftGroup {
           || !Command.hasValidChecksum(command, 0, command.length)) {
         return;
       }
-      if (Command.format(command, 0, command.length) > format(current.channel().getView())) {
+      if (Command.format(command, 0, command.length) > commandFormat(current.channel().getView())) {
         LOG.log(Level.DEBUG, "A command has a format that not all voters read; it is sent again");
         return;
       }

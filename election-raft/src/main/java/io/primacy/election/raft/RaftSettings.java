@@ -100,7 +100,7 @@ final class RaftSettings {
    */
   static Optional<VoterAddress> localVoter(BackendContext context) {
     Optional<VoterAddress> self = VoterSettings.self(context, "raft", LOG_DIR);
-    if (self.isEmpty() && endpoints(context.settings()).isEmpty()) {
+    if (self.isEmpty() && clientEndpoints(context.settings()).isEmpty()) {
       throw new BackendException(
           "A client needs the address of a voter. Set primacy.election.raft.members or"
               + " primacy.election.raft.connect.");
@@ -113,7 +113,7 @@ final class RaftSettings {
    * the current process runs: an operator command is a client even if it uses a voter's
    * configuration.
    */
-  static boolean isNodeVoter(BackendContext context) {
+  static boolean isVoterConfiguration(BackendContext context) {
     Settings settings = context.settings();
     String id = settings.find(VoterSettings.ID).orElse(context.node());
     return !settings.find(VoterSettings.ROLE).equals(Optional.of(VoterSettings.Role.CLIENT))
@@ -121,7 +121,7 @@ final class RaftSettings {
             .anyMatch(voter -> voter.id().equals(id));
   }
 
-  static List<ClientEndpoint> endpoints(Settings settings) {
+  static List<ClientEndpoint> clientEndpoints(Settings settings) {
     return settings
         .find(CONNECT)
         .orElseGet(
@@ -139,7 +139,7 @@ final class RaftSettings {
     List<VoterAddress> members = settings.find(MEMBERS).orElse(List.of());
     Stream<String> addresses =
         members.isEmpty()
-            ? endpoints(settings).stream().map(ClientEndpoint::toString)
+            ? clientEndpoints(settings).stream().map(ClientEndpoint::toString)
             : members.stream().map(VoterAddress::where);
     return addresses.collect(Collectors.toCollection(TreeSet::new));
   }

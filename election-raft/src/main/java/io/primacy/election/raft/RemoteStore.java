@@ -84,7 +84,7 @@ final class RemoteStore implements RecordStore {
             context.settings().find(RaftSettings.MEMBERS).orElse(List.of()), this::probeVoter);
     this.connector =
         new VoterConnector(
-            RaftSettings.endpoints(context.settings()),
+            RaftSettings.clientEndpoints(context.settings()),
             context.settings().get(VoterSettings.CLUSTER),
             tls,
             context.environment().time(),
@@ -207,7 +207,8 @@ final class RemoteStore implements RecordStore {
     ClientEndpoint endpoint = ClientEndpoint.forVoter(voter);
     // A client that is configured with other addresses may have no route to this one, so a failed
     // probe does not show that the voter is down.
-    boolean isConfiguredEndpoint = RaftSettings.endpoints(context.settings()).contains(endpoint);
+    boolean isConfiguredEndpoint =
+        RaftSettings.clientEndpoints(context.settings()).contains(endpoint);
     return probe
         .probeStatus(voter.id(), endpoint, highestSeenVersion.get(), tenthsOfCallTimeout(3))
         .thenApply(
@@ -378,7 +379,7 @@ final class RemoteStore implements RecordStore {
     private final Optional<RaftTls> tls;
     private final TimeSource time;
     private final EventLoop loop;
-    private final Duration interval;
+    private final Duration pingInterval;
     private final Duration lease;
     private final ReconnectPause pause;
     private final RemoteStore store;
@@ -400,7 +401,7 @@ final class RemoteStore implements RecordStore {
     /**
      * Creates a connector, which does not connect before {@link #start}.
      *
-     * @param interval how often to ask a voter for its state
+     * @param pingInterval how often to ask a voter for its state
      * @param lease how long a session can be valid while no voter is serving
      */
     VoterConnector(
@@ -409,7 +410,7 @@ final class RemoteStore implements RecordStore {
         Optional<RaftTls> tls,
         TimeSource time,
         EventLoop loop,
-        Duration interval,
+        Duration pingInterval,
         Duration lease,
         RemoteStore store) {
       this.endpoints = endpoints;
@@ -417,9 +418,9 @@ final class RemoteStore implements RecordStore {
       this.tls = tls;
       this.time = time;
       this.loop = loop;
-      this.interval = interval;
+      this.pingInterval = pingInterval;
       this.lease = lease;
-      this.pause = new ReconnectPause(interval.dividedBy(2));
+      this.pause = new ReconnectPause(pingInterval.dividedBy(2));
       this.leaseEnd = time.nanoTime();
       this.store = store;
       this.thread = RaftThreads.daemon("raft-dial", this::keepConnected);
@@ -574,7 +575,7 @@ final class RemoteStore implements RecordStore {
     private void tick() {
       if (closed.getCount() > 0) {
         // The next tick is scheduled first, so that an error below cannot stop the ticks.
-        loop.schedule(interval, this::tick);
+        loop.schedule(pingInterval, this::tick);
       }
       Wire currentWire = wire;
       if (currentWire != null) {
@@ -591,14 +592,14 @@ final class RemoteStore implements RecordStore {
     }
 
     private long silenceTimeoutNanos() {
-      return interval.toNanos() * MAX_SILENT_INTERVALS;
+      return pingInterval.toNanos() * MAX_SILENT_INTERVALS;
     }
 
     private void backOff() {
       long now = time.nanoTime();
-      Duration length = pause.begin(now, leaseEnd - now > 0);
+      Duration delay = pause.begin(now, leaseEnd - now > 0);
       try {
-        closed.await(length.toMillis(), TimeUnit.MILLISECONDS);
+        closed.await(delay.toMillis(), TimeUnit.MILLISECONDS);
       } catch (InterruptedException e) {
         // Closing; the loop ends.
       }

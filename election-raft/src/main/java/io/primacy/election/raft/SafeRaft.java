@@ -368,7 +368,7 @@ final class SafeRaft extends RAFT {
       if (failed) {
         return currentTerm(); // The log may belong to the next channel by now.
       }
-      if (log_impl.lastAppended() == 0 && !ClusterId.isRandom(currentTerm())) {
+      if (log_impl.lastAppended() == 0 && !ClusterId.isInRandomRange(currentTerm())) {
         // A new cluster must not reuse the terms of an earlier attempt to found it.
         currentTerm(ClusterId.randomTerm());
       }

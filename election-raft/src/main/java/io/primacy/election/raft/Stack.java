@@ -32,7 +32,6 @@ import org.jgroups.protocols.UNICAST3;
 import org.jgroups.protocols.pbcast.GMS;
 import org.jgroups.protocols.pbcast.NAKACK2;
 import org.jgroups.protocols.pbcast.STABLE;
-import org.jgroups.protocols.raft.NO_DUPES;
 import org.jgroups.protocols.raft.RAFT;
 import org.jgroups.protocols.raft.election.BaseElection;
 import org.jgroups.stack.Configurator;
@@ -139,9 +138,9 @@ record Stack(
   static final class StackFile {
 
     private static final int MAX_BYTES = 1 << 20;
-    private static final String NO_DUPES = "raft.NO_DUPES";
-    private static final String GMS = "pbcast.GMS";
-    private static final String ELECTION = "raft.ELECTION2";
+    private static final String NO_DUPES_NAME = "raft.NO_DUPES";
+    private static final String GMS_NAME = "pbcast.GMS";
+    private static final String ELECTION_NAME = "raft.ELECTION2";
     private static final String RAFT_NAME = "raft.RAFT";
 
     private final String file;
@@ -183,13 +182,15 @@ record Stack(
       List<ProtocolConfiguration> others = new ArrayList<>(configs);
       others.removeIf(
           config ->
-              hasName(config, NO_DUPES) || hasName(config, ELECTION) || hasName(config, RAFT_NAME));
+              hasName(config, NO_DUPES_NAME)
+                  || hasName(config, ELECTION_NAME)
+                  || hasName(config, RAFT_NAME));
       others.replaceAll(
           config -> hasName(config, "TCP") ? replaceWith(ParallelTcp.class, config) : config);
       others.replaceAll(
           config -> hasName(config, "FRAG2") ? replaceWith(PlainMessages.class, config) : config);
       boolean hasPolicy =
-          configs.get(indexOf(GMS)).getProperties().containsKey("membership_change_policy");
+          configs.get(indexOf(GMS_NAME)).getProperties().containsKey("membership_change_policy");
       try {
         others.forEach(ProtocolConfiguration::substituteVariables);
         List<Protocol> created =
@@ -197,11 +198,12 @@ record Stack(
                 Configurator.createProtocolsAndInitializeAttrs(others, new ProtocolStack()));
         // read() has checked that these three come in this order, so inserting them one by one puts
         // each at its position in the file.
-        created.add(indexOf(NO_DUPES), new NoDuplicates());
-        created.add(indexOf(ELECTION), election);
+        created.add(indexOf(NO_DUPES_NAME), new NoDuplicates());
+        created.add(indexOf(ELECTION_NAME), election);
         created.add(indexOf(RAFT_NAME), raft);
         if (!hasPolicy) {
-          created.add(indexOf(GMS), MergeOrder.installIn((GMS) created.get(indexOf(GMS))));
+          created.add(
+              indexOf(GMS_NAME), MergeOrder.installIn((GMS) created.get(indexOf(GMS_NAME))));
         }
         return created;
       } catch (Exception e) {
@@ -218,15 +220,19 @@ record Stack(
 
     private List<String> problems() {
       List<String> problems = new ArrayList<>();
-      for (String needed : List.of(NO_DUPES, GMS, ELECTION, RAFT_NAME)) {
+      for (String needed : List.of(NO_DUPES_NAME, GMS_NAME, ELECTION_NAME, RAFT_NAME)) {
         if (indexOf(needed) < 0) {
           problems.add(needed + " is missing");
         }
       }
-      requireOrder(problems, NO_DUPES, GMS, "otherwise it would let a voter join twice");
+      requireOrder(problems, NO_DUPES_NAME, GMS_NAME, "otherwise it would let a voter join twice");
       requireOrder(
-          problems, GMS, ELECTION, "otherwise the election would not learn the membership");
-      requireOrder(problems, ELECTION, RAFT_NAME, "otherwise the election would run without it");
+          problems,
+          GMS_NAME,
+          ELECTION_NAME,
+          "otherwise the election would not learn the membership");
+      requireOrder(
+          problems, ELECTION_NAME, RAFT_NAME, "otherwise the election would run without it");
       if (configs.stream().noneMatch(config -> simpleName(config).startsWith("FD_ALL"))) {
         problems.add("FD_ALL3 is missing: a voter that does not respond would block the others");
       }

@@ -30,7 +30,7 @@ final class StorageUsage {
    *
    * @param used the fraction of the storage limit that the records use
    */
-  static StoredRecord record(double used) {
+  static StoredRecord toRecord(double used) {
     return new StoredRecord(1, Integer.toString((int) (used * 100)).getBytes(US_ASCII));
   }
 

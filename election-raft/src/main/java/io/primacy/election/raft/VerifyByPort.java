@@ -100,10 +100,10 @@ final class VerifyByPort extends VERIFY_SUSPECT2 {
     }
   }
 
-  private boolean isRefused(IpAddress address, int offset) {
+  private boolean isRefused(IpAddress address, int portOffset) {
     try (Socket socket = new Socket()) {
       socket.connect(
-          new InetSocketAddress(address.getIpAddress(), address.getPort() + offset),
+          new InetSocketAddress(address.getIpAddress(), address.getPort() + portOffset),
           (int) Math.max(1, timeout));
       return false;
     } catch (ConnectException e) {

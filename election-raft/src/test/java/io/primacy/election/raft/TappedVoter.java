@@ -91,7 +91,7 @@ final class TappedVoter implements ObservedVoter {
         ByteBuffer.wrap(Files.exists(file) ? Files.readAllBytes(file) : new byte[0]);
     int end = 0;
     long last = 0;
-    for (; LogFile.beginsAt(entries, end); end += LogFile.entryLengthAt(entries, end)) {
+    for (; LogFile.hasEntryAt(entries, end); end += LogFile.entryLengthAt(entries, end)) {
       last = LogFile.indexAt(entries, end);
     }
     if (last > 0) {
@@ -99,7 +99,7 @@ final class TappedVoter implements ObservedVoter {
           Command.write(new Command.RequestId(1, 1), "torn", 0, write.content())
               .encode(Formats.NEWEST);
       ByteBuffer entry = ByteBuffer.allocate(LogFile.HEADER_BYTES + command.length);
-      LogFile.put(entry, last + 1, new LogEntry(Metadata.read(log).term(), command));
+      LogFile.writeEntry(entry, last + 1, new LogEntry(Metadata.read(log).term(), command));
       write.write(file, end, entry.array());
     }
   }
