@@ -24,7 +24,7 @@ final class ComponentCall {
   }
 
   /** Completes when the call returns, with what it has thrown, or with null on success. */
-  private final CompletableFuture<@Nullable Throwable> result = new CompletableFuture<>();
+  private final CompletableFuture<@Nullable Throwable> completion = new CompletableFuture<>();
 
   private final ThreadFactory threads;
   private final String name;
@@ -54,16 +54,16 @@ final class ComponentCall {
     try {
       while (true) {
         try {
-          CompletableFuture.anyOf(result, cancellation)
+          CompletableFuture.anyOf(completion, cancellation)
               .get(Math.max(0, deadline - System.nanoTime()), TimeUnit.NANOSECONDS);
-          return result.isDone();
+          return completion.isDone();
         } catch (InterruptedException e) {
           interrupted = true; // Keeps waiting. The flag is restored below.
         } catch (TimeoutException | ExecutionException e) {
-          return result.isDone();
+          return completion.isDone();
         } catch (OutOfMemoryError e) { // Retry, because throwing would lose track of the call.
-          if (result.isDone() || cancellation.isDone() || deadline - System.nanoTime() <= 0) {
-            return result.isDone();
+          if (completion.isDone() || cancellation.isDone() || deadline - System.nanoTime() <= 0) {
+            return completion.isDone();
           }
           LowMemory.pause();
         }
@@ -85,7 +85,7 @@ final class ComponentCall {
 
   /** Returns what the call has thrown, or empty if it succeeded or is still running. */
   Optional<Throwable> thrown() {
-    return Optional.ofNullable(result.getNow(null));
+    return Optional.ofNullable(completion.getNow(null));
   }
 
   /**
@@ -93,7 +93,7 @@ final class ComponentCall {
    * an abandoned call that returns late.
    */
   void whenReturned(Consumer<Optional<Throwable>> action) {
-    result.thenRunAsync(() -> action.accept(thrown()), this::runOnNewThread);
+    completion.thenRunAsync(() -> action.accept(thrown()), this::runOnNewThread);
   }
 
   private void runOnNewThread(Runnable task) {
@@ -117,9 +117,9 @@ final class ComponentCall {
   private void run(Body body) {
     try {
       body.run();
-      result.complete(null);
+      completion.complete(null);
     } catch (Throwable e) { // Any failure of application code ends only this call.
-      result.complete(e);
+      completion.complete(e);
     }
   }
 }

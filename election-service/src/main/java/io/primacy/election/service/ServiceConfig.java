@@ -66,7 +66,7 @@ public final class ServiceConfig {
             values -> new ServiceConfigReader(values).read(store),
             key -> warn(ByteOrderMark.warning(key)));
     parsed.warnings().forEach(ServiceConfig::warn);
-    candidaciesWithHidden = new ServiceConfigReader(given.all()).uncheckedCandidacies();
+    candidaciesWithHidden = new ServiceConfigReader(given.all()).candidaciesWithoutThrowing();
   }
 
   private static void warn(String message) {
@@ -124,7 +124,9 @@ public final class ServiceConfig {
    */
   public static List<String> electionNames(Map<?, ?> settings) {
     return List.copyOf(
-        new ServiceConfigReader(new ByteOrderMark(settings).all()).uncheckedCandidacies().keySet());
+        new ServiceConfigReader(new ByteOrderMark(settings).all())
+            .candidaciesWithoutThrowing()
+            .keySet());
   }
 
   /** Returns the node, namespace, store and timing, for {@link Elections#open}. */

@@ -39,10 +39,10 @@ final class WorkPlacement {
   private final Consumer<String> warnings;
 
   private Future<?> handover = CompletableFuture.completedFuture(null);
-  private long nextHandover;
+  private long nextHandoverNanos;
   private long lastLoggedToken;
   private boolean workDiffers;
-  private long nextWarning;
+  private long nextWarningNanos;
 
   WorkPlacement(
       Elections elections,
@@ -57,7 +57,7 @@ final class WorkPlacement {
     this.rules = rules;
     this.time = time;
     this.warnings = warnings;
-    this.nextHandover = time.nanoTime();
+    this.nextHandoverNanos = time.nanoTime();
     candidacy.publishWork(rules.summary());
   }
 
@@ -84,7 +84,7 @@ final class WorkPlacement {
    */
   private void handOver(Leadership leadership, String successor) {
     long now = time.nanoTime();
-    if (!handover.isDone() || now - nextHandover < 0) {
+    if (!handover.isDone() || now - nextHandoverNanos < 0) {
       return;
     }
     if (lastLoggedToken != leadership.token().value()) {
@@ -96,18 +96,18 @@ final class WorkPlacement {
           election.name(),
           successor);
     }
-    nextHandover = now + elections.config().timing().renewEvery().toNanos();
+    nextHandoverNanos = now + elections.config().timing().renewEvery().toNanos();
     handover = election.handOver(successor).toCompletableFuture();
   }
 
   private void warnIfWorkKeepsDiffering(List<String> others) {
     long now = time.nanoTime();
     if (!workDiffers) {
-      nextWarning = now + MAX_DEPLOYMENT_TIME.toNanos();
+      nextWarningNanos = now + MAX_DEPLOYMENT_TIME.toNanos();
     }
     workDiffers = !others.isEmpty();
-    if (workDiffers && now - nextWarning >= 0) {
-      nextWarning = now + WARNING_INTERVAL.toNanos();
+    if (workDiffers && now - nextWarningNanos >= 0) {
+      nextWarningNanos = now + WARNING_INTERVAL.toNanos();
       warnings.accept(
           ("The candidates of %s have had different jobs for more than %d minutes, and only those"
                   + " of the leader run. %s has %s, unlike %s. Finish the deployment, or give each"
