@@ -151,9 +151,9 @@ public final class DatabaseAffinity implements AutoCloseable {
               executor,
               this::onResult);
       if (server.access() instanceof DatabaseConfig.Postgresql query) {
-        prober.enableNameLookup(query.access().servers(), environment);
+        prober.enableNameLookup(query.access().hostsForLookup(), environment);
       } else if (server.access() instanceof DatabaseConfig.Mysql query) {
-        prober.enableNameLookup(query.access().servers(), environment);
+        prober.enableNameLookup(query.access().hostsForLookup(), environment);
       }
       prober.warnOfTimeouts(
           "the query of the database server '" + server.name() + "'", "primacy.database.timeout");

@@ -3,7 +3,6 @@ package io.primacy.election.service.health;
 import io.primacy.election.spi.Secrets;
 import io.primacy.election.spi.Setting;
 import io.primacy.election.spi.Settings;
-import java.net.URL;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;
@@ -30,7 +29,7 @@ import java.util.stream.Stream;
 public record JdbcAccess(
     String url, Optional<String> user, Optional<String> password, Map<String, String> properties) {
 
-  private static final Setting<String> URL =
+  private static final Setting<String> URL_SETTING =
       Setting.of(
               "url",
               "the database, as jdbc:postgresql://host:port/name",
@@ -49,16 +48,17 @@ public record JdbcAccess(
    * Extracts {@code a:5432,b} from {@code jdbc:postgresql://a:5432,b/ledger}. Messages show only
    * this part, because the others can contain a password.
    */
-  private static final Pattern HOSTS = Pattern.compile("^[a-z0-9:]+//([^/?;@]+)(?:[/?;][^@]*)?$");
+  private static final Pattern HOSTS_FOR_DISPLAY =
+      Pattern.compile("^[a-z0-9:]+//([^/?;@]+)(?:[/?;][^@]*)?$");
 
   /**
    * Finds the servers in a URL, including Oracle's forms {@code @db:1521} and {@code (HOST=db)}.
    */
-  private static final Pattern SERVERS =
+  private static final Pattern HOSTS_FOR_LOOKUP =
       Pattern.compile("(?i)(?://|@|\\(host ?= ?)([\\w.:,-]++)(?!.*@|//)");
 
   /** The settings that {@link #of} reads. */
-  public static final List<Setting<?>> SETTINGS = List.of(URL, USER, PASSWORD, PROPERTIES);
+  public static final List<Setting<?>> SETTINGS = List.of(URL_SETTING, USER, PASSWORD, PROPERTIES);
 
   /** The work to do on a connection, see {@link JdbcAccess#with}. */
   @FunctionalInterface
@@ -70,7 +70,7 @@ public record JdbcAccess(
   /** Creates an instance from validated settings. */
   public static JdbcAccess of(Settings settings) {
     return new JdbcAccess(
-        settings.get(URL),
+        settings.get(URL_SETTING),
         settings.find(USER),
         settings.find(PASSWORD),
         settings.below(PROPERTIES));
@@ -110,20 +110,20 @@ public record JdbcAccess(
     }
   }
 
-  Optional<String> hosts() {
-    return HOSTS.matcher(url).results().map(found -> found.group(1)).findFirst();
+  Optional<String> hostsForDisplay() {
+    return HOSTS_FOR_DISPLAY.matcher(url).results().map(found -> found.group(1)).findFirst();
   }
 
   /**
    * Returns the hosts for a {@link NameLookup}, as {@code socket://HOST}. That is the scheme under
    * which the JVM selects a proxy for a TCP connection.
    */
-  List<String> servers() {
+  List<String> hostsForLookup() {
     String beforeOptions = url.split("[;?]", 2)[0];
     if (url.indexOf('@', beforeOptions.length()) >= 0) {
       return List.of(); // What looks like a host could be part of a password.
     }
-    return SERVERS
+    return HOSTS_FOR_LOOKUP
         .matcher(beforeOptions)
         .results()
         .flatMap(found -> Stream.of(found.group(1).split(",")))

@@ -29,7 +29,7 @@ final class JdbcCheck implements DescribedCheck {
 
   @Override
   public List<String> servers() {
-    return access.servers();
+    return access.hostsForLookup();
   }
 
   @Override
@@ -49,7 +49,7 @@ final class JdbcCheck implements DescribedCheck {
    */
   @Override
   public String describeAttempt() {
-    return access.hosts().filter(hosts -> hosts.contains(",")).isPresent()
+    return access.hostsForDisplay().filter(hosts -> hosts.contains(",")).isPresent()
         ? action()
             + "; a silent server leaves no time for the next, so list the nearest first, or with"
             + " PostgreSQL use loadBalanceHosts and hostRecheckSeconds"
@@ -57,7 +57,7 @@ final class JdbcCheck implements DescribedCheck {
   }
 
   private String action() {
-    return "run '" + query + "'" + access.hosts().map(hosts -> " on " + hosts).orElse("");
+    return "run '" + query + "'" + access.hostsForDisplay().map(hosts -> " on " + hosts).orElse("");
   }
 
   private static List<Setting<?>> settings() {

@@ -38,7 +38,7 @@ public final class Prober<T> {
 
   private static final Logger LOG = System.getLogger(Prober.class.getName());
 
-  private final Question<T> question;
+  private final Question<T> blockingCall;
   private final Schedule schedule;
   private final EventLoop loop;
   private final TimeSource time;
@@ -59,13 +59,13 @@ public final class Prober<T> {
    * @param listener receives every result, on the loop
    */
   public Prober(
-      Question<T> question,
+      Question<T> blockingCall,
       Schedule schedule,
       EventLoop loop,
       TimeSource time,
       Executor thread,
       Consumer<Answer<T>> listener) {
-    this.question = question;
+    this.blockingCall = blockingCall;
     this.schedule = schedule;
     this.loop = loop;
     this.time = time;
@@ -161,7 +161,7 @@ public final class Prober<T> {
       Answer<T> answer = Answer.failed("it ended without an answer");
       try {
         begin();
-        answer = Answer.of(question.ask(schedule.timeout()));
+        answer = Answer.of(blockingCall.ask(schedule.timeout()));
       } catch (Throwable e) {
         // Anything that application code throws counts as a failure.
         answer = Answer.failed(FailureReason.of(e));

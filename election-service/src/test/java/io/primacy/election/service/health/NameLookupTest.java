@@ -77,7 +77,7 @@ class NameLookupTest {
       """)
   void onlyTheHostsOfADatabaseAreLookedUp(String url, String hosts) {
     JdbcAccess access = new JdbcAccess(url, Optional.empty(), Optional.empty(), Map.of());
-    assertThat(String.join(" ", access.servers()).replace("socket://", "")).isEqualTo(hosts);
+    assertThat(String.join(" ", access.hostsForLookup()).replace("socket://", "")).isEqualTo(hosts);
   }
 
   private void check() {
