@@ -70,7 +70,7 @@ final class ShardDiagnosis {
         .map(
             reason ->
                 "a health check fails on %s, which owns %s of them: %s"
-                    .formatted(member.node(), group.ownedBy(member.node()), reason));
+                    .formatted(member.node(), group.countOwnedBy(member.node()), reason));
   }
 
   /**

@@ -91,7 +91,7 @@ record ShardDrain(String node, List<String> groups, long sinceMillis) {
     for (ShardGroupSnapshot group : snapshot.shardGroups()) {
       for (Candidate member : group.availableMembers()) {
         ShardMembers.failedChecks(member)
-            .filter(any -> group.ownedBy(member.node()) > 0)
+            .filter(any -> group.countOwnedBy(member.node()) > 0)
             .ifPresent(
                 reason ->
                     warnings.add(
@@ -133,7 +133,7 @@ record ShardDrain(String node, List<String> groups, long sinceMillis) {
             shard + " has not moved: it is paused, or its planned owner does not ask for it.");
       }
     }
-    return group.ownedBy(node) == 0
+    return group.countOwnedBy(node) == 0
         ? Optional.empty()
         : Optional.of("The plan of " + group.name() + " still gives shards to " + node + ".");
   }

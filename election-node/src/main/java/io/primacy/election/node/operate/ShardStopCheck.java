@@ -28,7 +28,7 @@ record ShardStopCheck(ShardGroupSnapshot group, String node) {
         group.troubled().stream()
             .anyMatch(
                 shard -> shard.view().candidate(node).filter(shard::failedToStart).isPresent());
-    return failsHere && group.working() == 0
+    return failsHere && group.countWorking() == 0
         ? Optional.of(
             new StopVerdict(
                 group.name(),
@@ -58,7 +58,7 @@ record ShardStopCheck(ShardGroupSnapshot group, String node) {
   }
 
   private StopVerdict groupVerdict(int atRisk) {
-    Set<String> failing = group.retriedBy(node);
+    Set<String> failing = group.shardsRetriedBy(node);
     List<String> orphans =
         group.view().problems().stream()
             .filter(problem -> problem.kind() == ShardGroupView.Kind.NO_STANDBY)
@@ -76,7 +76,7 @@ record ShardStopCheck(ShardGroupSnapshot group, String node) {
               + String.join(", ", orphans.stream().limit(MAX_NAMED).toList())
               + (orphans.size() > MAX_NAMED ? ", ..." : ""));
     }
-    if (group.ownedBy(node) > failing.size() && isLastHealthyWorker()) {
+    if (group.countOwnedBy(node) > failing.size() && isLastHealthyWorker()) {
       return verdict(
           false,
           node
@@ -119,6 +119,6 @@ record ShardStopCheck(ShardGroupSnapshot group, String node) {
     return new StopVerdict(
         group.name(),
         harmless,
-        Plural.of(group.ownedBy(node), "shard") + " of " + group.name() + ": " + text + ".");
+        Plural.of(group.countOwnedBy(node), "shard") + " of " + group.name() + ": " + text + ".");
   }
 }

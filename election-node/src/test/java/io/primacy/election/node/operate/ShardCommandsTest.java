@@ -147,7 +147,7 @@ class ShardCommandsTest {
     int owned = 0;
     for (int second = 0; second < 120; second += 4) {
       ClusterSnapshot snapshot = workers.snapshot();
-      owned += snapshot.shardGroups().get(0).ownedBy("n1");
+      owned += snapshot.shardGroups().get(0).countOwnedBy("n1");
       assertThat(snapshot.workingShards()).isZero();
       assertThat(snapshot.workingElections()).isZero();
       assertThat(workers.refusals("n1")).isEmpty();

@@ -97,7 +97,7 @@ public record ClusterSnapshot(
   }
 
   public long workingShards() {
-    return shardGroups().stream().mapToLong(ShardGroupSnapshot::working).sum();
+    return shardGroups().stream().mapToLong(ShardGroupSnapshot::countWorking).sum();
   }
 
   /**

@@ -31,7 +31,10 @@ public record ShardGroupSnapshot(
   /** Returns the members that are alive, meaning that they still renew their sessions. */
   public List<Candidate> members() {
     return election.stream()
-        .flatMap(group -> group.view().candidates().stream().filter(group.succession()::isAlive))
+        .flatMap(
+            groupElection ->
+                groupElection.view().candidates().stream()
+                    .filter(groupElection.succession()::isAlive))
         .toList();
   }
 
@@ -50,12 +53,12 @@ public record ShardGroupSnapshot(
         .toList();
   }
 
-  public int ownedBy(String node) {
+  public int countOwnedBy(String node) {
     return view.owned().getOrDefault(node, 0);
   }
 
   /** Returns the election names of the shards for which a node is retrying a failed start. */
-  public Set<String> retriedBy(String node) {
+  public Set<String> shardsRetriedBy(String node) {
     return troubled.stream()
         .filter(shard -> retryingOwner(shard).filter(node::equals).isPresent())
         .map(ElectionSnapshot::name)
@@ -63,7 +66,7 @@ public record ShardGroupSnapshot(
   }
 
   /** Returns how many shards have an owner and are not {@linkplain #isStarting still starting}. */
-  public long working() {
+  public long countWorking() {
     return view.owned().values().stream().mapToLong(count -> count).sum()
         - troubled.stream().filter(ShardGroupSnapshot::isStarting).count();
   }

@@ -43,7 +43,7 @@ public final class SnapshotCache {
   private Optional<Map<String, Object>> status = Optional.empty();
   private Optional<String> problem = Optional.empty();
   private CompletableFuture<Void> reading = CompletableFuture.completedFuture(null);
-  private long readAt;
+  private long readAtNanos;
   private long readDurationNanos;
   private long nextReadNanos;
 
@@ -103,8 +103,8 @@ public final class SnapshotCache {
       status.ifPresent(
           fields ->
               document
-                  .put("age_ms", Duration.ofNanos(nanoClock.getAsLong() - readAt).toMillis())
-                  .put("refresh_ms", Duration.ofNanos(interval()).toMillis())
+                  .put("age_ms", Duration.ofNanos(nanoClock.getAsLong() - readAtNanos).toMillis())
+                  .put("refresh_ms", Duration.ofNanos(intervalNanos()).toMillis())
                   .put("checking", !reader.renewals(RenewalTimes::isLivenessKnown))
                   .put("status", fields));
       return document.toMap();
@@ -156,12 +156,12 @@ public final class SnapshotCache {
     }
     status = Optional.of(fields);
     problem = Optional.empty();
-    readAt = startNanos;
+    readAtNanos = startNanos;
     readDurationNanos = now - startNanos;
-    nextReadNanos = startNanos + interval();
+    nextReadNanos = startNanos + intervalNanos();
   }
 
-  private long interval() {
+  private long intervalNanos() {
     return Math.max(MIN_INTERVAL.toNanos(), readDurationNanos * (1 + PAUSE_FACTOR));
   }
 }

@@ -108,7 +108,7 @@ public final class SnapshotReader {
     public ClusterSnapshot toSnapshot(
         Collection<String> named, Map<String, NodeView> read, Instant readAt) {
       Map<String, NodeView> sessions = Map.copyOf(read);
-      List<ElectionSnapshot> judged = new ArrayList<>();
+      List<ElectionSnapshot> electionSnapshots = new ArrayList<>();
       List<ShardGroupView> groups = new ArrayList<>();
       List<ElectionSnapshot> troubled = new ArrayList<>();
       List<ElectionSnapshot> paused = new ArrayList<>();
@@ -123,7 +123,7 @@ public final class SnapshotReader {
                             jobs.getOrDefault(name, Map.of()),
                             sessions,
                             readAt));
-        election.ifPresent(judged::add);
+        election.ifPresent(electionSnapshots::add);
         ShardPlan plan = plans.get(name);
         if (plan != null
             && !plan.owners().isEmpty()
@@ -134,7 +134,7 @@ public final class SnapshotReader {
         }
       }
       return new ClusterSnapshot(
-          judged,
+          electionSnapshots,
           sessions,
           groups,
           troubled,
