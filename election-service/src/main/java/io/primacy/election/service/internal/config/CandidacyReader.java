@@ -29,11 +29,11 @@ import java.util.regex.Pattern;
  */
 public final class CandidacyReader {
 
-  public static final String FORM =
+  public static final String SYNTAX_HINT =
       "write a list, for example [ { name = ledger, priority = 10 } ].";
 
-  private static final String LIST = "elections";
-  private static final String KEY = "primacy.elections";
+  private static final String LIST_NAME = "elections";
+  private static final String FULL_KEY = "primacy.elections";
 
   /**
    * Matches keys that lack a numeric index, such as {@code elections.name} or {@code elections[x]}.
@@ -41,40 +41,39 @@ public final class CandidacyReader {
   private static final Pattern KEY_WITHOUT_INDEX =
       Pattern.compile("elections(\\.(?!\\d{1,9}(\\.|$))|\\[(?!\\d{1,9}]$))");
 
-  private final Section primacy;
+  private final Section root;
   private final Map<Integer, SettingTree> entries = new TreeMap<>();
   // The original text of each name. It explains a duplicate that arises because two unquoted names,
   // such as "1.1" and "1.10", are parsed as the same number.
   private final Map<String, String> spellings = new HashMap<>();
   private final Map<String, Candidacy> candidacies = new LinkedHashMap<>();
 
-  private CandidacyReader(Section primacy) {
-    this.primacy = primacy;
+  private CandidacyReader(Section root) {
+    this.root = root;
   }
 
   /**
    * Returns the candidacies by election, in the configured order. Includes every entry with a valid
    * name, even if its other settings are invalid.
    */
-  public static Map<String, Candidacy> read(Section primacy) {
-    CandidacyReader reader = new CandidacyReader(primacy);
-    primacy.tree(LIST).ifPresent(reader::collect);
-    if (primacy.isFlat()) {
-      primacy.values().keySet().stream()
+  public static Map<String, Candidacy> read(Section root) {
+    CandidacyReader reader = new CandidacyReader(root);
+    root.tree(LIST_NAME).ifPresent(reader::collect);
+    if (root.isFlat()) {
+      root.values().keySet().stream()
           .filter(key -> KEY_WITHOUT_INDEX.matcher(key).lookingAt())
           .forEach(
               key ->
-                  primacy.problem(
+                  root.problem(
                       key,
                       "primacy.%s is not a setting. %s is a list, with keys such as %2$s[0].name and %2$s[0].priority."
-                          .formatted(Excerpt.of(key), KEY)));
+                          .formatted(Excerpt.of(key), FULL_KEY)));
     }
     // The name rule marks "name" as a value that all releases must read alike: if it was parsed as
     // a number, that number is the name, and a warning is logged.
     reader.entries.forEach(
         (index, entry) ->
-            primacy
-                .element(LIST, index, entry, "for example { name = ledger }")
+            root.element(LIST_NAME, index, entry, "for example { name = ledger }")
                 .map(
                     section ->
                         section.withNameRule((key, written, number) -> key.equals(NAME.name())))
@@ -102,8 +101,8 @@ public final class CandidacyReader {
     list.elements.forEach(this::add);
     Map<String, SettingTree> numbered = new TreeMap<>(list.fields);
     // Drop the keys that are not indexes. For flat settings, read() reports each of them.
-    if (numbered.keySet().removeIf(index -> !index.matches("\\d{1,9}")) && !primacy.isFlat()) {
-      primacy.problem(LIST, KEY + ": " + FORM);
+    if (numbered.keySet().removeIf(index -> !index.matches("\\d{1,9}")) && !root.isFlat()) {
+      root.problem(LIST_NAME, FULL_KEY + ": " + SYNTAX_HINT);
     }
     numbered.forEach((index, entry) -> add(Integer.parseInt(index), entry));
   }
@@ -112,7 +111,7 @@ public final class CandidacyReader {
   private void add(int index, SettingTree part) {
     SettingTree entry =
         entries.computeIfAbsent(index, absent -> SettingTree.object(Map.of(), part.origin));
-    String key = LIST + "[" + index + "]";
+    String key = LIST_NAME + "[" + index + "]";
     entry.isList |= part.isList;
     merge(key, entry, part.fields);
     if (part.written != null) {
@@ -132,7 +131,7 @@ public final class CandidacyReader {
             return;
           }
           if (value.written != null && other.written != null) {
-            primacy.problem(inner, "primacy." + inner + " is set twice. Remove one of the two.");
+            root.problem(inner, "primacy." + inner + " is set twice. Remove one of the two.");
           } else if (value.written != null) {
             other.written = value.written;
             other.parsed = value.parsed;

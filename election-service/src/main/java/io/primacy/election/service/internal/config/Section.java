@@ -251,9 +251,9 @@ public final class Section {
     String scalar = values().get(name);
     List<String> written = scalar == null ? elements(name) : List.of(scalar);
     List<String> stripped = written.stream().map(String::strip).toList();
-    boolean isIgnored =
+    boolean ignoresWhitespace =
         scalar == null ? parseToSameValue(setting, written, stripped) : !setting.isVerbatim();
-    if (isIgnored && !written.equals(stripped)) {
+    if (ignoresWhitespace && !written.equals(stripped)) {
       String message = ": spaces and line ends around this value are ignored. Remove them.";
       problems.warn(qualify(name), origins.get(name), qualify(name) + message);
       values.replaceAll((key, value) -> withoutIndex(key).equals(name) ? value.strip() : value);
@@ -265,7 +265,7 @@ public final class Section {
           origins.get(name),
           problems);
     }
-    if (isFlat() && hasParsedElement(name) && keepsEveryCharacter(setting, written)) {
+    if (isFlat() && hasParsedElement(name) && isWhitespaceSignificant(setting, written)) {
       String message = ": put each value in quotes. Without them, 0755 or 1.10 loses its zero.";
       problems.warn(qualify(name), origins.get(name), qualify(name) + message);
     }
@@ -284,7 +284,7 @@ public final class Section {
         .anyMatch(element -> element.parsed instanceof Number);
   }
 
-  private static boolean keepsEveryCharacter(Setting<?> setting, List<String> list) {
+  private static boolean isWhitespaceSignificant(Setting<?> setting, List<String> list) {
     return !parseToSameValue(setting, list, list.stream().map(each -> each + " ").toList());
   }
 
