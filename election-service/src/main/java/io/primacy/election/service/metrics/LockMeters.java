@@ -44,22 +44,22 @@ final class LockMeters {
     if (closed) {
       return;
     }
-    Tags tags = labels.and("set", usage.set());
+    Tags setLabels = labels.and("set", usage.set());
     Gauge.builder("primacy.locks.holders", usage::holders)
-        .tags(tags)
+        .tags(setLabels)
         .description("How many locks of the set this node holds.")
         .register(registry);
     Gauge.builder("primacy.locks.waiters", usage::waiters)
-        .tags(tags)
+        .tags(setLabels)
         .description("How many requests on this node wait for a lock of the set.")
         .register(registry);
     Gauge.builder("primacy.locks.oldest.holder", () -> seconds(usage.oldestHolder()))
-        .tags(tags)
+        .tags(setLabels)
         .baseUnit("seconds")
         .description("How long this node has held its oldest lock of the set.")
         .register(registry);
     Gauge.builder("primacy.locks.oldest.waiter", () -> seconds(usage.oldestWaiter()))
-        .tags(tags)
+        .tags(setLabels)
         .baseUnit("seconds")
         .description("How long the oldest request on this node has waited for a lock of the set.")
         .register(registry);

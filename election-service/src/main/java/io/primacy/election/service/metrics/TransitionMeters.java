@@ -38,14 +38,14 @@ final class TransitionMeters implements ElectionObserver {
   private final Tags tags;
   private final LongSupplier nanoClock;
   private final Function<ElectionView, OptionalLong> leaderSilenceMillis;
-  private final Counter leaderless;
+  private final Counter totalLeaderlessSeconds;
 
   // These two fields are used only by changed().
   private List<Transition> knownTransitions = List.of();
   private boolean hasFirstView;
 
   // These two fields are written by changed(), and read by the gauge.
-  private volatile OptionalLong leaderlessSince = OptionalLong.empty();
+  private volatile OptionalLong noRecordedLeaderSince = OptionalLong.empty();
   private volatile Optional<ElectionView> latest = Optional.empty();
 
   /**
@@ -61,14 +61,14 @@ final class TransitionMeters implements ElectionObserver {
     this.tags = tags;
     this.nanoClock = nanoClock;
     this.leaderSilenceMillis = leaderSilenceMillis;
-    this.leaderless =
+    this.totalLeaderlessSeconds =
         Counter.builder("primacy.leaderless")
             .baseUnit("seconds")
             .description("The total time without a leader. Increases when the next leader begins.")
             .tags(tags)
             .register(registry);
     // Register all counters at 0, so that the first transition shows as an increase.
-    CAUSES.forEach(this::counter);
+    CAUSES.forEach(this::getOrRegisterCounter);
     Gauge.builder("primacy.leader.absence", this::leaderAbsenceSeconds)
         .baseUnit("seconds")
         .description(
@@ -82,9 +82,9 @@ final class TransitionMeters implements ElectionObserver {
   public void changed(ElectionView view) {
     latest = Optional.of(view);
     if (view.leader().isPresent()) {
-      leaderlessSince = OptionalLong.empty();
-    } else if (leaderlessSince.isEmpty()) {
-      leaderlessSince = OptionalLong.of(nanoClock.getAsLong());
+      noRecordedLeaderSince = OptionalLong.empty();
+    } else if (noRecordedLeaderSince.isEmpty()) {
+      noRecordedLeaderSince = OptionalLong.of(nanoClock.getAsLong());
     }
     // The record keeps only the last few transitions. Any that have dropped out were counted
     // earlier.
@@ -102,11 +102,11 @@ final class TransitionMeters implements ElectionObserver {
     // Unknown causes from a newer release share one label value, to bound the number of time
     // series.
     String cause = CAUSES.contains(transition.cause()) ? transition.cause() : OTHER;
-    counter(cause).increment();
-    transition.gapMillis().ifPresent(gap -> leaderless.increment(gap / 1e3));
+    getOrRegisterCounter(cause).increment();
+    transition.gapMillis().ifPresent(gap -> totalLeaderlessSeconds.increment(gap / 1e3));
   }
 
-  private Counter counter(String cause) {
+  private Counter getOrRegisterCounter(String cause) {
     return Counter.builder("primacy.transitions")
         .description("Changes of leader in the record, by cause.")
         .tags(tags.and("cause", cause))
@@ -118,7 +118,7 @@ final class TransitionMeters implements ElectionObserver {
    * leader, or else since the last renewal of a dead leader.
    */
   private double leaderAbsenceSeconds() {
-    OptionalLong since = leaderlessSince;
+    OptionalLong since = noRecordedLeaderSince;
     return since.isPresent()
         ? (nanoClock.getAsLong() - since.getAsLong()) / 1e9
         : latest.map(leaderSilenceMillis).orElse(OptionalLong.empty()).orElse(0) / 1e3;
