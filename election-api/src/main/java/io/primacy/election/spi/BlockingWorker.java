@@ -35,7 +35,7 @@ final class BlockingWorker implements CallQueue.Consumer {
   private static final Logger LOG = System.getLogger(BlockingBackend.class.getName());
 
   private static final Duration FIRST_BACKOFF = Duration.ofMillis(100);
-  private static final Duration LOCKED_BACKOFF = Duration.ofMillis(5);
+  private static final Duration LOCKED_RECORD_BACKOFF = Duration.ofMillis(5);
   private static final Duration RECOVERY_POLL = Duration.ofMillis(100);
 
   private final BlockingStore store;
@@ -138,7 +138,7 @@ final class BlockingWorker implements CallQueue.Consumer {
     while (isActive()) {
       boolean isConnected = false;
       try {
-        begin(List.of());
+        beginCall(List.of());
         RecordConnection connection = store.connector().call();
         isConnected = true;
         synchronized (this) {
@@ -178,7 +178,7 @@ final class BlockingWorker implements CallQueue.Consumer {
   }
 
   /* Call this before each call into the client library. */
-  private void begin(Collection<? extends CompletableFuture<?>> calls) {
+  private void beginCall(Collection<? extends CompletableFuture<?>> calls) {
     queue.begin(this, calls);
     markCalling();
   }
@@ -262,7 +262,7 @@ final class BlockingWorker implements CallQueue.Consumer {
           }
         });
     if (!conflicts.isEmpty()) {
-      begin(conflicts.values());
+      beginCall(conflicts.values());
       Map<String, StoredRecord> current = connection.read(conflicts.keySet());
       // The connection may skip a locked record. Such a write had no effect, so it stays queued.
       boolean hasSkipped = conflicts.keySet().removeAll(skippedPaths(batch.values(), current));
@@ -271,7 +271,7 @@ final class BlockingWorker implements CallQueue.Consumer {
               result.complete(new WriteOutcome.Conflict(Optional.ofNullable(current.get(path)))));
       current.forEach((path, record) -> hintIfChanged(path, record.version()));
       if (hasSkipped) {
-        awaitWakeUp(System.nanoTime() + LOCKED_BACKOFF.toNanos());
+        awaitWakeUp(System.nanoTime() + LOCKED_RECORD_BACKOFF.toNanos());
       }
     }
   }
@@ -291,7 +291,7 @@ final class BlockingWorker implements CallQueue.Consumer {
   private void executeReads(RecordConnection connection) throws Exception {
     Map<CompletableFuture<Optional<StoredRecord>>, String> batch = queue.nextReads();
     if (!batch.isEmpty()) {
-      begin(batch.keySet());
+      beginCall(batch.keySet());
       Map<String, StoredRecord> found = connection.read(Set.copyOf(batch.values()));
       batch.forEach((result, path) -> result.complete(Optional.ofNullable(found.get(path))));
       found.forEach((path, record) -> hintIfChanged(path, record.version()));
@@ -301,7 +301,7 @@ final class BlockingWorker implements CallQueue.Consumer {
   private void executeConfigChecks(RecordConnection connection) throws Exception {
     List<CompletableFuture<List<String>>> pending = queue.configChecks();
     if (!pending.isEmpty()) {
-      begin(pending);
+      beginCall(pending);
       List<String> warnings = List.copyOf(connection.warnings());
       pending.forEach(result -> result.complete(warnings));
     }
@@ -312,7 +312,7 @@ final class BlockingWorker implements CallQueue.Consumer {
     if (pending.isEmpty()) {
       return;
     }
-    begin(pending.keySet());
+    beginCall(pending.keySet());
     Optional<Set<String>> paths =
         connection
             .list(Collections.max(pending.values()))
@@ -329,7 +329,7 @@ final class BlockingWorker implements CallQueue.Consumer {
                 new BackendException(
                     store.withStoreName("too slow to spare time between renewals")));
       } else {
-        begin(List.of(call.getKey()));
+        beginCall(List.of(call.getKey()));
         call.getKey()
             .complete(
                 connection.openSessionsAfter(call.getValue().after(), call.getValue().limit()));
@@ -341,7 +341,7 @@ final class BlockingWorker implements CallQueue.Consumer {
     List<String> watched = store.watchers().paths();
     knownVersions.keySet().retainAll(Set.copyOf(watched));
     if (!watched.isEmpty()) {
-      begin(List.of());
+      beginCall(List.of());
       Map<String, Long> versions = connection.versions(watched);
       watched.forEach(path -> hintIfChanged(path, versions.getOrDefault(path, Hint.UNKNOWN)));
     }

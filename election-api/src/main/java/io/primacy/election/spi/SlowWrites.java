@@ -146,13 +146,14 @@ final class SlowWrites {
             .filter(QueuedWrite::grantsLease)
             .findAny()
             .map(write -> committed.get(write.path()));
-    if (committed.isEmpty() && isLong(now - startNanos)) {
+    if (committed.isEmpty() && exceedsSlowThreshold(now - startNanos)) {
       // A slow write delays the renewal even if it ends in a conflict.
       renewalsOwed = RENEWALS_BETWEEN_SLOW_ROWS;
     }
     // Only a renewal shows that the store is fast again: a slow trigger may not fire on inserts,
     // for example.
-    if (committed.isEmpty() || (isSlow() && renewed.isEmpty() && !isLong(now - startNanos))) {
+    if (committed.isEmpty()
+        || (isSlow() && renewed.isEmpty() && !exceedsSlowThreshold(now - startNanos))) {
       return;
     }
     // Only a single statement with several rows can be compared with the time for one row.
@@ -244,10 +245,10 @@ final class SlowWrites {
   }
 
   boolean isSlow() {
-    return isLong(lastBatchNanos) && sessionVersion > 0;
+    return exceedsSlowThreshold(lastBatchNanos) && sessionVersion > 0;
   }
 
-  private boolean isLong(long nanos) {
+  private boolean exceedsSlowThreshold(long nanos) {
     return nanos > leaseNanos / 8;
   }
 
