@@ -31,7 +31,7 @@ import java.util.function.Predicate;
 public final class Client {
 
   /** The value of a write that is expected to conflict. */
-  public static final String PROBE = "must not be stored";
+  public static final String PROBE_VALUE = "must not be stored";
 
   private static final String KEY_COLLISION_HINT =
       ". This rule had not written the record before: the store mixes up records of different keys or namespaces";
@@ -60,7 +60,7 @@ public final class Client {
      * hintsToSkip} hints.
      */
     public void await(RuleContext rule, int hintsToSkip, long version, String change) {
-      rule.until(
+      rule.await(
           () ->
               "a hint for "
                   + change
@@ -207,7 +207,7 @@ public final class Client {
    */
   public Optional<WriteOutcome> tryToProbe(Duration timeout, RecordKey key) {
     return tryToWrite(
-        timeout, key, 0, PROBE, outcome -> !(outcome instanceof WriteOutcome.Unknown));
+        timeout, key, 0, PROBE_VALUE, outcome -> !(outcome instanceof WriteOutcome.Unknown));
   }
 
   private Optional<WriteOutcome> tryToWrite(
@@ -219,7 +219,7 @@ public final class Client {
     AtomicReference<CompletableFuture<WriteOutcome>> latest =
         new AtomicReference<>(sendWrite(key, expected, value).toCompletableFuture());
     boolean hasEnded =
-        rule.holdsWithin(
+        rule.pollUntil(
             timeout,
             () -> {
               CompletableFuture<WriteOutcome> write = requireNonNull(latest.get());
@@ -290,7 +290,7 @@ public final class Client {
    * Returns the current record by provoking a write conflict, which unlike a read cannot be stale.
    */
   public Optional<StoredRecord> current(RecordKey key) {
-    return requireConflict(key, 0, PROBE);
+    return requireConflict(key, 0, PROBE_VALUE);
   }
 
   /** Returns the current version of an existing record. */
@@ -309,7 +309,7 @@ public final class Client {
    * a new record and the result is empty.
    */
   public Optional<StoredRecord> currentIfPresent(RecordKey key) {
-    return writeUntilOutcomeKnown(key, 0, PROBE) instanceof WriteOutcome.Committed
+    return writeUntilOutcomeKnown(key, 0, PROBE_VALUE) instanceof WriteOutcome.Committed
         ? Optional.empty()
         : current(key);
   }
@@ -350,7 +350,7 @@ public final class Client {
 
   /** Waits until a read returns this version or a later one. */
   public void awaitVersion(RecordKey key, long version) {
-    rule.until(
+    rule.await(
         "a read of " + key + " by " + name + " returns version " + version + " or later",
         () -> tryRead(key).map(StoredRecord::version).orElse(0L) >= version);
   }
@@ -367,11 +367,11 @@ public final class Client {
     CompletableFuture<WriteOutcome> outcome = write.toCompletableFuture();
     BooleanSupplier isRead = () -> value.equals(text(tryRead(key)));
     BooleanSupplier isUnknown = () -> outcome.getNow(null) instanceof WriteOutcome.Unknown;
-    rule.until(
+    rule.await(
         "the write of '" + value + "' during the fault takes effect",
         () -> isRead.getAsBoolean() || isUnknown.getAsBoolean());
     if (isUnknown.getAsBoolean()
-        && !rule.holdsWithin(callTimeout, isRead) // The request may still be in flight.
+        && !rule.pollUntil(callTimeout, isRead) // The request may still be in flight.
         && !value.equals(text(currentIfPresent(key)))) { // Reads can be stale.
       throw new LateError.UnsentWrite(
           "The write never reached the store, although the fault does not lose requests. The backend returned "
@@ -382,7 +382,7 @@ public final class Client {
 
   /** Waits until the store responds. */
   public void awaitStore(RecordKey key) {
-    rule.until("the store responds to " + name, () -> responds(key));
+    rule.await("the store responds to " + name, () -> responds(key));
   }
 
   public Watch watch(RecordKey key) {
@@ -393,13 +393,13 @@ public final class Client {
   /** Reads a record. Returns empty if it does not exist, or if the read fails or times out. */
   public Optional<StoredRecord> tryRead(RecordKey key) {
     CompletableFuture<Optional<StoredRecord>> response = sendRead(key).toCompletableFuture();
-    boolean done = rule.holdsWithin(rule.eventually(), response::isDone);
+    boolean done = rule.pollUntil(rule.eventTimeout(), response::isDone);
     return done && !response.isCompletedExceptionally() ? response.join() : Optional.empty();
   }
 
   private boolean responds(RecordKey key) {
     CompletableFuture<Optional<StoredRecord>> response = sendRead(key).toCompletableFuture();
-    return rule.holdsWithin(rule.eventually(), response::isDone)
+    return rule.pollUntil(rule.eventTimeout(), response::isDone)
         && !response.isCompletedExceptionally();
   }
 }

@@ -131,7 +131,7 @@ public final class FaultProofs {
                     outcome instanceof WriteOutcome.Committed
                         && cluster.nanoTime() - start < timeout.toNanos())
             .toCompletableFuture();
-    return cluster.holdsWithin(timeout, isPrompt::isDone) && isPrompt.join();
+    return cluster.pollUntil(timeout, isPrompt::isDone) && isPrompt.join();
   }
 
   private static Outage inject(Fault fault, TckCluster cluster) throws Exception {

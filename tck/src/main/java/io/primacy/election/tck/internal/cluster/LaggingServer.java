@@ -97,7 +97,7 @@ public final class LaggingServer {
     suspend();
     CompletableFuture<WriteOutcome> write =
         writer.sendWrite(key("prompt"), 0, "without " + name).toCompletableFuture();
-    cluster.holdsWithin(timeout, write::isDone);
+    cluster.pollUntil(timeout, write::isDone);
     return !(write.getNow(null) instanceof WriteOutcome.Committed);
   }
 
@@ -158,7 +158,7 @@ public final class LaggingServer {
   }
 
   /** Lets the nodes connect only to the server that lags. */
-  public void redirectNodes() throws Exception {
+  public void routeNodesToThisServer() throws Exception {
     for (ServerFaults other : others) {
       for (String letter : nodeLetters) {
         otherServerOutages.add(refuse(other, letter, "another server"));
@@ -184,7 +184,7 @@ public final class LaggingServer {
   }
 
   /** Ends all faults, so that the lagging server can catch up. */
-  public void end() throws Exception {
+  public void endFaults() throws Exception {
     resume();
     endAll(laggingServerOutages);
     resumeOthers();

@@ -37,8 +37,8 @@ public final class LeakCheck {
 
     run(times, action);
 
-    requireNoMoreThreads(cluster, before, TOLERANCE, times);
-    cluster.until(
+    awaitThreadsEnded(cluster, before, TOLERANCE, times);
+    cluster.await(
         "fewer than %d additional open files remain after %d repetitions; before: %d, now: %d"
             .formatted(TOLERANCE, times, files, openFiles()),
         () -> openFiles() < files + TOLERANCE);
@@ -48,7 +48,7 @@ public final class LeakCheck {
    * Waits until fewer than {@code limit} new threads remain, or fails the rule. The failure message
    * lists the threads from before the wait.
    */
-  public static void requireNoMoreThreads(
+  public static void awaitThreadsEnded(
       TckCluster cluster, Set<Thread> before, int limit, int repetitions) {
     String names =
         additionalThreads(before, threads()).stream()
@@ -57,7 +57,7 @@ public final class LeakCheck {
             .stream()
             .map(name -> name.getKey() + " (" + name.getValue() + ")")
             .collect(joining(", "));
-    cluster.until(
+    cluster.await(
         "fewer than %d additional threads remain after %d repetitions; now: %s"
             .formatted(limit, repetitions, names),
         () -> additionalThreads(before, threads()).size() < limit);

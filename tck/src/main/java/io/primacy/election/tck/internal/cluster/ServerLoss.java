@@ -51,7 +51,7 @@ public final class ServerLoss {
 
   /** Runs the scenario with a stopped leader, and also with each follower that the kit can stop. */
   public static void runForEveryServer(TckCluster cluster, Scenario scenario) throws Exception {
-    runInTurns(cluster, Fault.STOP_ONE_SERVER, cluster.servers().stopsOfEveryServer(), scenario);
+    runInTurns(cluster, Fault.STOP_ONE_SERVER, cluster.servers().stopStrikes(), scenario);
   }
 
   /**
@@ -70,7 +70,7 @@ public final class ServerLoss {
     Optional<ServerGroup<?>> group = cluster.servers().group();
     if (fault != Fault.FREEZE_ONE_SERVER // A frozen server still accepts connections.
         && group.isPresent()
-        && !cluster.holdsWithin(cluster.lease(), group.get()::isAnyServerDown)) {
+        && !cluster.pollUntil(cluster.lease(), group.get()::isAnyServerDown)) {
       cluster.markNotInjected(fault, "all servers kept running");
     }
     return outage;

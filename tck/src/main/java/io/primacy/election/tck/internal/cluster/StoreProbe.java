@@ -48,11 +48,11 @@ public final class StoreProbe implements AutoCloseable {
   public List<String> warnings() {
     try {
       Client client = open();
-      Duration timeout = cluster.eventually();
+      Duration timeout = cluster.eventTimeout();
       retry("read", timeout, () -> client.sendRead(SESSION));
       // The session record is created first, because a store may inspect it, for example its
       // permissions.
-      cluster.holdsWithin(timeout, createSession(client).toCompletableFuture()::isDone);
+      cluster.pollUntil(timeout, createSession(client).toCompletableFuture()::isDone);
       return List.copyOf(
           retry("call of warnings()", timeout, () -> client.backend().warnings(NODE)));
     } catch (RuntimeException e) {
@@ -83,7 +83,7 @@ public final class StoreProbe implements AutoCloseable {
         remainingNanos > 0;
         remainingNanos = deadline - cluster.nanoTime()) {
       CompletableFuture<T> response = call.get().toCompletableFuture();
-      if (cluster.holdsWithin(Duration.ofNanos(remainingNanos), response::isDone)) {
+      if (cluster.pollUntil(Duration.ofNanos(remainingNanos), response::isDone)) {
         try {
           return response.join();
         } catch (CompletionException e) {

@@ -109,7 +109,7 @@ public record StoreServers(
    * Returns strikes that stop the reported leader and then, if possible, each follower, because the
    * harness may be wrong about the leader.
    */
-  List<Strike> stopsOfEveryServer() throws Exception {
+  List<Strike> stopStrikes() throws Exception {
     List<Strike> strikes = new ArrayList<>(strikes(Fault.STOP_ONE_SERVER));
     // The kit kills followers itself. That needs a majority to survive, and may have no effect on
     // servers for which the vendor had to override stopOneServer().

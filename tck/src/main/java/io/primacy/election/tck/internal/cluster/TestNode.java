@@ -159,7 +159,7 @@ public final class TestNode {
 
   /** Retries the handover until this leader has seen that the target is alive. */
   public void handOverWhenPossible(TestNode target) {
-    rule.until(runName + " hands over to " + target, () -> handOver(target).isDone());
+    rule.await(runName + " hands over to " + target, () -> handOver(target).isDone());
   }
 
   /** Sets a directive for {@link #LEDGER} as an operator. */

@@ -45,7 +45,7 @@ public class CallbackRules {
         HANDOVERS + 1,
         cluster.history().events(TestNode.LEDGER, Kind.GRANTED).size(),
         "The number of granted callbacks");
-    cluster.until(
+    cluster.await(
         "every leadership that ended has a revoked callback",
         () -> a.contender().revocations() + b.contender().revocations() == HANDOVERS);
   }
@@ -61,7 +61,7 @@ public class CallbackRules {
     b.campaign();
 
     cluster.awaitLeader(b);
-    cluster.until(
+    cluster.await(
         "the contender of a is notified of the end",
         () -> a.contender().lastReason().equals(Optional.of(EndReason.CLOSED)));
   }
@@ -109,7 +109,7 @@ public class CallbackRules {
 
     a.campaign();
 
-    cluster.until("a becomes leader again", () -> a.contender().granted().size() == 2);
+    cluster.await("a becomes leader again", () -> a.contender().granted().size() == 2);
     cluster.awaitLeader(a);
   }
 
@@ -144,9 +144,9 @@ public class CallbackRules {
 
     cluster.awaitLeader(b);
     assertFalse(stuck.isHeld(), "A contender that does not return must not hold its leadership");
-    cluster.until("the leadership ends", stuck.ended().toCompletableFuture()::isDone);
+    cluster.await("the leadership ends", stuck.ended().toCompletableFuture()::isDone);
     release.set(true);
-    cluster.until(
+    cluster.await(
         "the contender of a is notified when it returns", () -> a.contender().revocations() == 1);
   }
 
@@ -190,12 +190,12 @@ public class CallbackRules {
     a.campaign();
     Leadership first = cluster.awaitLeader(a);
     b.campaign();
-    cluster.until("c sees a as leader", () -> leaderIs(seen, a));
+    cluster.await("c sees a as leader", () -> leaderIs(seen, a));
 
     a.close();
     Leadership second = cluster.awaitLeader(b);
 
-    cluster.until("c sees b as leader", () -> leaderIs(seen, b));
+    cluster.await("c sees b as leader", () -> leaderIs(seen, b));
     assertEquals(
         second.token(),
         last(seen).orElseThrow().token().orElseThrow(),
@@ -219,14 +219,14 @@ public class CallbackRules {
     Registration registration = b.election().observe(closed::add);
     b.election().observe(open::add);
     a.campaign();
-    cluster.until("b sees a as leader", () -> leaderIs(closed, a) && leaderIs(open, a));
+    cluster.await("b sees a as leader", () -> leaderIs(closed, a) && leaderIs(open, a));
 
     registration.close();
     cluster.settle();
     int before = closed.size();
     a.close();
 
-    cluster.until(
+    cluster.await(
         "the open observer of b sees no leader", () -> last(open).orElseThrow().leader().isEmpty());
     // Each observer has its own thread, so a wrong notification could still be on its way.
     cluster.settle();
@@ -242,7 +242,7 @@ public class CallbackRules {
     AtomicBoolean release = new AtomicBoolean();
     node.contender(election)
         .onGranted(
-            leadership -> cluster.holdsWithin(cluster.eventually().multipliedBy(9), release::get));
+            leadership -> cluster.pollUntil(cluster.eventTimeout().multipliedBy(9), release::get));
     return release;
   }
 

@@ -120,7 +120,7 @@ public class CandidateRules {
     b.campaign(1);
     c.campaign(2);
 
-    cluster.until(
+    cluster.await(
         "a sees the candidates c and b in this order",
         () -> a.seenCandidates().equals(List.of(c.name(), b.name())));
   }
@@ -134,7 +134,7 @@ public class CandidateRules {
 
     a.campaign(TestNode.LEDGER, Candidacy.plain().withAttributes(attributes));
 
-    cluster.until(
+    cluster.await(
         "b sees the attributes of a",
         () ->
             b.view().stream()
@@ -157,7 +157,7 @@ public class CandidateRules {
     assertFalse(ledAfterwards, "a must not be leader after its withdrawal");
     a.requireEndReason(EndReason.WITHDRAWN);
     cluster.awaitLeader(b);
-    cluster.until(
+    cluster.await(
         "b sees only itself as a candidate", () -> b.seenCandidates().equals(List.of(b.name())));
   }
 

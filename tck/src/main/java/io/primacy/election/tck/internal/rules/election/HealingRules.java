@@ -260,7 +260,7 @@ public class HealingRules {
     Leadership old = cluster.awaitLeader(cluster.awaitLeader());
     RecordKey key = new RecordKey("elections", TestNode.LEDGER);
     cluster.damageRecord(key);
-    cluster.until("the leader stops", () -> !old.isHeld());
+    cluster.await("the leader stops", () -> !old.isHeld());
 
     cluster.deleteRecord(key);
 
@@ -311,7 +311,7 @@ public class HealingRules {
 
     cluster.deleteRecord(key);
 
-    cluster.until("the leader stops", () -> !old.isHeld());
+    cluster.await("the leader stops", () -> !old.isHeld());
     cluster.requireEveryCandidateCanLead(nodes);
   }
 }

@@ -79,7 +79,7 @@ public class LeadershipRules {
         old.isHeld(),
         "A leader that is cut off must not hold its leadership after another node became leader");
     assertEquals(Duration.ZERO, old.remaining(), "The remaining time of a lost leadership");
-    cluster.until(
+    cluster.await(
         "the contender of a is notified of the end",
         () -> a.contender().lastReason().equals(Optional.of(EndReason.LEASE_EXPIRED)));
   }
@@ -95,7 +95,7 @@ public class LeadershipRules {
 
     assertFalse(
         leadership.isHeld(), "A leadership must not be held after one lease without renewal");
-    cluster.until("the leadership ends", leadership.ended().toCompletableFuture()::isDone);
+    cluster.await("the leadership ends", leadership.ended().toCompletableFuture()::isDone);
   }
 
   @Rule("LEAD-6")

@@ -65,7 +65,7 @@ public class OperatorRules {
 
     cluster.awaitLeader(b);
     a.requireEndReason(EndReason.DRAINED);
-    cluster.until("a remains a candidate", () -> b.seenCandidates().contains(a.name()));
+    cluster.await("a remains a candidate", () -> b.seenCandidates().contains(a.name()));
   }
 
   @Rule("ORDER-4")
@@ -158,13 +158,13 @@ public class OperatorRules {
     TestNode a = cluster.startLeader("a");
     TestNode b = startCandidate(cluster, "b", 0);
 
-    cluster.until(
+    cluster.await(
         "a steps down",
         () ->
             cluster.awaitResult("the call of stepDown", a.election().stepDown(ONE_HOUR)).isDone());
 
     cluster.awaitLeader(b);
-    cluster.until("a remains a candidate", () -> b.seenCandidates().contains(a.name()));
+    cluster.await("a remains a candidate", () -> b.seenCandidates().contains(a.name()));
     b.withdraw();
     cluster.requireNever("a becomes leader again during its waiting time", a::leads);
   }
@@ -200,11 +200,11 @@ public class OperatorRules {
     TestNode a = cluster.startLeader("a");
     TestNode b = startCandidate(cluster, "b", 9);
     TestNode c = startCandidate(cluster, "c", 0);
-    cluster.until("a sees b as a candidate", () -> a.seenCandidates().contains(b.name()));
+    cluster.await("a sees b as a candidate", () -> a.seenCandidates().contains(b.name()));
 
     b.disconnect();
 
-    cluster.until("the dead candidate b is removed", () -> !a.seenCandidates().contains(b.name()));
+    cluster.await("the dead candidate b is removed", () -> !a.seenCandidates().contains(b.name()));
     assertTrue(a.seenCandidates().contains(c.name()), "The candidate c must remain");
   }
 
@@ -226,7 +226,7 @@ public class OperatorRules {
     assertTrue(last.gapMillis().isPresent(), "The history must contain the time without a leader");
     desk.set(Directive.prefer(a.name(), TestNode.OPERATOR, now(cluster)));
     desk.clear(Directive.Kind.PREFER, Optional.of(a.name()));
-    cluster.until("b sees who removed the directive", () -> seesPreferenceCleared(b, a.name()));
+    cluster.await("b sees who removed the directive", () -> seesPreferenceCleared(b, a.name()));
   }
 
   @Rule("ORDER-16")
@@ -241,7 +241,7 @@ public class OperatorRules {
     a.set(drain);
 
     for (TestNode node : List.of(a, b)) {
-      cluster.until(
+      cluster.await(
           node + " sees both directives",
           () -> node.view().orElseThrow().directives().all().containsAll(List.of(pause, drain)));
     }
@@ -261,7 +261,7 @@ public class OperatorRules {
     TestNode a = cluster.startLeader("a");
     Leadership old = a.leadership().orElseThrow();
     long version = cluster.damageRecord(key);
-    cluster.until("the leader stops", () -> !old.isHeld());
+    cluster.await("the leader stops", () -> !old.isHeld());
 
     cluster.awaitResult(
         "the replacement of " + key,
@@ -302,12 +302,12 @@ public class OperatorRules {
     ReapOutcome outcome = reap(cluster, a, b.name(), b.elections().runId());
 
     assertEquals(ReapOutcome.CLOSED, outcome);
-    cluster.until("the session of b is closed", () -> !session(cluster, a, b).open());
+    cluster.await("the session of b is closed", () -> !session(cluster, a, b).open());
     assertEquals(ReapOutcome.NOT_OPEN, reap(cluster, a, b.name(), b.elections().runId()));
 
     b.reconnect(); // Its late writes arrive now.
 
-    cluster.until(
+    cluster.await(
         "b opens a new session",
         () -> session(cluster, a, b).open() && session(cluster, a, b).incarnation() > incarnation);
     assertTrue(before.isHeld(), "a must still be the leader");

@@ -66,7 +66,7 @@ public class PlannedHandoverRules {
     Leadership before = a.leadership().orElseThrow();
     TestNode b = cluster.startNode("b");
     b.campaign(TestNode.LEDGER, Candidacy.plain().withEligible(false));
-    cluster.until("a sees b as a candidate", () -> a.seenCandidates().contains(b.name()));
+    cluster.await("a sees b as a candidate", () -> a.seenCandidates().contains(b.name()));
     cluster.sleep(cluster.lease());
 
     HandoverOutcome outcome = a.handOver(b);
@@ -84,7 +84,7 @@ public class PlannedHandoverRules {
     TestNode c = cluster.startNode("c");
     b.campaign();
     c.campaign();
-    cluster.until("b sees c as a candidate", () -> b.seenCandidates().contains(c.name()));
+    cluster.await("b sees c as a candidate", () -> b.seenCandidates().contains(c.name()));
 
     HandoverOutcome outcome = b.handOver(c);
 
@@ -145,7 +145,7 @@ public class PlannedHandoverRules {
     AtomicBoolean release = new AtomicBoolean();
     a.contender()
         .onRevoked(
-            leadership -> cluster.holdsWithin(cluster.eventually().multipliedBy(9), release::get));
+            leadership -> cluster.pollUntil(cluster.eventTimeout().multipliedBy(9), release::get));
     a.campaign();
     cluster.awaitLeader(a);
     b.campaign();

@@ -34,10 +34,10 @@ public class ProcessRules {
         .onGranted(
             leadership -> {
               inside.set(true);
-              cluster.until("the rule ends the blocked callback", () -> !blocked.get());
+              cluster.await("the rule ends the blocked callback", () -> !blocked.get());
             });
     a.campaign();
-    cluster.until("the callback runs", inside::get);
+    cluster.await("the callback runs", inside::get);
 
     requireReturn(cluster, "leadership", () -> a.election().leadership());
     requireReturn(cluster, "isHeld", () -> a.election().leadership().ifPresent(l -> l.isHeld()));
@@ -71,7 +71,7 @@ public class ProcessRules {
     b.withdraw();
 
     cluster.awaitLeader(a);
-    cluster.until(
+    cluster.await(
         "the contender of b is notified of the end", () -> b.contender().revocations() == 1);
     assertEquals(2, a.contender().granted().size(), "The number of granted callbacks of a");
   }
@@ -110,7 +110,7 @@ public class ProcessRules {
       return;
     }
     twin.sendCampaign(TestNode.LEDGER, Candidacy.plain());
-    cluster.until(
+    cluster.await(
         "the second process of a reports that it waits",
         () -> twin.elections().session().state() == SessionView.State.REFUSED);
     twin.close();
@@ -130,7 +130,7 @@ public class ProcessRules {
             "tck-query");
     caller.setDaemon(true);
     caller.start();
-    Duration timeout = cluster.eventually();
+    Duration timeout = cluster.eventTimeout();
     boolean returned;
     try {
       returned = done.await(timeout.toMillis(), TimeUnit.MILLISECONDS);

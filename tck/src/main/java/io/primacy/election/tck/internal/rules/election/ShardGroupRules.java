@@ -80,7 +80,7 @@ public class ShardGroupRules {
 
   /** Waits until each member owns its part of the shards, and each shard has a standby. */
   private static void awaitEvenDistribution(TckCluster cluster, Member... members) {
-    cluster.within(
+    cluster.awaitWithin(
         cluster.eventLimit().times(3), // Several moves happen in sequence.
         "the shards are distributed over " + List.of(members),
         () ->
@@ -107,7 +107,7 @@ public class ShardGroupRules {
     for (String id : List.of("alice", "bob", "carol", "dave")) {
       String owner = (a.shards().owned().contains(a.shards().shardOf(id)) ? a : b).node().name();
       for (Member member : List.of(a, b)) {
-        cluster.until(
+        cluster.await(
             member + " names " + owner + " as the owner of the shard of " + id,
             () -> member.shards().owner(id).equals(Optional.of(owner)));
       }
@@ -130,7 +130,7 @@ public class ShardGroupRules {
                 String.join(",", IntStream.range(0, SHARDS).mapToObj(String::valueOf).toList()));
     Client planner = cluster.client("desk");
     AtomicLong written = new AtomicLong();
-    cluster.until(
+    cluster.await(
         "another planner writes a plan",
         () -> {
           long version = planner.tryRead(PLAN).map(StoredRecord::version).orElse(0L);
@@ -148,13 +148,13 @@ public class ShardGroupRules {
   @Rule("SHARD-3")
   final void theStandbyTakesOverAllShardsOfADisconnectedNode(TckCluster cluster) {
     Member a = join(cluster, "a");
-    cluster.until(
+    cluster.await(
         "a is the planner", () -> a.node().elections().election(GROUP).leadership().isPresent());
     Member b = join(cluster, "b");
     awaitEvenDistribution(cluster, a, b);
 
     a.node().disconnect();
-    cluster.until("b owns all shards", () -> b.ownedCount() == SHARDS);
+    cluster.await("b owns all shards", () -> b.ownedCount() == SHARDS);
     assertEquals(0, a.ownedCount(), "The number of shards that a still owns");
 
     a.node().reconnect();
@@ -217,7 +217,7 @@ public class ShardGroupRules {
     unfinished.put(shard, "first");
 
     owner.node().disconnect();
-    cluster.until(next + " owns the shard", () -> next.shards().owned().contains(shard));
+    cluster.await(next + " owns the shard", () -> next.shards().owned().contains(shard));
 
     assertEquals(Optional.empty(), tryHold(owner, "second", coin), "A lock of the former owner");
     assertEquals(Optional.of(false), tryHold(next, "second", coin), "A lock of unfinished work");

@@ -113,7 +113,7 @@ public class TokenRules {
 
     cluster.deleteRecord(new RecordKey("elections", TestNode.LEDGER));
 
-    cluster.until("the leader stops", () -> !old.isHeld());
+    cluster.await("the leader stops", () -> !old.isHeld());
     requireLarger(cluster.awaitLeader(a).token(), old.token());
   }
 
@@ -125,7 +125,7 @@ public class TokenRules {
     Leadership old = cluster.awaitLeader(a);
 
     Outage outage = cluster.stopStore();
-    cluster.until("the leader stops", () -> !old.isHeld());
+    cluster.await("the leader stops", () -> !old.isHeld());
     a.close();
     outage.end();
     TestNode b = cluster.startNode("b");
@@ -144,7 +144,7 @@ public class TokenRules {
     a.campaign();
     FencingToken token = cluster.awaitLeader(a).token();
 
-    cluster.until("b sees a as leader", () -> b.seenLeader().filter(a.name()::equals).isPresent());
+    cluster.await("b sees a as leader", () -> b.seenLeader().filter(a.name()::equals).isPresent());
 
     assertEquals(token, b.view().orElseThrow().token().orElseThrow(), "The token in the view of b");
   }
@@ -165,13 +165,13 @@ public class TokenRules {
     twin.sendCampaign(TestNode.LEDGER, Candidacy.plain().withEligible(false));
 
     Elections elections = twin.elections();
-    cluster.until("the second process of a reports that it waits", () -> isRefused(elections));
+    cluster.await("the second process of a reports that it waits", () -> isRefused(elections));
     assertEquals(
         token, a.leadership().orElseThrow().token(), "The token of the first process of a");
 
     a.close();
 
-    cluster.until("the second process of a takes over", () -> !isRefused(elections));
+    cluster.await("the second process of a takes over", () -> !isRefused(elections));
   }
 
   private static boolean isRefused(Elections elections) {
@@ -194,7 +194,7 @@ public class TokenRules {
     FencingToken seenSince = muchLarger(first.token());
     b.raiseAbove(seenSince); // Node b acts like a leader whose token was rejected by the resource.
 
-    cluster.until("the leader stops", () -> !first.isHeld());
+    cluster.await("the leader stops", () -> !first.isHeld());
     FencingToken second = cluster.awaitLeader(b).token();
     requireLarger(second, seenSince);
 

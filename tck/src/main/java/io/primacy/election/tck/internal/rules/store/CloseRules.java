@@ -46,7 +46,7 @@ public class CloseRules {
 
   @Rule(value = "CLOSE-3", needs = Fault.CUT_OFF_CLIENT)
   final void closingCompletesOpenCalls(TckCluster cluster) throws Exception {
-    Client a = cluster.client("a", cluster.namespace(), cluster.eventually());
+    Client a = cluster.client("a", cluster.namespace(), cluster.eventTimeout());
     cluster.cutOff("a");
     CompletionStage<?> read = a.sendRead(KEY);
     CompletionStage<?> write = a.sendWrite(KEY, 0, "during the outage");
@@ -59,7 +59,8 @@ public class CloseRules {
 
   private static void requireCompletion(
       TckCluster cluster, Limit limit, CompletionStage<?> call, String description) {
-    cluster.within(limit, description + " completes", () -> call.toCompletableFuture().isDone());
+    cluster.awaitWithin(
+        limit, description + " completes", () -> call.toCompletableFuture().isDone());
   }
 
   @Rule(value = "CLOSE-4", needs = Fault.CUT_OFF_CLIENT)
@@ -80,7 +81,7 @@ public class CloseRules {
     }
 
     // A leak would leave at least one thread per repetition.
-    LeakCheck.requireNoMoreThreads(cluster, before, REPETITIONS, REPETITIONS);
+    LeakCheck.awaitThreadsEnded(cluster, before, REPETITIONS, REPETITIONS);
   }
 
   private static void useAndClose(TckCluster cluster) {

@@ -94,7 +94,7 @@ public class FaultRules {
     Outage outage = cluster.disturb("a", Fault.RESET_CONNECTIONS);
     for (int i = 0; i < REPETITIONS; i++) {
       version = b.commit(KEY, version, "value " + i);
-      cluster.sleep(cluster.quietly().dividedBy(REPETITIONS));
+      cluster.sleep(cluster.observationPeriod().dividedBy(REPETITIONS));
     }
 
     outage.end();
@@ -127,7 +127,7 @@ public class FaultRules {
     long version = b.commit(KEY, 0, value);
     cluster.disturb("a", Fault.DRIP);
 
-    cluster.until("a slow read returns the complete value", () -> readsValue(a, value));
+    cluster.await("a slow read returns the complete value", () -> readsValue(a, value));
 
     long next = a.commitWhenPossible(KEY, version, value + value);
     b.awaitVersion(KEY, next);
@@ -371,10 +371,10 @@ public class FaultRules {
 
     cluster.disturb("a", Fault.SILENCE_CONNECTIONS);
 
-    cluster.within( // The limit is tripled, because some clients, such as etcd's, need 40 s.
+    cluster.awaitWithin( // The limit is tripled, because some clients, such as etcd's, need 40 s.
         cluster.eventLimit().times(3),
         "a write has a result after the connections became silent",
-        () -> !(a.write(KEY, 0, Client.PROBE) instanceof WriteOutcome.Unknown));
+        () -> !(a.write(KEY, 0, Client.PROBE_VALUE) instanceof WriteOutcome.Unknown));
     long second = a.commitWhenPossible(KEY, first, "second");
     int before = watch.count();
     long third = b.commit(KEY, second, "third");

@@ -93,7 +93,7 @@ public class HintRules {
 
       long version = writer.commit(key, 0, "written immediately after the watch began");
 
-      cluster.until(
+      cluster.await(
           "b learns from a hint that a wrote "
               + key
               + " immediately after b called watch. Changes are lost while the watch is created",
@@ -205,7 +205,7 @@ public class HintRules {
     Client.Watch closed = a.watch(KEY);
     Client.Watch open = a.watch(KEY);
     long version = a.commit(KEY, 0, "first");
-    cluster.until(
+    cluster.await(
         "a hint for each of two watches of a", () -> open.count() > 0 && closed.count() > 0);
 
     closed.registration().close();
@@ -215,7 +215,7 @@ public class HintRules {
     int openBefore = open.count();
     a.commit(KEY, version, "second");
 
-    cluster.until(
+    cluster.await(
         "a hint for a watch that is still open after another one was closed",
         () -> open.count() > openBefore);
     cluster.requireNever("a hint for the closed watch", () -> closed.count() > hintsBefore);
@@ -228,7 +228,7 @@ public class HintRules {
     Client.Watch watch = b.watch(KEY);
     b.read(KEY);
     long version = a.commit(KEY, 0, "first");
-    cluster.until("a hint for the first change, before b is closed", () -> watch.count() > 0);
+    cluster.await("a hint for the first change, before b is closed", () -> watch.count() > 0);
 
     b.close();
     cluster.settle();
@@ -304,7 +304,7 @@ public class HintRules {
    */
   private static void awaitReadInHint(
       TckCluster cluster, String value, List<CompletionStage<?>> finished, int index) {
-    cluster.until(
+    cluster.await(
         "b receives a hint for '" + value + "', and a read that starts in its callback completes",
         () -> finished.size() > index);
     cluster.awaitResult("a read inside a hint", finished.get(index));
@@ -353,7 +353,7 @@ public class HintRules {
     long version = 0;
     for (int i = 0; i < CHANGES; i++) {
       long written = a.commit(KEY, version, "change " + i);
-      cluster.until(
+      cluster.await(
           "a read that b starts when it receives a hint returns version " + written,
           () -> reader.hasSeen(written));
       version = written;

@@ -75,7 +75,7 @@ final class LagScenario {
     long first = a.commitWhenPossible(oldKey, 0, "known to all servers");
     cluster.settle();
     if (!server.suspendAndCheckIfWritesStall(a) && onlyLeader) {
-      server.end();
+      server.endFaults();
       return false;
     }
     server.fillBuffers(a);
@@ -90,13 +90,13 @@ final class LagScenario {
         new StalenessProbes(cluster, clients, Map.of(oldKey, replaced, newKey, created));
 
     server.suspendOthers();
-    server.redirectNodes();
+    server.routeNodesToThisServer();
     // Some servers answer only until they notice that they are isolated, so reads are queued before
     // the lagging server resumes.
-    probes.readUntil(cluster.quietly(), () -> false);
+    probes.readUntil(cluster.observationPeriod(), () -> false);
     server.resume();
 
-    if (!probes.readUntil(cluster.eventually(), server::isReachedByAll)) {
+    if (!probes.readUntil(cluster.eventTimeout(), server::isReachedByAll)) {
       cluster.markInconclusive(
           "A client did not connect to the server that lags, although all others refused it");
     }
@@ -120,7 +120,7 @@ final class LagScenario {
     boolean isAvailable = server.commitsWithin(cluster.lease(), a);
     if (!isAvailable) {
       server.refuseNodes();
-      isAvailable = server.commitsWithin(cluster.eventually(), a);
+      isAvailable = server.commitsWithin(cluster.eventTimeout(), a);
     }
     if (isAvailable) {
       version = server.fillBuffersWhilePossible(a, key, version);
@@ -130,7 +130,7 @@ final class LagScenario {
     server.suspendOthers();
     server.resume();
     probes.readUntil(cluster.lease(), () -> false);
-    server.redirectNodes();
+    server.routeNodesToThisServer();
     probes.readUntil(cluster.lease(), () -> false); // Gives the client time to reconnect.
 
     finish(server, probes);
@@ -144,6 +144,6 @@ final class LagScenario {
     // Writes come last, because a write that waits for a majority can hold up reads.
     probes.write();
     probes.awaitResults();
-    server.end();
+    server.endFaults();
   }
 }

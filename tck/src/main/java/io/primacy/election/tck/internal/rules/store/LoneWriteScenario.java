@@ -63,11 +63,11 @@ final class LoneWriteScenario {
     long replicatedVersion = writer.commitWhenPossible(key, 0, "known to all servers");
     boolean isConclusive = true;
 
-    server.redirectNodes();
+    server.routeNodesToThisServer();
     // Suspending the store's leader can move its role to a server that was already tested. So the
     // peers are suspended only if this server accepts writes, and, unless this server is the
     // reported leader, with a shorter timeout.
-    if (server.commitsWithin(isReportedLeader ? cluster.eventually() : cluster.lease(), writer)) {
+    if (server.commitsWithin(isReportedLeader ? cluster.eventTimeout() : cluster.lease(), writer)) {
       server.suspendOthers();
       Duration timeout = cluster.lease().dividedBy(isReportedLeader ? 1 : 3);
       OptionalLong first = writer.tryToCommit(timeout, key, replicatedVersion, "confirmed alone");
@@ -78,7 +78,7 @@ final class LoneWriteScenario {
         isConclusive = last.isPresent();
       }
     }
-    server.end();
+    server.endFaults();
     writer.close();
     return isConclusive;
   }
@@ -91,7 +91,7 @@ final class LoneWriteScenario {
     // its own.
     Client reader = cluster.clientWithoutWaiting("b", cluster.namespace(), cluster.lease());
     requireNoLoss(reader, key, version);
-    server.end();
+    server.endFaults();
     requireNoLoss(reader, key, version); // A server may discard its writes only when it rejoins.
     reader.close();
   }
@@ -102,7 +102,7 @@ final class LoneWriteScenario {
    * does not respond passes.
    */
   private void requireNoLoss(Client reader, RecordKey key, long version) {
-    Optional<WriteOutcome> outcome = reader.tryToProbe(cluster.eventually(), key);
+    Optional<WriteOutcome> outcome = reader.tryToProbe(cluster.eventTimeout(), key);
     if (outcome.isEmpty()) {
       return;
     }
@@ -111,7 +111,7 @@ final class LoneWriteScenario {
             ? conflict.current()
             : Optional.empty();
     if (found.map(StoredRecord::version).orElse(0L) < version
-        || Client.PROBE.equals(Client.text(found))) {
+        || Client.PROBE_VALUE.equals(Client.text(found))) {
       throw new AssertionError(
           "The store lost a write that one server had confirmed while all others were suspended. Expected version %d of %s after a failover, but found %s"
               .formatted(version, key, CallLog.describe(found)));

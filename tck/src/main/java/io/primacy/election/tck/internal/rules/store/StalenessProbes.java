@@ -44,7 +44,7 @@ final class StalenessProbes {
    * Keeps reading until the condition holds or the timeout expires, and returns whether it holds.
    */
   boolean readUntil(Duration timeout, BooleanSupplier condition) {
-    return cluster.holdsWithin(
+    return cluster.pollUntil(
         timeout,
         () -> {
           for (Client client : clients) {
@@ -76,7 +76,7 @@ final class StalenessProbes {
   private void write(Client client, RecordKey key, long version) {
     calls.add(
         client
-            .sendWrite(key, 0, Client.PROBE)
+            .sendWrite(key, 0, Client.PROBE_VALUE)
             .thenAccept(
                 outcome -> {
                   if (outcome instanceof WriteOutcome.Conflict conflict) {
@@ -102,8 +102,8 @@ final class StalenessProbes {
         () -> !violations.isEmpty() || calls.stream().allMatch(CompletableFuture::isDone);
     // The server need not respond, so the calls first get their whole call timeout. Only then does
     // the wait begin whose timeout fails the rule.
-    cluster.holdsWithin(clients.get(0).callTimeout(), isDecided);
-    cluster.until("all calls to the server that lags complete", isDecided);
+    cluster.pollUntil(clients.get(0).callTimeout(), isDecided);
+    cluster.await("all calls to the server that lags complete", isDecided);
     requireNoViolation();
   }
 

@@ -228,7 +228,7 @@ public class VersionRules {
     cluster.deleteRecord(KEY);
 
     a.requireConflict(KEY, before, "record was deleted");
-    cluster.until("a read shows that " + KEY + " was deleted", () -> a.read(KEY).isEmpty());
+    cluster.await("a read shows that " + KEY + " was deleted", () -> a.read(KEY).isEmpty());
   }
 
   private static long writeTwice(Client client) {
