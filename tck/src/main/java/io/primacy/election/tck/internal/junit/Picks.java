@@ -24,7 +24,7 @@ public final class Picks {
   }
 
   /** Returns whether a rule was picked, either alone, with its chapter or with its whole kit. */
-  public static boolean contain(Class<?> kit, String chapter, String method) {
+  public static boolean isPicked(Class<?> kit, String chapter, String method) {
     return latest.stream()
         .filter(pick -> pick.kit().equals(kit.getName()))
         .filter(pick -> pick.chapter().isEmpty() || pick.chapter().equals(chapter))
