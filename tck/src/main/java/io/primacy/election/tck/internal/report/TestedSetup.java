@@ -12,7 +12,7 @@ import java.util.Set;
  * plain words, for somebody who is choosing a store.
  *
  * @param servers the number of the store's servers; empty if the vendor's harness names none
- * @param eventually the longest wait for an expected event
+ * @param eventTimeout the longest wait for an expected event
  * @param unclaimed the ids of the rules that need a capability or a fault that the store or its
  *     harness lacks, whether or not they were selected for this run
  * @param onTrust what the kit has accepted from the harness without a test
@@ -20,7 +20,7 @@ import java.util.Set;
 public record TestedSetup(
     OptionalInt servers,
     Duration lease,
-    Duration eventually,
+    Duration eventTimeout,
     Set<String> unclaimed,
     List<String> onTrust) {
 
