@@ -39,13 +39,15 @@ public class ProcessRules {
     a.campaign();
     cluster.await("the callback runs", inside::get);
 
-    requireReturn(cluster, "leadership", () -> a.election().leadership());
-    requireReturn(cluster, "isHeld", () -> a.election().leadership().ifPresent(l -> l.isHeld()));
-    requireReturn(cluster, "view", () -> a.election().view());
-    requireReturn(cluster, "session", () -> a.elections().session());
-    requireReturn(cluster, "observe", () -> a.election().observe(view -> {}));
-    requireReturn(cluster, "eligible", () -> a.election().eligible(true));
-    requireReturn(cluster, "campaign", () -> a.sendCampaign(OTHER_ELECTION, Candidacy.plain()));
+    requireNonBlocking(cluster, "leadership", () -> a.election().leadership());
+    requireNonBlocking(
+        cluster, "isHeld", () -> a.election().leadership().ifPresent(l -> l.isHeld()));
+    requireNonBlocking(cluster, "view", () -> a.election().view());
+    requireNonBlocking(cluster, "session", () -> a.elections().session());
+    requireNonBlocking(cluster, "observe", () -> a.election().observe(view -> {}));
+    requireNonBlocking(cluster, "eligible", () -> a.election().eligible(true));
+    requireNonBlocking(
+        cluster, "campaign", () -> a.sendCampaign(OTHER_ELECTION, Candidacy.plain()));
     cluster.awaitLeader(a, OTHER_ELECTION);
     blocked.set(false);
   }
@@ -119,7 +121,7 @@ public class ProcessRules {
   /*
    * Runs the call on its own thread, so that the rule fails instead of hanging if the call blocks.
    */
-  private static void requireReturn(TckCluster cluster, String methodName, Runnable call) {
+  private static void requireNonBlocking(TckCluster cluster, String methodName, Runnable call) {
     CountDownLatch done = new CountDownLatch(1);
     Thread caller =
         new Thread(
