@@ -142,7 +142,7 @@ final class LagScenario {
     probes.readUntil(cluster.lease(), () -> false);
     probes.awaitResults();
     // Writes come last, because a write that waits for a majority can hold up reads.
-    probes.write();
+    probes.provokeConflict();
     probes.awaitResults();
     server.endFaults();
   }

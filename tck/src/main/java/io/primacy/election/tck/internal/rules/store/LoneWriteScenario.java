@@ -29,7 +29,7 @@ final class LoneWriteScenario {
 
   private final TckCluster cluster;
   // Gives each isolation its own record keys.
-  private int turns;
+  private int isolationCount;
 
   LoneWriteScenario(TckCluster cluster) {
     this.cluster = cluster;
@@ -39,12 +39,12 @@ final class LoneWriteScenario {
     int count = cluster.servers().perServerFaults().size();
     // Stores with fewer than three servers are skipped. The survivor of a pair can stay available
     // only by confirming writes alone, so doing that is no defect.
-    boolean isConclusive = count < 3;
-    for (int round = 0; round < MAX_ROUNDS && !isConclusive; round++) {
-      isConclusive = true;
+    boolean isDone = count < 3;
+    for (int round = 0; round < MAX_ROUNDS && !isDone; round++) {
+      isDone = true;
       OptionalInt reportedLeader = cluster.servers().leaderIndex();
       for (int i = 0; i < count; i++) {
-        isConclusive &=
+        isDone &=
             isolate((reportedLeader.orElse(0) + i) % count, reportedLeader.isPresent() && i == 0);
       }
       cluster.sleep(cluster.lease()); // Lets the servers find each other again.
@@ -57,7 +57,7 @@ final class LoneWriteScenario {
    * reached its peers through the socket buffers.
    */
   private boolean isolate(int index, boolean isReportedLeader) throws Exception {
-    LaggingServer server = new LaggingServer(cluster, List.of("a", "b"), index, turns++);
+    LaggingServer server = new LaggingServer(cluster, List.of("a", "b"), index, isolationCount++);
     RecordKey key = server.key("alone");
     Client writer = cluster.client("a");
     long replicatedVersion = writer.commitWhenPossible(key, 0, "known to all servers");
@@ -72,9 +72,10 @@ final class LoneWriteScenario {
       Duration timeout = cluster.lease().dividedBy(isReportedLeader ? 1 : 3);
       OptionalLong first = writer.tryToCommit(timeout, key, replicatedVersion, "confirmed alone");
       if (first.isPresent()) {
-        long filled = server.fillBuffersWhilePossible(writer, key, first.getAsLong());
-        OptionalLong last = writer.tryToCommit(timeout, key, filled, "fits into no buffer");
-        requireSurvival(server, key, last.orElse(filled));
+        long versionAfterFiller = server.fillBuffersWhilePossible(writer, key, first.getAsLong());
+        OptionalLong last =
+            writer.tryToCommit(timeout, key, versionAfterFiller, "fits into no buffer");
+        requireSurvival(server, key, last.orElse(versionAfterFiller));
         isConclusive = last.isPresent();
       }
     }

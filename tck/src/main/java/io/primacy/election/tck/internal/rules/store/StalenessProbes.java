@@ -67,13 +67,13 @@ final class StalenessProbes {
   /**
    * Tries to create the existing records again, to check the versions in the resulting conflicts.
    */
-  void write() {
+  void provokeConflict() {
     for (Client client : clients) {
-      knownVersions.forEach((key, version) -> write(client, key, version));
+      knownVersions.forEach((key, version) -> provokeConflict(client, key, version));
     }
   }
 
-  private void write(Client client, RecordKey key, long version) {
+  private void provokeConflict(Client client, RecordKey key, long version) {
     calls.add(
         client
             .sendWrite(key, 0, Client.PROBE_VALUE)
