@@ -379,7 +379,7 @@ final class TckExtension
     boolean mayBeCausedByLoad = mayBeCausedByLoad(context, attempt);
     text.append(mayBeCausedByLoad ? TOO_SLOW_MESSAGE.formatted(attempt.load()) : "")
         .append(attempt.problems().stream().distinct().collect(Collectors.joining("\n")))
-        .append(attempt.answersFast() ? LOST_EVENT_MESSAGE.formatted(attempt.load()) : "");
+        .append(attempt.storeIsResponsive() ? LOST_EVENT_MESSAGE.formatted(attempt.load()) : "");
     if (rule != null) {
       text.append(
           mayBeCausedByLoad ? "\n\nIf it fails there, too, the store breaks the rule." : "\n");

@@ -11,15 +11,15 @@ import org.jspecify.annotations.Nullable;
  * @param thrown what the rule threw, or null if it ended normally
  * @param isUnsafe whether the history contains a safety violation, which a slow machine can never
  *     explain
- * @param answersFast whether the store answered a read promptly after the rule had waited in vain
- *     for an event such as a hint, which shows that the event was lost rather than late
+ * @param storeIsResponsive whether the store answered a read promptly after the rule had waited in
+ *     vain for an event such as a hint, which shows that the event was lost rather than late
  * @param load the highest load during the attempt
  */
 public record Attempt(
     List<String> problems,
     @Nullable Throwable thrown,
     boolean isUnsafe,
-    boolean answersFast,
+    boolean storeIsResponsive,
     MachineLoad load) {
 
   public boolean passed() {
@@ -48,6 +48,6 @@ public record Attempt(
       return true;
     }
     boolean isWrongResult = thrown instanceof AssertionError && !(thrown instanceof LateError);
-    return !isWrongResult && !answersFast;
+    return !isWrongResult && !storeIsResponsive;
   }
 }
