@@ -54,9 +54,9 @@ public final class Threads {
   }
 
   /** Creates a daemon thread whose death must not go unnoticed, but does not start it. */
-  public static Thread newEssential(String name, Runnable body, Consumer<Throwable> whenDead) {
+  public static Thread newEssential(String name, Runnable body, Consumer<Throwable> onFailure) {
     Thread thread = newDaemon(name, body);
-    thread.setUncaughtExceptionHandler((dead, error) -> whenDead.accept(error));
+    thread.setUncaughtExceptionHandler((dead, error) -> onFailure.accept(error));
     return thread;
   }
 
@@ -69,15 +69,15 @@ public final class Threads {
    * Runs tasks until {@code next} returns null. If a task fails or leaves the thread interrupted,
    * the next task is not affected. Allocates no memory between two tasks.
    *
-   * @param failed the message that is logged with a failure
+   * @param failureMessage the message that is logged with a failure
    */
   public static void runAll(
-      Supplier<@Nullable Runnable> next, Logger log, Level level, String failed) {
+      Supplier<@Nullable Runnable> next, Logger log, Level level, String failureMessage) {
     for (Runnable task = next.get(); task != null; task = next.get()) {
       try {
         task.run();
       } catch (Throwable e) {
-        tryToLog(log, level, failed, e);
+        tryToLog(log, level, failureMessage, e);
       } finally {
         Thread.interrupted();
       }
