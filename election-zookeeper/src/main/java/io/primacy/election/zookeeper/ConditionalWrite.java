@@ -89,8 +89,8 @@ final class ConditionalWrite {
 
   private void updateIfExpected(Optional<Found> found) {
     if (hasExpectedVersion(found)) {
-      connection.whenConnected(call, session -> update(session, found.orElseThrow().version()));
-    } else if (found.isPresent() && found.get().version().version() < expectedVersion) {
+      connection.whenConnected(call, session -> update(session, found.orElseThrow().cacheEntry()));
+    } else if (found.isPresent() && found.get().cacheEntry().version() < expectedVersion) {
       probePermission(found);
     } else {
       completeAsConflict(found);
@@ -106,9 +106,9 @@ final class ConditionalWrite {
     connection.whenConnected(
         call,
         session ->
-            replace(
+            setDataIfUnchanged(
                 session,
-                found.orElseThrow().version().markId(),
+                found.orElseThrow().cacheEntry().markId(),
                 NO_DATA_VERSION,
                 () -> completeAsConflict(found)));
   }
@@ -163,20 +163,20 @@ final class ConditionalWrite {
   }
 
   private void update(ZookeeperSession session, CachedVersion cachedVersion) {
-    replace(
+    setDataIfUnchanged(
         session,
         cachedVersion.markId(),
         cachedVersion.dataVersion(),
-        () -> readBack(this::conflictOrReplaceMark));
+        () -> readBack(this::handleRejectedUpdate));
   }
 
   /*
    * Handles a rejected update. If the record is unchanged, the update failed because the mark is
    * missing, as when the znode was created or edited by hand, so a new mark is created.
    */
-  private void conflictOrReplaceMark(Optional<Found> found) {
+  private void handleRejectedUpdate(Optional<Found> found) {
     if (hasExpectedVersion(found)) {
-      connection.whenConnected(call, this::replaceMark);
+      connection.whenConnected(call, this::retryWithNewMark);
     } else {
       completeAsConflict(found);
     }
@@ -187,7 +187,7 @@ final class ConditionalWrite {
    * read is as good as the original: if it still exists when the update is checked, the record has
    * not been recreated since the read.
    */
-  private void replaceMark(ZookeeperSession session) {
+  private void retryWithNewMark(ZookeeperSession session) {
     long markId = nonces.getAsLong();
     String mark = Layout.markPath(path, markId);
     session.create(
@@ -196,13 +196,13 @@ final class ConditionalWrite {
             readBack(
                 found -> {
                   if (hasExpectedVersion(found)) {
-                    replace(
+                    setDataIfUnchanged(
                         session,
                         markId,
-                        found.orElseThrow().version().dataVersion(),
+                        found.orElseThrow().cacheEntry().dataVersion(),
                         () -> {
                           deleteMark(session, mark);
-                          readBack(this::conflictOrReplaceMark);
+                          readBack(this::handleRejectedUpdate);
                         });
                   } else {
                     deleteMark(session, mark);
@@ -219,7 +219,7 @@ final class ConditionalWrite {
   }
 
   /** Writes the value if the mark exists and the znode has the given {@code dataVersion}. */
-  private void replace(
+  private void setDataIfUnchanged(
       ZookeeperSession session, long markId, int dataVersion, Runnable onMismatch) {
     commit(
         session,

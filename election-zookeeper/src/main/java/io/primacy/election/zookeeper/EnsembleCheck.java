@@ -30,17 +30,17 @@ final class EnsembleCheck {
 
   private static final Logger LOG = System.getLogger(EnsembleCheck.class.getName());
 
-  private static final String REFUSES_STANDALONE =
+  private static final String STANDALONE_REFUSED_MESSAGE =
       "runs standalone, and shares no data with the ensemble of the other listed servers, so this"
           + " process does not use it. If they have the current data, have this server rebuilt. If"
           + " only this server has it, stop the others, list only this one in"
           + " primacy.election.zookeeper.connect, and restart this process.";
-  private static final String USES_STANDALONE =
+  private static final String STANDALONE_IN_USE_MESSAGE =
       "runs standalone, although primacy.election.zookeeper.connect lists several servers. This"
           + " process uses it until one of them answers as part of an ensemble. Meanwhile there can"
           + " be two leaders, unless all nodes use this server. Correct its zoo.cfg, or list only"
           + " this server.";
-  private static final String UNKNOWN_ROLE =
+  private static final String UNKNOWN_ROLE_MESSAGE =
       "does not answer srvr, so this process cannot tell whether it belongs to the ensemble. Check"
           + " its maxClientCnxns, and any proxy in front of it.";
 
@@ -188,11 +188,11 @@ final class EnsembleCheck {
           watch.readAndWatch();
         }
         case REFUSE_STANDALONE ->
-            connection.onRefused().accept(prefixWithServer(REFUSES_STANDALONE));
+            connection.onRefused().accept(prefixWithServer(STANDALONE_REFUSED_MESSAGE));
         case REFUSE_OTHER_NAMESPACE ->
             connection.onRefused().accept(prefixWithServer(missingNamespaceMessage()));
-        case WARN_STANDALONE -> warnOnce(prefixWithServer(USES_STANDALONE));
-        case WARN_UNKNOWN_ROLE -> warnOnce(prefixWithServer(UNKNOWN_ROLE));
+        case WARN_STANDALONE -> warnOnce(prefixWithServer(STANDALONE_IN_USE_MESSAGE));
+        case WARN_UNKNOWN_ROLE -> warnOnce(prefixWithServer(UNKNOWN_ROLE_MESSAGE));
       }
     }
 
@@ -210,12 +210,12 @@ final class EnsembleCheck {
             .readStat(
                 namespacePath,
                 stat -> onAnswer(new NamespaceRead(stat.map(Creation::new))),
-                this::readFailed);
+                this::onReadFailed);
       }
     }
 
     /* AUTHFAILED is ignored here, because ZookeeperConnection reports it and retries. */
-    private void readFailed(Code code) {
+    private void onReadFailed(Code code) {
       if (code == Code.NOAUTH) {
         onAnswer(Missing.NO_READ_PERMISSION);
       } else if (ZookeeperErrors.isTemporary(code)) {

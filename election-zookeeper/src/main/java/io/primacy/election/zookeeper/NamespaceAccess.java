@@ -148,7 +148,7 @@ final class NamespaceAccess {
                     .thenCompose(added -> check(zooKeeper, localSessionPath, call, added));
               }
               Set<Id> writers = localSession.get().writers();
-              List<String> excluded =
+              List<String> lockedOutNodes =
                   nodesLosingAccess(found, Layout.parent(localSessionPath), writers);
               List<ZnodeAcl> toRestrict =
                   found.stream()
@@ -156,8 +156,8 @@ final class NamespaceAccess {
                       .toList();
               boolean open = found.stream().anyMatch(ZnodeAcl::isOpen);
               // The check ends if nothing is left to restrict, or if a node would be locked out.
-              return toRestrict.isEmpty() || (open && !excluded.isEmpty())
-                  ? completedFuture(openZnodeWarnings(found, excluded))
+              return toRestrict.isEmpty() || (open && !lockedOutNodes.isEmpty())
+                  ? completedFuture(openZnodeWarnings(found, lockedOutNodes))
                   : forEachInBatches(
                           toRestrict,
                           znode -> setAcl(zooKeeper, znode, restrictedAcl(znode, writers)))
@@ -219,14 +219,14 @@ final class NamespaceAccess {
     return restricted;
   }
 
-  private List<String> openZnodeWarnings(List<ZnodeAcl> found, List<String> excluded) {
+  private List<String> openZnodeWarnings(List<ZnodeAcl> found, List<String> lockedOutNodes) {
     String advice =
-        excluded.isEmpty()
+        lockedOutNodes.isEmpty()
             ? "Set the same primacy.election.zookeeper.auth and primacy.election.zookeeper.acl = creator on all"
                 + " nodes, and restart them one after another: the last one restricts access."
             : "Access is not restricted yet, because these nodes would lose it: "
-                + excluded.stream().limit(10).collect(Collectors.joining(", "))
-                + (excluded.size() > 10 ? " and others" : "")
+                + lockedOutNodes.stream().limit(10).collect(Collectors.joining(", "))
+                + (lockedOutNodes.size() > 10 ? " and others" : "")
                 + ". Restart each with the primacy.election.zookeeper.auth and acl of this node. If they no"
                 + " longer exist, "
                 + manualFix();

@@ -22,8 +22,8 @@ final class ReconnectBackoff {
   private int serversTried; // Since the last connection. Guarded by this.
   // The servers that EnsembleCheck has rejected since the last delay, or since a committed write
   // showed a server to be usable. Guarded by this.
-  private int sessionsRefused;
-  private long leaseEnd; // When this node's lease ends at the latest. Guarded by this.
+  private int serversRejected;
+  private long leaseEndNanos; // When this node's lease ends at the latest. Guarded by this.
 
   /**
    * @param lease how long this node can remain the leader after its last write
@@ -31,7 +31,7 @@ final class ReconnectBackoff {
    */
   ReconnectBackoff(Duration lease, long now) {
     this.lease = lease;
-    this.leaseEnd = now;
+    this.leaseEndNanos = now;
   }
 
   /**
@@ -40,10 +40,10 @@ final class ReconnectBackoff {
    */
   synchronized Duration beginAttempt(int serverCount, long now) {
     boolean allFailed =
-        (serversTried > 0 && serversTried % serverCount == 0) || sessionsRefused >= serverCount;
+        (serversTried > 0 && serversTried % serverCount == 0) || serversRejected >= serverCount;
     serversTried++;
-    sessionsRefused = allFailed ? 0 : sessionsRefused;
-    return allFailed ? pause.begin(now, leaseEnd - now > 0) : Duration.ZERO;
+    serversRejected = allFailed ? 0 : serversRejected;
+    return allFailed ? pause.begin(now, leaseEndNanos - now > 0) : Duration.ZERO;
   }
 
   /**
@@ -63,13 +63,13 @@ final class ReconnectBackoff {
   }
 
   /** Records that this node has rejected a server that is outside the ensemble. */
-  synchronized void onServerRefused() {
-    sessionsRefused++;
+  synchronized void onServerRejected() {
+    serversRejected++;
   }
 
   /** Records a committed write, which may have renewed this node's lease. */
   synchronized void onWriteCommitted(long now) {
-    sessionsRefused = 0;
-    leaseEnd = now + lease.toNanos();
+    serversRejected = 0;
+    leaseEndNanos = now + lease.toNanos();
   }
 }

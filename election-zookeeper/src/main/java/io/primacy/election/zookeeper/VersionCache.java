@@ -40,7 +40,7 @@ final class VersionCache {
           path,
           new CachedVersion(
               entry.version(), entry.dataVersion(), entry.markId(), false, entry.trusted()));
-      return entry.readable() ? Size.FITS : Size.MAY_BE_TOO_LARGE;
+      return entry.fitsInResponse() ? Size.FITS : Size.MAY_BE_TOO_LARGE;
     }
   }
 
@@ -69,7 +69,11 @@ final class VersionCache {
       versions.replaceAll(
           (path, entry) ->
               new CachedVersion(
-                  entry.version(), entry.dataVersion(), entry.markId(), entry.readable(), false));
+                  entry.version(),
+                  entry.dataVersion(),
+                  entry.markId(),
+                  entry.fitsInResponse(),
+                  false));
     }
   }
 
@@ -86,16 +90,16 @@ final class VersionCache {
    * @param version the zxid of the transaction that wrote it
    * @param dataVersion the znode's own counter, which restarts at 0 when the znode is created again
    * @param markId the id of the record's mark, a child znode that is deleted with the record
-   * @param readable whether the data is known to fit into a response, because its last read or
-   *     write was answered
+   * @param fitsInResponse whether the data is known to fit into a response, because its last read
+   *     or write was answered
    * @param trusted false if the entry may come from a server with other data
    */
   record CachedVersion(
-      long version, int dataVersion, long markId, boolean readable, boolean trusted) {
+      long version, int dataVersion, long markId, boolean fitsInResponse, boolean trusted) {
 
     /** Creates a trusted entry for a version that the connected server has just returned. */
-    CachedVersion(long version, int dataVersion, long markId, boolean readable) {
-      this(version, dataVersion, markId, readable, true);
+    CachedVersion(long version, int dataVersion, long markId, boolean fitsInResponse) {
+      this(version, dataVersion, markId, fitsInResponse, true);
     }
   }
 }

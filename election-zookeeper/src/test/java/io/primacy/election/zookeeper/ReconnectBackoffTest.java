@@ -65,7 +65,7 @@ final class ReconnectBackoffTest {
     for (int session = 0; session < 10; session++) {
       assertEquals(session > 0 && session % 3 == 0, pauseMillis(3) > 0);
       backoff.onConnected();
-      backoff.onServerRefused();
+      backoff.onServerRejected();
       backoff.onSessionExpired();
     }
   }
