@@ -60,7 +60,7 @@ final class ConnectionGuard {
   private boolean hasFailed;
   // Whether the application has obtained the driver's objects, through which it can run statements
   // that this class does not see.
-  private boolean isExposed;
+  private boolean isDriverExposed;
 
   private boolean isDatabaseKnown;
   private @Nullable FenceTable table; // Null if the database cannot have a fence.
@@ -79,8 +79,8 @@ final class ConnectionGuard {
    * Passes the state on to the inner of two stacked {@linkplain ConnectionHandler wrappers}. That
    * includes the read-only flag, which a proxy between them may use only to choose a replica.
    */
-  void handOverTo(ConnectionGuard inner) {
-    transaction.handOverTo(inner.transaction);
+  void transferTo(ConnectionGuard inner) {
+    transaction.transferTo(inner.transaction);
     inner.isReadOnly |= isReadOnly;
   }
 
@@ -90,14 +90,14 @@ final class ConnectionGuard {
           "The connection is in autocommit mode, so it has no transaction to guard.");
     }
     guardAgain();
-    transaction.sawWork();
+    transaction.recordWork();
   }
 
   /** Runs a JDBC call that executes this SQL, after guarding the transaction if necessary. */
   @Nullable Object execute(List<String> sqlTexts, Call call, Outcome outcome) throws Throwable {
     Caller caller = caller();
     if (caller == null) {
-      noteUnfencedWork();
+      recordUnfencedWork();
       return call.run();
     }
     List<StatementKind> kinds = new ArrayList<>(1);
@@ -105,7 +105,7 @@ final class ConnectionGuard {
       kinds.addAll(StatementKind.allIn(sql, table() instanceof MysqlTable));
     }
     boolean inTransaction = isInTransaction();
-    if (inTransaction && isOptionalRead(caller, kinds)) {
+    if (inTransaction && canSkipGuard(caller, kinds)) {
       return runReportingFailure(call, false);
     }
     beforeExecution(caller, kinds, inTransaction);
@@ -113,7 +113,7 @@ final class ConnectionGuard {
     try {
       Object result =
           runReportingFailure(
-              call, !inTransaction || kinds.contains(COMMIT) || canCommitInside(kinds));
+              call, !inTransaction || kinds.contains(COMMIT) || mayCommitImplicitly(kinds));
       if (warning != null && outcome.hasChangedRows(kinds, result)) {
         caller.unfenced(warning);
       }
@@ -124,9 +124,9 @@ final class ConnectionGuard {
   }
 
   /* Records unfenced work too, because a fenced caller may continue or commit this transaction. */
-  private void noteUnfencedWork() throws SQLException {
+  private void recordUnfencedWork() throws SQLException {
     if (!transaction.hasWork() && !connection.isClosed() && isInTransaction()) {
-      transaction.sawWork();
+      transaction.recordWork();
     }
   }
 
@@ -134,7 +134,7 @@ final class ConnectionGuard {
    * Returns whether a read-only query can skip the guard. In MySQL, trying to guard on a database
    * without the fence would log an error in every transaction.
    */
-  private boolean isOptionalRead(Caller caller, List<StatementKind> kinds) {
+  private boolean canSkipGuard(Caller caller, List<StatementKind> kinds) {
     return isReadOnly
         && table instanceof MysqlTable
         && kinds.equals(List.of(QUERY))
@@ -143,7 +143,7 @@ final class ConnectionGuard {
   }
 
   /* Returns whether the SQL may contain DDL or a procedure call, which can commit in MySQL. */
-  private boolean canCommitInside(List<StatementKind> kinds) throws SQLException {
+  private boolean mayCommitImplicitly(List<StatementKind> kinds) throws SQLException {
     return canLoseGuard() && kinds.contains(OTHER);
   }
 
@@ -155,7 +155,7 @@ final class ConnectionGuard {
       throws SQLException {
     boolean hasWork = kinds.stream().anyMatch(StatementKind::isWork);
     if (inTransaction) {
-      transaction.join(caller);
+      transaction.addCaller(caller);
     }
     if (!inTransaction || (!transaction.isRefused() && mustRunBeforeGuard(kinds))) {
       if (hasWork) {
@@ -191,14 +191,14 @@ final class ConnectionGuard {
     if (!inTransaction && !kinds.contains(BEGIN)) {
       return AUTOCOMMIT_WARNING;
     }
-    boolean isCovered = transaction.isChecked();
+    boolean isGuardInPlace = transaction.isChecked();
     boolean hasUnguardedWork = false;
     for (StatementKind kind : kinds) {
       if (hasUnguardedWork && (kind == COMMIT || kind == BEGIN)) {
         return SCRIPT_WARNING;
       }
-      hasUnguardedWork |= kind.isWork() && !isCovered;
-      isCovered &= !kind.endsTransaction();
+      hasUnguardedWork |= kind.isWork() && !isGuardInPlace;
+      isGuardInPlace &= !kind.endsTransaction();
     }
     return isReadOnly && !transaction.isGuarded() ? READ_ONLY_WARNING : null;
   }
@@ -213,17 +213,17 @@ final class ConnectionGuard {
     for (StatementKind kind : kinds) {
       if (kind == BEGIN) {
         isBegunInSql = isAutoCommit;
-        transaction.join(caller);
-        transaction.sawMode();
+        transaction.addCaller(caller);
+        transaction.recordModeSetInSql();
       } else if (kind.endsTransaction()) {
         isBegunInSql = false;
         transaction.requireRecheck();
       } else if (kind == MODE) {
-        transaction.sawMode();
+        transaction.recordModeSetInSql();
       } else if (kind == StatementKind.ROLLBACK_TO_SAVEPOINT) {
-        transaction.sawRollbackToSavepoint();
+        transaction.recordRollbackToSavepoint();
       } else if (kind.isWork()) {
-        transaction.sawWork();
+        transaction.recordWork();
       }
     }
     boolean hasEnded = !kinds.isEmpty() && kinds.get(kinds.size() - 1).endsTransaction();
@@ -236,11 +236,11 @@ final class ConnectionGuard {
    * Throws if a lease of the caller has ended. For an entry that does not know its leadership, this
    * compares the token in the database instead, if mayQueryToken is set.
    */
-  private void requireLeading(Caller caller, boolean mayReadFence) throws SQLException {
+  private void requireLeading(Caller caller, boolean mayQueryToken) throws SQLException {
     for (FenceEntry entry : caller.entries()) {
       try {
         entry.requireLease();
-        if (mayReadFence && !entry.hasLease()) {
+        if (mayQueryToken && !entry.knowsLeadership()) {
           entry.requireLatestEntry(connection);
         }
       } catch (NotLeadingException | StaleTokenException e) {
@@ -261,7 +261,7 @@ final class ConnectionGuard {
    * setReadOnly} fail.
    */
   @Nullable Object expose(Call call) throws Throwable {
-    isExposed = true;
+    isDriverExposed = true;
     if (connection.isClosed()) {
       return call.run();
     }
@@ -273,15 +273,15 @@ final class ConnectionGuard {
       requireLeading(caller, false);
     }
     if (inTransaction) {
-      transaction.join(caller);
-      transaction.sawWork();
+      transaction.addCaller(caller);
+      transaction.recordWork();
     }
     return call.run();
   }
 
   @Nullable Object commit(Call call) throws Throwable {
-    if (isExposed) {
-      transaction.sawWork();
+    if (isDriverExposed) {
+      transaction.recordWork();
     }
     return commitWork(call);
   }
@@ -308,7 +308,7 @@ final class ConnectionGuard {
     Caller caller = caller();
     boolean hasWork = transaction.hasWork() || transaction.isRefused();
     if (caller != null && hasWork && isInTransaction()) {
-      transaction.join(caller);
+      transaction.addCaller(caller);
       beforeCommit();
     }
     Object result;
@@ -354,7 +354,7 @@ final class ConnectionGuard {
   }
 
   @Nullable Object rollbackToSavepoint(Call call) throws Throwable {
-    transaction.sawRollbackToSavepoint();
+    transaction.recordRollbackToSavepoint();
     return call.run();
   }
 

@@ -26,24 +26,25 @@ final class ConnectionHandler implements InvocationHandler {
 
   private final Connection target;
   private final Supplier<@Nullable Caller> callers;
-  private final boolean isShared;
+  private final boolean isSharedWithUnfencedCode;
   private ConnectionGuard guard;
   private boolean hasSearchedForInner;
   private boolean isOuter;
 
   private ConnectionHandler(
-      Connection target, Supplier<@Nullable Caller> callers, boolean isShared) {
+      Connection target, Supplier<@Nullable Caller> callers, boolean isSharedWithUnfencedCode) {
     this.target = target;
     this.callers = callers;
-    this.isShared = isShared;
+    this.isSharedWithUnfencedCode = isSharedWithUnfencedCode;
     this.guard = new ConnectionGuard(target, callers);
   }
 
   /** Returns a proxy that guards the transactions of {@code target}. */
   static FencedConnection wrap(
-      Connection target, Supplier<@Nullable Caller> callers, boolean isShared) {
+      Connection target, Supplier<@Nullable Caller> callers, boolean isSharedWithUnfencedCode) {
     return (FencedConnection)
-        Forwarding.proxyLike(target, new ConnectionHandler(target, callers, isShared));
+        Forwarding.proxyLike(
+            target, new ConnectionHandler(target, callers, isSharedWithUnfencedCode));
   }
 
   @Override
@@ -97,7 +98,9 @@ final class ConnectionHandler implements InvocationHandler {
    */
   private @Nullable Object owningConnection(Object proxy, Class<?> type, Call getter)
       throws Throwable {
-    return type.isInstance(proxy) && (!isShared || getter.run() == target) ? proxy : expose(getter);
+    return type.isInstance(proxy) && (!isSharedWithUnfencedCode || getter.run() == target)
+        ? proxy
+        : expose(getter);
   }
 
   /*
@@ -159,7 +162,7 @@ final class ConnectionHandler implements InvocationHandler {
     ConnectionHandler inner = inner();
     if (inner != null && inner.callers.equals(callers)) {
       inner.linkToInnerWrapper();
-      guard.handOverTo(inner.guard);
+      guard.transferTo(inner.guard);
       guard = inner.guard;
       isOuter = true;
     }

@@ -20,7 +20,7 @@ final class EntryTurn {
   private final ReentrantLock lock = new ReentrantLock();
   private final Condition released = lock.newCondition();
   private boolean isTaken; // Guarded by the lock, as is takenAtNanos.
-  private long takenAt;
+  private long takenAtNanos;
 
   EntryTurn(Duration timeout) {
     this.timeout = timeout;
@@ -30,7 +30,7 @@ final class EntryTurn {
     lock.lock();
     try {
       while (isTaken) {
-        long remaining = timeout.toNanos() - (System.nanoTime() - takenAt);
+        long remaining = timeout.toNanos() - (System.nanoTime() - takenAtNanos);
         if (remaining <= 0) {
           throw new SQLTransientException(
               ("Another thread has been entering the fence for more than %d ms, perhaps because the"
@@ -40,7 +40,7 @@ final class EntryTurn {
         released.awaitNanos(remaining);
       }
       isTaken = true;
-      takenAt = System.nanoTime();
+      takenAtNanos = System.nanoTime();
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new SQLException("Interrupted while another thread was entering the fence.", e);

@@ -38,7 +38,7 @@ interface FenceTable {
       return token == other.token && process.equals(other.process);
     }
 
-    void requireSame(String election, Row last) throws StaleTokenException {
+    void requireSameEntry(String election, Row last) throws StaleTokenException {
       if (!last.isSameEntry(this)) {
         throw staleTokenException(election, last);
       }
@@ -48,7 +48,7 @@ interface FenceTable {
       FencingToken ownToken = new FencingToken(token);
       FencingToken found = new FencingToken(last.token);
       return last.token < token
-          ? StaleTokenException.ofLoss(election, ownToken, found)
+          ? StaleTokenException.forLostWrites(election, ownToken, found)
           : new StaleTokenException(election, ownToken, found, last.node);
     }
 
@@ -183,7 +183,7 @@ interface FenceTable {
   }
 
   /** Like {@link #release}, but only for {@link #guardUntilCommit}. */
-  default void afterCommit(Connection connection, Row ownRow) {}
+  default void releaseCommitGuard(Connection connection, Row ownRow) {}
 
   /**
    * Returns whether a guarded transaction can end unnoticed, so that the next statement begins
@@ -203,11 +203,12 @@ interface FenceTable {
    * Commits if this entry is the last one. After a failure, the transaction is still open, unless
    * the connection was lost.
    *
-   * @param inOrder whether to queue behind a new leader that is entering, which can be slower
+   * @param queueBehindNewLeader whether to queue behind a new leader that is entering, which can be
+   *     slower
    * @return whether no new leader was waiting, so that the next commit need not queue
    * @throws IllegalStateException if the transaction had to be guarded at its beginning
    */
-  boolean commit(Connection connection, String election, Row ownRow, boolean inOrder)
+  boolean commit(Connection connection, String election, Row ownRow, boolean queueBehindNewLeader)
       throws SQLException, StaleTokenException;
 
   /** Commits a guarded transaction, and fails unless the server has plainly confirmed that. */

@@ -76,7 +76,7 @@ public final class FencedContender implements Contender {
     try {
       entry = reporter.attachTo(fence.enter(leadership.token(), node.get()));
     } catch (StaleTokenException stale) {
-      reporter.raiseToken(stale);
+      reporter.endLeadershipAndRaiseToken(stale);
       return;
     }
     granted = true;

@@ -31,7 +31,7 @@ final class GuardedTransaction {
   // The entries that need no further check: their guard is in place, or no guard is possible.
   private final Set<FenceEntry> checked = new HashSet<>();
   // The entries whose guard was attempted, and must be released.
-  private final Set<FenceEntry> guarded = new HashSet<>();
+  private final Set<FenceEntry> guardAttempted = new HashSet<>();
 
   // Whether a framework has declared the transaction as fenced; see enlist().
   private boolean isEnlisted;
@@ -49,7 +49,7 @@ final class GuardedTransaction {
   }
 
   /** Records that a caller uses this transaction, so that the next guard covers its entries. */
-  void join(@Nullable Caller caller) {
+  void addCaller(@Nullable Caller caller) {
     if (caller != null) {
       caller.entries().forEach(entry -> callers.put(entry, caller));
       isGuardRequired |= caller.requiresGuard();
@@ -63,13 +63,13 @@ final class GuardedTransaction {
       isGuardRequired = true;
       isDeclaredReadOnly = readOnly;
       // Entries that passed without a guard while it was optional must be checked again.
-      checked.retainAll(guarded);
+      checked.retainAll(guardAttempted);
     }
-    join(caller);
+    addCaller(caller);
   }
 
   /** Enlists the callers with the inner of two stacked {@linkplain ConnectionHandler wrappers}. */
-  void handOverTo(GuardedTransaction inner) {
+  void transferTo(GuardedTransaction inner) {
     callers.values().forEach(caller -> inner.enlist(caller, isDeclaredReadOnly));
   }
 
@@ -95,23 +95,23 @@ final class GuardedTransaction {
   }
 
   boolean isGuarded() {
-    return !guarded.isEmpty();
+    return !guardAttempted.isEmpty();
   }
 
   boolean hasWork() {
     return hasWork;
   }
 
-  void sawWork() {
+  void recordWork() {
     hasWork = true;
   }
 
   /** Notes that SQL set the transaction's mode, so only the server knows if it is read-only. */
-  void sawMode() {
+  void recordModeSetInSql() {
     isModeSetInSql = true;
   }
 
-  void sawRollbackToSavepoint() {
+  void recordRollbackToSavepoint() {
     // The savepoint may be older than the guard, in which case the rollback undoes the guard.
     if (hasWorkBeforeGuard) {
       requireRecheck();
@@ -120,17 +120,17 @@ final class GuardedTransaction {
 
   /** Makes the next {@code guard} call repeat the earlier guards, whose locks may be gone. */
   void requireRecheck() {
-    checked.removeAll(guarded);
+    checked.removeAll(guardAttempted);
   }
 
   /** Guards the transaction under each entry that has not been checked yet. */
-  void guard(@Nullable FenceTable table, boolean isReadOnly) throws SQLException {
+  void guard(@Nullable FenceTable table, boolean isConnectionReadOnly) throws SQLException {
     for (Map.Entry<FenceEntry, Caller> each : callers.entrySet()) {
       FenceEntry entry = each.getKey();
       if (checked.contains(entry)) {
         continue;
       }
-      boolean readOnly = isReadOnly || isDeclaredReadOnly;
+      boolean readOnly = isConnectionReadOnly || isDeclaredReadOnly;
       try {
         if (guard(entry, table, readOnly) == Access.NONE && !readOnly) {
           each.getValue().unfenced(OUT_OF_REACH_WARNING);
@@ -146,14 +146,14 @@ final class GuardedTransaction {
 
   private Access guard(FenceEntry entry, @Nullable FenceTable table, boolean readOnly)
       throws SQLException, StaleTokenException {
-    if (!guarded.contains(entry)) {
+    if (!guardAttempted.contains(entry)) {
       entry.requireLease();
     }
     if (isDeclaredReadOnly && table != null && table.forbidWrites(connection)) {
       return Access.READ_ONLY;
     }
     // A refused transaction must stay refused. Otherwise, a read-only one can go unguarded.
-    boolean mustReachFence = isRefused || (isGuardRequired && !readOnly);
+    boolean failsWithoutGuard = isRefused || (isGuardRequired && !readOnly);
     SQLException cause = null;
     if (table != null) {
       try {
@@ -161,12 +161,12 @@ final class GuardedTransaction {
         // Save that round trip when repeating a guard in MySQL, or if the transaction would fail
         // without a guard anyway. After SET TRANSACTION, the check is needed to detect read-only
         // mode.
-        boolean isRecheck = table.canLoseGuard() && guarded.contains(entry);
-        boolean mustCheckAccess = !isRecheck && (isModeSetInSql || !mustReachFence);
+        boolean isRecheck = table.canLoseGuard() && guardAttempted.contains(entry);
+        boolean mustCheckAccess = !isRecheck && (isModeSetInSql || !failsWithoutGuard);
         Access access = mustCheckAccess ? entry.access(table, connection) : Access.FULL;
         if (access == Access.FULL) {
           // Add the entry first, because even a guard that fails must be released.
-          guarded.add(entry);
+          guardAttempted.add(entry);
           entry.guardUntilReleased(table, connection);
         }
         if (access != Access.NONE) {
@@ -179,14 +179,14 @@ final class GuardedTransaction {
         cause = e;
       }
     }
-    if (mustReachFence) {
+    if (failsWithoutGuard) {
       isRefused = true;
-      throw outOfReach(entry, cause);
+      throw outOfReachException(entry, cause);
     }
     return Access.NONE;
   }
 
-  private static SQLException outOfReach(FenceEntry entry, @Nullable SQLException cause) {
+  private static SQLException outOfReachException(FenceEntry entry, @Nullable SQLException cause) {
     return new SQLException(
         ("Cannot guard a transaction of election %s, because its connection cannot lock the leader's"
                 + " row in primacy_fence. A fence protects one database: write to others without"
@@ -199,13 +199,13 @@ final class GuardedTransaction {
 
   /** Releases the guards after the transaction has ended. */
   void release(FenceTable table) {
-    guarded.forEach(entry -> entry.release(table, connection));
+    guardAttempted.forEach(entry -> entry.release(table, connection));
   }
 
   /**
    * Gives up the guards when the connection returns to the pool, perhaps still in a transaction.
    */
   void abandon(FenceTable table) {
-    guarded.forEach(entry -> entry.abandon(table, connection));
+    guardAttempted.forEach(entry -> entry.abandon(table, connection));
   }
 }

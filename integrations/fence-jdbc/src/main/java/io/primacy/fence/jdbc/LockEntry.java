@@ -208,7 +208,7 @@ public final class LockEntry {
   }
 
   private StaleTokenException lostWritesException() {
-    return StaleTokenException.ofLoss(rowNameOf(lock), entry.token(), entry.token());
+    return StaleTokenException.forLostWrites(rowNameOf(lock), entry.token(), entry.token());
   }
 
   private void abandonInDoubt(HeldLock.Pin pin) {
@@ -241,7 +241,7 @@ public final class LockEntry {
   }
 
   static StaleTokenException refusalException(HeldLock lock, StaleTokenException cause) {
-    if (cause.isOfLoss()) {
+    if (cause.isCausedByLostWrites()) {
       return new StaleTokenException(
           "The database has lost commits, so it no longer protects the "
               + lock

@@ -51,13 +51,14 @@ final class MysqlGuard {
   /**
    * The result of a guard query.
    *
-   * @param work the result of {@link MysqlMark#takeSql} for the mark that shows work in progress
+   * @param workMarkResult the result of {@link MysqlMark#takeSql} for the mark that shows work in
+   *     progress
    */
-  private record Marks(int work, boolean everGuarded, Transaction transaction) {}
+  private record Marks(int workMarkResult, boolean everGuarded, Transaction transaction) {}
 
   private MysqlGuard() {}
 
-  static Row read(ResultSet rows) throws SQLException {
+  static Row readRow(ResultSet rows) throws SQLException {
     return new Row(rows.getLong(1), rows.getString(2), UUID.fromString(rows.getString(3)));
   }
 
@@ -90,7 +91,7 @@ final class MysqlGuard {
   static boolean isSameSession(Connection connection, long id, Row ownRow) throws SQLException {
     String mark = EVER_GUARDED.prefix(ownRow.process()) + id;
     try (PreparedStatement statement =
-            MysqlSession.prepared(connection, "select is_used_lock(?) <=> connection_id()", mark);
+            MysqlSession.prepare(connection, "select is_used_lock(?) <=> connection_id()", mark);
         ResultSet rows = statement.executeQuery()) {
       return rows.next() && rows.getBoolean(1);
     }
@@ -105,7 +106,7 @@ final class MysqlGuard {
     }
     Marks marks = lock(connection, GUARD_UNTIL_COMMIT, election, ownRow);
     requireMarked(marks, election);
-    if (marks.work == HELD_ALREADY) {
+    if (marks.workMarkResult == HELD_ALREADY) {
       tracker.sawSecondGuard(election);
       if (tracker.applicationCommits()) {
         lock(connection, GUARD_WITHOUT_MARK, election, ownRow);
@@ -123,17 +124,17 @@ final class MysqlGuard {
   }
 
   /** Reads the row with a lock, because a plain read would fix the transaction's snapshot. */
-  static Optional<Row> peek(Connection connection, String election, Row ownRow)
+  static Optional<Row> readRowWithLock(Connection connection, String election, Row ownRow)
       throws SQLException {
     try (PreparedStatement statement = prepared(connection, CHECK, election, ownRow);
         ResultSet rows = statement.executeQuery()) {
-      return rows.next() ? Optional.of(read(rows)) : Optional.empty();
+      return rows.next() ? Optional.of(readRow(rows)) : Optional.empty();
     }
   }
 
   private static PreparedStatement prepared(
       Connection connection, String sql, String election, Row ownRow) throws SQLException {
-    return MysqlSession.prepared(
+    return MysqlSession.prepare(
         connection,
         ownRow.location().qualify(sql),
         ownRow.token(),
@@ -142,7 +143,7 @@ final class MysqlGuard {
   }
 
   private static void requireMarked(Marks marks, String election) throws SQLException {
-    if (marks.work == NOT_TAKEN) {
+    if (marks.workMarkResult == NOT_TAKEN) {
       throw new SQLException(
           ("Cannot guard a transaction of election %s: another connection holds the named lock by"
                   + " which the next leader would find this one. Find out who else reads"
@@ -161,7 +162,7 @@ final class MysqlGuard {
       if (!rows.next()) {
         throw ownRow.missingRowException(election);
       }
-      last = read(rows);
+      last = readRow(rows);
       marks =
           new Marks(
               rows.getInt(5),
@@ -193,12 +194,12 @@ final class MysqlGuard {
       return stale;
     }
     unmark(connection, "do " + RELEASE, ROW.prefix(last.process()));
-    afterCommit(connection, ownRow);
+    releaseCommitGuard(connection, ownRow);
     return stale;
   }
 
   /** Removes the marks of {@link #guardUntilCommit}, after the transaction has ended. */
-  static void afterCommit(Connection connection, Row ownRow) {
+  static void releaseCommitGuard(Connection connection, Row ownRow) {
     unmark(
         connection,
         AFTER_COMMIT,
@@ -227,7 +228,7 @@ final class MysqlGuard {
 
   /* Never throws, because the transaction's outcome is already known. */
   private static void unmark(Connection connection, String sql, Object... prefixes) {
-    try (PreparedStatement statement = MysqlSession.prepared(connection, sql, prefixes)) {
+    try (PreparedStatement statement = MysqlSession.prepare(connection, sql, prefixes)) {
       statement.execute();
     } catch (SQLException e) {
       Jdbc.discard(connection); // That releases its locks, too.

@@ -25,11 +25,11 @@ final class MysqlProxy {
     if (isProxySql(session.connection())) {
       return true;
     }
-    OptionalLong clientId = handshakeId(session.connection());
+    OptionalLong clientSideId = handshakeId(session.connection());
     // Use an expression, so that a proxy does not answer by itself. The id in the handshake has
     // only 32 bits.
     long serverSideId = session.queryLongs("select 0 + connection_id()").get(0);
-    return clientId.isPresent() && (int) clientId.getAsLong() != (int) serverSideId;
+    return clientSideId.isPresent() && (int) clientSideId.getAsLong() != (int) serverSideId;
   }
 
   /*

@@ -88,7 +88,7 @@ final class MysqlSession implements AutoCloseable {
 
   /* Disables the driver's or pool's query timeout, because lock waits have their own limit. */
   void run(String sql, Object... arguments) throws SQLException {
-    try (PreparedStatement statement = prepared(connection, sql, arguments)) {
+    try (PreparedStatement statement = prepare(connection, sql, arguments)) {
       statement.setQueryTimeout(0);
       statement.execute();
     }
@@ -100,7 +100,7 @@ final class MysqlSession implements AutoCloseable {
     String sql =
         "/*M! set statement max_statement_time = 0 for */"
             + " do if(get_lock(?, ?), release_lock(?), 0)";
-    try (PreparedStatement statement = prepared(connection, sql, name, seconds(wait), name)) {
+    try (PreparedStatement statement = prepare(connection, sql, name, seconds(wait), name)) {
       statement.setQueryTimeout(0);
       statement.execute();
     }
@@ -118,7 +118,7 @@ final class MysqlSession implements AutoCloseable {
   /** Returns the first column of all rows of a query. */
   List<Long> queryLongs(String sql, Object... arguments) throws SQLException {
     List<Long> numbers = new ArrayList<>();
-    try (PreparedStatement statement = prepared(connection, sql, arguments)) {
+    try (PreparedStatement statement = prepare(connection, sql, arguments)) {
       statement.setQueryTimeout(0);
       try (ResultSet rows = statement.executeQuery()) {
         while (rows.next()) {
@@ -129,7 +129,7 @@ final class MysqlSession implements AutoCloseable {
     return numbers;
   }
 
-  static PreparedStatement prepared(Connection connection, String sql, Object... arguments)
+  static PreparedStatement prepare(Connection connection, String sql, Object... arguments)
       throws SQLException {
     PreparedStatement statement = connection.prepareStatement(sql);
     for (int i = 0; i < arguments.length; i++) {

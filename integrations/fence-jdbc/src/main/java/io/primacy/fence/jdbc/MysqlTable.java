@@ -103,10 +103,10 @@ final class MysqlTable implements FenceTable {
   private static boolean tableExists(MysqlSession session) throws SQLException {
     // Check the catalog first to avoid a failing query, because MariaDB Connector/J logs each error
     // as a warning.
-    String listed =
+    String catalogQuery =
         "select 1 from information_schema.tables"
             + " where table_schema = database() and table_name = 'primacy_fence'";
-    if (session.queryLongs(listed).isEmpty()) {
+    if (session.queryLongs(catalogQuery).isEmpty()) {
       return false;
     }
     try {
@@ -133,9 +133,9 @@ final class MysqlTable implements FenceTable {
   public Optional<Row> row(Connection connection, String election, FenceLocation location)
       throws SQLException {
     try (PreparedStatement statement =
-            MysqlSession.prepared(connection, location.qualify(SELECT_ROW), election);
+            MysqlSession.prepare(connection, location.qualify(SELECT_ROW), election);
         ResultSet rows = statement.executeQuery()) {
-      return rows.next() ? Optional.of(MysqlGuard.read(rows)) : Optional.empty();
+      return rows.next() ? Optional.of(MysqlGuard.readRow(rows)) : Optional.empty();
     } catch (SQLException e) {
       throw e.getErrorCode() == NO_SUCH_TABLE
           ? new SQLException(
@@ -152,7 +152,7 @@ final class MysqlTable implements FenceTable {
   @Override
   public Optional<Row> rowDuringWork(Connection connection, String election, Row ownRow)
       throws SQLException {
-    return MysqlGuard.peek(connection, election, ownRow);
+    return MysqlGuard.readRowWithLock(connection, election, ownRow);
   }
 
   /*
@@ -197,7 +197,7 @@ final class MysqlTable implements FenceTable {
     }
     return ownRow.location().hasUrlOf(connection)
         ? Access.FULL
-        : Access.fromLastEntry(MysqlGuard.peek(connection, election, ownRow), ownRow);
+        : Access.fromLastEntry(MysqlGuard.readRowWithLock(connection, election, ownRow), ownRow);
   }
 
   @Override
@@ -236,8 +236,8 @@ final class MysqlTable implements FenceTable {
   }
 
   @Override
-  public void afterCommit(Connection connection, Row ownRow) {
-    MysqlGuard.afterCommit(connection, ownRow);
+  public void releaseCommitGuard(Connection connection, Row ownRow) {
+    MysqlGuard.releaseCommitGuard(connection, ownRow);
   }
 
   /* After a deadlock, the server has rolled back the transaction, and after DDL, it has committed
@@ -282,17 +282,17 @@ final class MysqlTable implements FenceTable {
         requireNotStale(connection, election, ownRow);
         return write(session, election, ownRow);
       }
-      String announcement = MysqlMark.forcedEntryLockName(last.get().process());
-      session.run("do get_lock(?, 0)", announcement);
+      String forcedEntryLock = MysqlMark.forcedEntryLockName(last.get().process());
+      session.run("do get_lock(?, 0)", forcedEntryLock);
       try {
-        return endHoldersAndWrite(session, election, ownRow, last.get(), terminatedIds);
+        return killHoldersAndWrite(session, election, ownRow, last.get(), terminatedIds);
       } finally {
-        session.releaseLock(announcement);
+        session.releaseLock(forcedEntryLock);
       }
     }
   }
 
-  private Row endHoldersAndWrite(
+  private Row killHoldersAndWrite(
       MysqlSession session, String election, Row ownRow, Row last, Set<Long> terminatedIds)
       throws SQLException, StaleTokenException {
     Connection connection = session.connection();
@@ -333,13 +333,13 @@ final class MysqlTable implements FenceTable {
         List<Holder> working = holders.findWorking();
         // Check this after the search: if a later leader has entered, the work found may be that
         // leader's.
-        entered.requireSame(election, requireRow(connection, election, entered));
+        entered.requireSameEntry(election, requireRow(connection, election, entered));
         if (working.isEmpty()) {
           return;
         }
         long now = System.nanoTime();
         if (!terminatedIds.isEmpty() && now + MIN_WAIT.toNanos() - deadline > 0) {
-          throw notEnded(election, entered, working);
+          throw connectionsStillOpenException(election, entered, working);
         }
         if (now - graceDeadline >= 0) {
           holders.kill(working, terminatedIds);
@@ -349,7 +349,8 @@ final class MysqlTable implements FenceTable {
     }
   }
 
-  private static SQLException notEnded(String election, Row entered, List<Holder> working) {
+  private static SQLException connectionsStillOpenException(
+      String election, Row entered, List<Holder> working) {
     return new SQLTimeoutException(
         ("Token %d of election %s could not enter in time: the server has not yet closed the"
                 + " connections %s of a former leader. It may be rolling back a large transaction;"
@@ -364,11 +365,12 @@ final class MysqlTable implements FenceTable {
       throws SQLException, StaleTokenException {
     Optional<Row> last = row(connection, election);
     if (last.isPresent() && last.get().token() >= ownRow.token()) {
-      requireOwn(election, ownRow, last.get());
+      requireOwnEntry(election, ownRow, last.get());
     }
   }
 
-  private static void requireOwn(String election, Row ownRow, Row last) throws StaleTokenException {
+  private static void requireOwnEntry(String election, Row ownRow, Row last)
+      throws StaleTokenException {
     if (last.token() != ownRow.token() || !processSuffix(last).equals(processSuffix(ownRow))) {
       throw ownRow.staleTokenException(election, last);
     }
@@ -401,7 +403,7 @@ final class MysqlTable implements FenceTable {
         ownRow.token(),
         suffix);
     Row written = requireRow(session.connection(), election, ownRow);
-    requireOwn(election, ownRow, written);
+    requireOwnEntry(election, ownRow, written);
     return written.withLocation(locate(session.connection()));
   }
 

@@ -78,13 +78,13 @@ final class Postgres {
 
   /* Disables the driver's or pool's query timeout, because lock waits have their own limit. */
   static void run(Connection connection, String sql, Object... arguments) throws SQLException {
-    try (PreparedStatement statement = prepared(connection, sql, arguments)) {
+    try (PreparedStatement statement = prepare(connection, sql, arguments)) {
       statement.setQueryTimeout(0);
       statement.execute();
     }
   }
 
-  static PreparedStatement prepared(Connection connection, String sql, Object... arguments)
+  static PreparedStatement prepare(Connection connection, String sql, Object... arguments)
       throws SQLException {
     PreparedStatement statement = connection.prepareStatement(sql);
     for (int i = 0; i < arguments.length; i++) {
@@ -96,7 +96,7 @@ final class Postgres {
   /** Returns whether a query yields a row whose first column is true. */
   static boolean isTrue(Connection connection, String sql, Object... arguments)
       throws SQLException {
-    try (PreparedStatement statement = prepared(connection, sql, arguments);
+    try (PreparedStatement statement = prepare(connection, sql, arguments);
         ResultSet rows = statement.executeQuery()) {
       return rows.next() && rows.getBoolean(1);
     }

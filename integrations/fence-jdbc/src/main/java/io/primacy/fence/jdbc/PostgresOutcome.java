@@ -81,7 +81,7 @@ final class PostgresOutcome {
       throws SQLException {
     boolean hasStandby;
     try (PreparedStatement statement =
-            Postgres.prepared(connection, STATUS, transaction.id(), transaction.run());
+            Postgres.prepare(connection, STATUS, transaction.id(), transaction.run());
         ResultSet rows = statement.executeQuery()) {
       String status = rows.next() ? String.valueOf(rows.getString(1)) : "";
       if (!status.equals("committed") || !rows.getBoolean(2)) {

@@ -1,6 +1,6 @@
 package io.primacy.fence.jdbc;
 
-import static io.primacy.fence.jdbc.Postgres.prepared;
+import static io.primacy.fence.jdbc.Postgres.prepare;
 import static io.primacy.fence.jdbc.Postgres.run;
 import static io.primacy.fence.jdbc.PostgresOutcome.SERVER_RUN;
 import static io.primacy.fence.jdbc.PostgresRestore.AND_LOADED;
@@ -207,7 +207,7 @@ final class PostgresTable implements FenceTable {
     try (PreparedStatement statement = connection.prepareStatement(location.qualify(SELECT_ROW))) {
       statement.setString(1, election);
       try (ResultSet rows = statement.executeQuery()) {
-        return rows.next() ? Optional.of(read(rows)) : Optional.empty();
+        return rows.next() ? Optional.of(readRow(rows)) : Optional.empty();
       }
     } catch (SQLException e) {
       throw withAdvice(e);
@@ -253,7 +253,7 @@ final class PostgresTable implements FenceTable {
     int tables = ownRow.hasSlots() ? 2 : 1;
     String slots = ownRow.hasSlots() ? "primacy_fence_slot" : "";
     try (PreparedStatement statement =
-            prepared(connection, ACCESS, location.user(), tables, location.schema(), slots);
+            prepare(connection, ACCESS, location.user(), tables, location.schema(), slots);
         ResultSet rows = statement.executeQuery()) {
       rows.next();
       if (rows.getBoolean(1)) {
@@ -308,12 +308,12 @@ final class PostgresTable implements FenceTable {
       Connection connection, String sql, String election, Row ownRow)
       throws SQLException, StaleTokenException {
     try (PreparedStatement statement =
-            prepared(connection, ownRow.location().qualify(sql), election);
+            prepare(connection, ownRow.location().qualify(sql), election);
         ResultSet rows = statement.executeQuery()) {
       if (!rows.next()) {
         return Optional.empty();
       }
-      ownRow.requireSame(election, read(rows));
+      ownRow.requireSameEntry(election, readRow(rows));
       return Optional.of(new Transaction(rows.getLong(4), String.valueOf(rows.getString(5))));
     }
   }
@@ -326,9 +326,11 @@ final class PostgresTable implements FenceTable {
 
   /* Checks and commits in one round trip. */
   @Override
-  public boolean commit(Connection connection, String election, Row ownRow, boolean inOrder)
+  public boolean commit(
+      Connection connection, String election, Row ownRow, boolean queueBehindNewLeader)
       throws SQLException {
-    try (PreparedStatement statement = commitStatement(connection, election, ownRow, inOrder)) {
+    try (PreparedStatement statement =
+        commitStatement(connection, election, ownRow, queueBehindNewLeader)) {
       statement.execute();
       try (ResultSet rows = statement.getResultSet()) {
         return rows.next() && rows.getInt(1) == 1;
@@ -337,20 +339,23 @@ final class PostgresTable implements FenceTable {
   }
 
   private static PreparedStatement commitStatement(
-      Connection connection, String election, Row ownRow, boolean inOrder) throws SQLException {
+      Connection connection, String election, Row ownRow, boolean queueBehindNewLeader)
+      throws SQLException {
     long token = ownRow.token();
     UUID process = ownRow.process();
     if (!ownRow.hasSlots()) {
-      return prepared(
+      return prepare(
           connection,
-          ownRow.location().qualify(inOrder ? COMMIT_IN_ORDER : TRY_COMMIT),
+          ownRow.location().qualify(queueBehindNewLeader ? COMMIT_IN_ORDER : TRY_COMMIT),
           election,
           token,
           process);
     }
     String sql =
-        ownRow.location().qualify(inOrder ? COMMIT_IN_ORDER_WITH_SLOT : TRY_COMMIT_WITH_SLOT);
-    return prepared(connection, sql, election, token, process, election, token, process);
+        ownRow
+            .location()
+            .qualify(queueBehindNewLeader ? COMMIT_IN_ORDER_WITH_SLOT : TRY_COMMIT_WITH_SLOT);
+    return prepare(connection, sql, election, token, process, election, token, process);
   }
 
   @Override
@@ -459,7 +464,7 @@ final class PostgresTable implements FenceTable {
   private static void requireNotStale(String election, Row ownRow, Optional<Row> last)
       throws StaleTokenException {
     if (last.isPresent() && last.get().token() >= ownRow.token()) {
-      ownRow.requireSame(election, last.get());
+      ownRow.requireSameEntry(election, last.get());
     }
   }
 
@@ -473,7 +478,7 @@ final class PostgresTable implements FenceTable {
       run(connection, LOCK_TIMEOUT, Long.toString(remainingMillis));
     }
     update(connection, election, ownRow, deadline + FORCED_LOCK_WAIT.multipliedBy(2).toNanos());
-    ownRow.requireSame(election, row(connection, election).orElseThrow());
+    ownRow.requireSameEntry(election, row(connection, election).orElseThrow());
   }
 
   /*
@@ -508,7 +513,7 @@ final class PostgresTable implements FenceTable {
 
   private static boolean isLockWorthWaiting(Connection connection, String election)
       throws SQLException {
-    try (PreparedStatement statement = prepared(connection, TRY_LOCK, election);
+    try (PreparedStatement statement = prepare(connection, TRY_LOCK, election);
         ResultSet rows = statement.executeQuery()) {
       return rows.next() && !rows.getBoolean(1);
     }
@@ -518,8 +523,7 @@ final class PostgresTable implements FenceTable {
       throws SQLException {
     List<Long> terminatedIds = new ArrayList<>();
     try (PreparedStatement statement =
-        prepared(
-            connection, TERMINATE_HOLDERS, election, token, election, token, election, token)) {
+        prepare(connection, TERMINATE_HOLDERS, election, token, election, token, election, token)) {
       statement.setQueryTimeout(0);
       statement.execute();
       statement.getMoreResults();
@@ -554,7 +558,7 @@ final class PostgresTable implements FenceTable {
     return PostgresOutcome.isOver(connection, transaction);
   }
 
-  private static Row read(ResultSet rows) throws SQLException {
+  private static Row readRow(ResultSet rows) throws SQLException {
     return new Row(rows.getLong(1), rows.getString(2), rows.getObject(3, UUID.class));
   }
 

@@ -49,7 +49,7 @@ record RejectionReporter(Leadership leadership, Supplier<LeaderElection> electio
   }
 
   /** Ends the leadership, and makes the next token higher than the database's. */
-  CompletionStage<Void> raiseToken(StaleTokenException stale) {
+  CompletionStage<Void> endLeadershipAndRaiseToken(StaleTokenException stale) {
     LOG.log(
         Level.WARNING,
         "The database rejected a stale token: election={0} token={1} highest={2}",
@@ -60,12 +60,14 @@ record RejectionReporter(Leadership leadership, Supplier<LeaderElection> electio
   }
 
   /**
-   * Like {@link #raiseToken}, but also waits until the leadership has ended. An exception before
-   * that would count as a failed start.
+   * Like {@link #endLeadershipAndRaiseToken}, but also waits until the leadership has ended. An
+   * exception before that would count as a failed start.
    */
-  void raiseTokenAndWait(StaleTokenException stale) {
+  void endLeadershipAndWait(StaleTokenException stale) {
     try {
-      raiseToken(stale).toCompletableFuture().get(MAX_RAISE_SECONDS, TimeUnit.SECONDS);
+      endLeadershipAndRaiseToken(stale)
+          .toCompletableFuture()
+          .get(MAX_RAISE_SECONDS, TimeUnit.SECONDS);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt(); // The end of the leadership cancels a component's start.
     } catch (ExecutionException | TimeoutException e) {

@@ -46,7 +46,8 @@ public final class StaleTokenException extends Exception {
     this.isOfLoss = isOfLoss;
   }
 
-  static StaleTokenException ofLoss(String election, FencingToken token, FencingToken found) {
+  static StaleTokenException forLostWrites(
+      String election, FencingToken token, FencingToken found) {
     return new StaleTokenException(
         "Token %d of election %s can no longer write: the database has lost commits, and its fence is back at token %d. A new leadership must enter the fence."
             .formatted(token.value(), election, found.value()),
@@ -61,7 +62,7 @@ public final class StaleTokenException extends Exception {
    * as {@code highest < token}, which other modules test. For a lock, the tokens can be equal,
    * because the lost write may be the one that shut out a former holder (see {@link ShutOuts}).
    */
-  boolean isOfLoss() {
+  boolean isCausedByLostWrites() {
     return isOfLoss;
   }
 

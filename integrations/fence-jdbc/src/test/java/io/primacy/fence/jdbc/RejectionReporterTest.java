@@ -86,7 +86,7 @@ class RejectionReporterTest {
     FenceEntry entry = ledger.fence().enter(first, watched);
     entry.transact(connection -> "");
     assertThat(calls).containsOnly("node");
-    assertThat(entry.hasLease()).isTrue();
+    assertThat(entry.knowsLeadership()).isTrue();
 
     anotherNodeEnters();
 
