@@ -40,8 +40,8 @@ final class DeferredElections {
 
   private final ElectionsConfig config;
   private final CompletableFuture<Elections> opened = new CompletableFuture<>();
-  private final Map<String, LeaderElection> elections = new ConcurrentHashMap<>();
-  private final Map<String, Locks> locks = new ConcurrentHashMap<>();
+  private final Map<String, LeaderElection> electionProxies = new ConcurrentHashMap<>();
+  private final Map<String, Locks> locksProxies = new ConcurrentHashMap<>();
 
   @Inject
   DeferredElections(ServiceConfig config) {
@@ -61,14 +61,16 @@ final class DeferredElections {
             switch (method) {
               case "config" -> config;
               case "node" -> config.node();
-              case "election" -> elections.computeIfAbsent((String) arguments[0], this::election);
-              case "locks" -> locks.computeIfAbsent((String) arguments[0], this::locks);
+              case "election" ->
+                  electionProxies.computeIfAbsent((String) arguments[0], this::newElectionProxy);
+              case "locks" ->
+                  locksProxies.computeIfAbsent((String) arguments[0], this::newLocksProxy);
               case "failed" -> opened.thenCompose(Elections::failed);
               default -> null;
             });
   }
 
-  private LeaderElection election(String name) {
+  private LeaderElection newElectionProxy(String name) {
     Names.requireValid("election", name);
     return proxy(
         LeaderElection.class,
@@ -96,7 +98,7 @@ final class DeferredElections {
     };
   }
 
-  private Locks locks(String name) {
+  private Locks newLocksProxy(String name) {
     Names.requireValid("lock set", name);
     return proxy(
         Locks.class,
@@ -134,9 +136,9 @@ final class DeferredElections {
     }
     // The same name must give the same object before and after the start.
     if (result instanceof LeaderElection election) {
-      return elections.getOrDefault(election.name(), election);
+      return electionProxies.getOrDefault(election.name(), election);
     }
-    return result instanceof Locks set ? locks.getOrDefault(set.name(), set) : result;
+    return result instanceof Locks set ? locksProxies.getOrDefault(set.name(), set) : result;
   }
 
   static IllegalStateException notStarted(String method) {
