@@ -81,11 +81,11 @@ public final class LeaderOnlyAnnotations {
    * if none applies.
    */
   public static @Nullable LeaderOnly of(
-      Method method, Class<?> bean, ConfigurableBeanFactory properties) {
+      Method method, Class<?> bean, ConfigurableBeanFactory beanFactory) {
     LeaderOnly methodAnnotation =
         AnnotatedElementUtils.findMergedAnnotation(method, LeaderOnly.class);
     if (methodAnnotation != null) {
-      return resolvePlaceholders(methodAnnotation, method, properties);
+      return resolvePlaceholders(methodAnnotation, method, beanFactory);
     }
     LeaderOnly classAnnotation = AnnotatedElementUtils.findMergedAnnotation(bean, LeaderOnly.class);
     if (classAnnotation == null || !isCoveredByClass(method, bean)) {
@@ -99,7 +99,7 @@ public final class LeaderOnlyAnnotations {
               + ClassUtils.getUserClass(bean).getName()
               + " would give all its jobs the same name. Move it to the scheduled method.");
     }
-    return resolvePlaceholders(classAnnotation, method, properties);
+    return resolvePlaceholders(classAnnotation, method, beanFactory);
   }
 
   public static boolean isScheduled(Method method) {
@@ -138,17 +138,17 @@ public final class LeaderOnlyAnnotations {
   }
 
   private static LeaderOnly resolvePlaceholders(
-      LeaderOnly annotation, Method method, ConfigurableBeanFactory properties) {
+      LeaderOnly annotation, Method method, ConfigurableBeanFactory beanFactory) {
     Map<String, Object> values = AnnotationUtils.getAnnotationAttributes(annotation);
-    values.put("value", resolvePlaceholders(annotation.value(), method, properties));
-    values.put("job", resolvePlaceholders(annotation.job(), method, properties));
+    values.put("value", resolvePlaceholders(annotation.value(), method, beanFactory));
+    values.put("job", resolvePlaceholders(annotation.job(), method, beanFactory));
     return AnnotationUtils.synthesizeAnnotation(values, LeaderOnly.class, method);
   }
 
   private static String resolvePlaceholders(
-      String text, Method method, ConfigurableBeanFactory properties) {
+      String text, Method method, ConfigurableBeanFactory beanFactory) {
     try {
-      return String.valueOf(properties.resolveEmbeddedValue(text));
+      return String.valueOf(beanFactory.resolveEmbeddedValue(text));
     } catch (IllegalArgumentException e) {
       throw new StartupException(
           "@LeaderOnly on "
