@@ -45,13 +45,13 @@ import org.springframework.core.env.Environment;
  */
 final class CandidacyProperties {
 
-  private static final ConfigurationPropertyName LIST =
+  private static final ConfigurationPropertyName LIST_KEY =
       ConfigurationPropertyName.of("primacy.elections");
 
   /**
    * The position of the index among the parts of a key such as {@code primacy.elections[0].name}.
    */
-  private static final int INDEX = LIST.getNumberOfElements();
+  private static final int INDEX_POSITION = LIST_KEY.getNumberOfElements();
 
   private static final String NAME = "name";
   private static final String ATTRIBUTES = "attributes";
@@ -62,7 +62,7 @@ final class CandidacyProperties {
   private final List<String> warnings = new ArrayList<>();
 
   /** The settings of each election by its index, merged from the sources read so far. */
-  private final Map<Integer, Map<String, String>> entries = new TreeMap<>();
+  private final Map<Integer, Map<String, String>> merged = new TreeMap<>();
 
   CandidacyProperties(Environment environment) {
     this.environment = environment;
@@ -91,12 +91,12 @@ final class CandidacyProperties {
   Map<String, Candidacy> candidacies(Supplier<String> defaultName) {
     Map<String, String> flat = new HashMap<>();
     Set<Map<String, String>> seen = new HashSet<>();
-    for (int i = 0; i < entries.size(); i++) {
-      String prefix = element(i) + ".";
-      Map<String, String> entry = entries.get(i);
+    for (int i = 0; i < merged.size(); i++) {
+      String prefix = keyOfEntry(i) + ".";
+      Map<String, String> entry = merged.get(i);
       if (entry == null) {
         throw new StartupException(
-            element(i)
+            keyOfEntry(i)
                 + " is missing. Number the elections from 0 without gaps, and name them all in the same place.");
       }
       if (seen.add(entry)) { // Duplicate entries are ignored.
@@ -107,8 +107,8 @@ final class CandidacyProperties {
       }
     }
     // The name may be omitted only if there is a single election.
-    if (entries.size() <= 1) {
-      flat.computeIfAbsent(element(0) + "." + NAME, absent -> defaultName.get());
+    if (merged.size() <= 1) {
+      flat.computeIfAbsent(keyOfEntry(0) + "." + NAME, absent -> defaultName.get());
     }
     try {
       return ServiceConfig.parseCandidacies(flat);
@@ -132,20 +132,20 @@ final class CandidacyProperties {
    */
   private void overrideWith(ConfigurationPropertySource source) {
     Map<Integer, Map<String, String>> overrides = read(source);
-    if (source.getConfigurationProperty(LIST) != null
+    if (source.getConfigurationProperty(LIST_KEY) != null
         || overrides.values().stream().anyMatch(entry -> entry.containsKey(NAME))) {
-      overrides.values().forEach(entry -> inherited(entry).forEach(entry::putIfAbsent));
-      entries.values().removeIf(entry -> entry.containsKey(NAME));
+      overrides.values().forEach(entry -> inheritedSettings(entry).forEach(entry::putIfAbsent));
+      merged.values().removeIf(entry -> entry.containsKey(NAME));
     }
-    overrides.forEach((index, entry) -> entry(entries, index).putAll(entry));
+    overrides.forEach((index, entry) -> getOrCreateEntry(merged, index).putAll(entry));
   }
 
   /**
    * Returns the settings that lower-precedence sources give to the same election. Matches by name
    * rather than by index, because the overriding list can have a different order.
    */
-  private Map<String, String> inherited(Map<String, String> override) {
-    return entries.values().stream()
+  private Map<String, String> inheritedSettings(Map<String, String> override) {
+    return merged.values().stream()
         .filter(entry -> entry.containsKey(NAME) && entry.get(NAME).equals(override.get(NAME)))
         .findFirst()
         .orElse(Map.of());
@@ -158,7 +158,7 @@ final class CandidacyProperties {
     Map<Integer, Map<String, String>> found = new TreeMap<>();
     for (ConfigurationPropertyName key : indexedKeys(source)) {
       YamlNumbers numbers = new YamlNumbers();
-      String setting = setting(key);
+      String setting = settingName(key);
       String value = binder.bind(key, Bindable.of(String.class), numbers).orElse("");
       String yamlText = numbers.originalTexts().get(key.toString());
       TrailingComment.warning(key.toString(), value).ifPresent(warnings::add);
@@ -171,16 +171,17 @@ final class CandidacyProperties {
       }
       // An "attributes:" key with nothing below it arrives as an empty string, and sets nothing.
       if (!(setting.equals(ATTRIBUTES) && value.isEmpty())) {
-        entry(found, Integer.parseInt(key.getElement(INDEX, Form.ORIGINAL))).put(setting, value);
+        getOrCreateEntry(found, Integer.parseInt(key.getElement(INDEX_POSITION, Form.ORIGINAL)))
+            .put(setting, value);
       }
     }
-    if (source.getConfigurationProperty(LIST) != null) {
+    if (source.getConfigurationProperty(LIST_KEY) != null) {
       // As in Spring, a value for the whole list wins over indexed names.
       found.values().forEach(entry -> entry.remove(NAME));
       found.values().removeIf(Map::isEmpty);
-      List<String> names = binder.bind(LIST, Bindable.listOf(String.class)).orElse(List.of());
+      List<String> names = binder.bind(LIST_KEY, Bindable.listOf(String.class)).orElse(List.of());
       for (int i = 0; i < names.size(); i++) {
-        entry(found, i).put(NAME, names.get(i));
+        getOrCreateEntry(found, i).put(NAME, names.get(i));
       }
     }
     return found;
@@ -189,19 +190,19 @@ final class CandidacyProperties {
   private List<ConfigurationPropertyName> indexedKeys(ConfigurationPropertySource source) {
     if (source instanceof IterableConfigurationPropertySource iterable) {
       return iterable.stream()
-          .filter(LIST::isAncestorOf)
-          .filter(key -> key.getElement(INDEX, Form.ORIGINAL).matches("\\d{1,9}"))
+          .filter(LIST_KEY::isAncestorOf)
+          .filter(key -> key.getElement(INDEX_POSITION, Form.ORIGINAL).matches("\\d{1,9}"))
           .toList();
     }
     // A source such as JNDI cannot list its keys, so ask it for each one.
     List<ConfigurationPropertyName> keys = new ArrayList<>();
     for (int i = 0; ; i++) {
-      ConfigurationPropertyName element = element(i);
+      ConfigurationPropertyName entryKey = keyOfEntry(i);
       List<ConfigurationPropertyName> present =
-          Stream.concat(Stream.of(element), SETTINGS.stream().map(element::append))
+          Stream.concat(Stream.of(entryKey), SETTINGS.stream().map(entryKey::append))
               .filter(key -> source.getConfigurationProperty(key) != null)
               .toList();
-      if (present.isEmpty() && i >= entries.size()) {
+      if (present.isEmpty() && i >= merged.size()) {
         return keys;
       }
       keys.addAll(present);
@@ -212,9 +213,9 @@ final class CandidacyProperties {
    * Returns the canonical name of the setting that follows the index in a key. A key that ends at
    * the index sets the election's name.
    */
-  private static String setting(ConfigurationPropertyName key) {
+  private static String settingName(ConfigurationPropertyName key) {
     String written =
-        IntStream.range(INDEX + 1, key.getNumberOfElements())
+        IntStream.range(INDEX_POSITION + 1, key.getNumberOfElements())
             .mapToObj(i -> key.getElement(i, Form.ORIGINAL))
             .collect(Collectors.joining("."));
     return SETTINGS.stream()
@@ -223,11 +224,12 @@ final class CandidacyProperties {
         .orElse(written.isEmpty() ? NAME : written);
   }
 
-  private static ConfigurationPropertyName element(int index) {
-    return LIST.append("[" + index + "]");
+  private static ConfigurationPropertyName keyOfEntry(int index) {
+    return LIST_KEY.append("[" + index + "]");
   }
 
-  private static Map<String, String> entry(Map<Integer, Map<String, String>> list, int index) {
+  private static Map<String, String> getOrCreateEntry(
+      Map<Integer, Map<String, String>> list, int index) {
     return list.computeIfAbsent(index, absent -> new HashMap<>());
   }
 }

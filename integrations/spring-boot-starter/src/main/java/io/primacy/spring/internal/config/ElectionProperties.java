@@ -42,7 +42,7 @@ final class ElectionProperties {
   private static final Pattern ELEMENT = Pattern.compile("(.+?)[.\\[](\\d+)]?");
 
   /** Keeps the original text of unquoted values that YAML has converted, such as 010 to 8. */
-  private final YamlNumbers numbers = new YamlNumbers();
+  private final YamlNumbers yamlNumbers = new YamlNumbers();
 
   private final Map<String, String> asWritten;
   private final Map<String, String> declaredNames = new HashMap<>();
@@ -59,7 +59,7 @@ final class ElectionProperties {
   ElectionProperties(Environment environment, @Nullable ElectionProvider providerBean) {
     asWritten =
         Binder.get(environment)
-            .bind("primacy.election", Bindable.mapOf(String.class, String.class), numbers)
+            .bind("primacy.election", Bindable.mapOf(String.class, String.class), yamlNumbers)
             .orElse(Map.of());
     GeneralSettings.ALL.forEach(setting -> declare(setting.name(), setting));
     // Searching the class path slows down startup, and most applications set nothing.
@@ -70,7 +70,7 @@ final class ElectionProperties {
     for (ElectionProvider store : stores) {
       store.settings().forEach(setting -> declare(store.name() + "." + setting.name(), setting));
     }
-    if (asWritten.keySet().stream().anyMatch(ElectionProperties::isOldStoreKey)) {
+    if (asWritten.keySet().stream().anyMatch(ElectionProperties::isMoveFromKey)) {
       declare(MOVE_FROM + "provider", GeneralSettings.PROVIDER);
       declare(MOVE_FROM + "namespace", GeneralSettings.NAMESPACE);
       for (ElectionProvider store : Elections.providers()) {
@@ -80,7 +80,7 @@ final class ElectionProperties {
     }
   }
 
-  private static boolean isOldStoreKey(String key) {
+  private static boolean isMoveFromKey(String key) {
     return lettersAndDigits(key).startsWith(lettersAndDigits(MOVE_FROM));
   }
 
@@ -100,7 +100,7 @@ final class ElectionProperties {
    * Returns the settings of the store that the elections move away from: the values below {@code
    * move-from}, by their declared names without that prefix.
    */
-  Map<String, String> oldStoreSettings() {
+  Map<String, String> moveFromSettings() {
     Map<String, String> values = new HashMap<>();
     asWritten.forEach(
         (key, value) -> {
@@ -112,10 +112,10 @@ final class ElectionProperties {
   }
 
   /** Sets the properties in the builder, and warns about values that are probably mistakes. */
-  void copyTo(ElectionsConfig.Builder config, boolean withOldStore) {
+  void copyTo(ElectionsConfig.Builder config, boolean includeMoveFrom) {
     asWritten.forEach(
         (key, value) -> {
-          if (withOldStore || !isOldStoreKey(key)) {
+          if (includeMoveFrom || !isMoveFromKey(key)) {
             copy(key, value, config);
           }
         });
@@ -124,7 +124,7 @@ final class ElectionProperties {
   private void copy(String key, String value, ElectionsConfig.Builder config) {
     String name = declaredName(key);
     // The original text is null unless YAML has converted the value.
-    String yamlText = numbers.originalTexts().get(PREFIX + key);
+    String yamlText = yamlNumbers.originalTexts().get(PREFIX + key);
     boolean verbatim = isVerbatim(name);
     PropertyWarnings.aboutValue(PREFIX + name, value, verbatim).ifPresent(PropertyWarnings::log);
     if (yamlText != null && verbatim) {

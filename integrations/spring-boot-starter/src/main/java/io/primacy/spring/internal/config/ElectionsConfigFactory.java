@@ -65,7 +65,7 @@ public final class ElectionsConfigFactory {
         .or(() -> chooseStore(properties.asWritten()))
         .ifPresent(builder::provider);
     if (mayMove) {
-      oldDatabase(properties.oldStoreSettings()).ifPresent(builder::moveFrom);
+      oldDatabase(properties.moveFromSettings()).ifPresent(builder::moveFrom);
     }
     ElectionsConfig config = build(builder, properties);
     return inTest && TestNamespace.applies(config, environment)

@@ -31,7 +31,7 @@ final class PropertyWarnings {
   /* Applications configure the startup warnings by this logger name. */
   private static final Logger LOG = System.getLogger("io.primacy.spring.PrimacyAutoConfiguration");
 
-  private static final Pattern KNOWN =
+  private static final Pattern KNOWN_KEY =
       Pattern.compile(
           "primacy\\.(?:election\\..+|elections(?:(?:\\[\\d+]|\\.\\d+)(?:\\..+)?)?"
               + "|candidate|lock[-_]?registry|test\\.isolated)");
@@ -79,7 +79,7 @@ final class PropertyWarnings {
             } else if (lowerCaseName.startsWith("spring.primacy.")) {
               warnings.add(name + " has no effect. Remove the prefix 'spring.'.");
             } else if (lowerCaseName.startsWith("primacy.")
-                && !KNOWN.matcher(lowerCaseName).matches()) {
+                && !KNOWN_KEY.matcher(lowerCaseName).matches()) {
               warnings.add(
                   name
                       + " is not a property of Primacy, and has no effect. All settings begin with"
@@ -109,7 +109,7 @@ final class PropertyWarnings {
     return MisplacedKeys.intendedKey(key, Elections::providers)
         .filter(
             intendedKey ->
-                KNOWN.matcher(intendedKey).matches() && !key.startsWith("spring.primacy."))
+                KNOWN_KEY.matcher(intendedKey).matches() && !key.startsWith("spring.primacy."))
         .filter(
             intendedKey ->
                 !environment

@@ -34,7 +34,7 @@ public final class StoreChoice {
   /** The databases that support fencing, as their drivers name them. */
   public static final Set<String> DATABASES = Set.of("PostgreSQL", "MySQL", "MariaDB");
 
-  private static final String SETTINGS = "primacy.election.";
+  private static final String PROPERTY_PREFIX = "primacy.election.";
   private static final String OTHER_STORES_HINT =
       ". For local development, set primacy.election.provider=memory. For tests, add"
           + " io.primacy:primacy-tck in test scope. Otherwise, set"
@@ -43,7 +43,7 @@ public final class StoreChoice {
   /**
    * The service account token. Kubernetes mounts it in every container that may use the API server.
    */
-  static final String TOKEN = "file:/var/run/secrets/kubernetes.io/serviceaccount/token";
+  static final String TOKEN_FILE = "file:/var/run/secrets/kubernetes.io/serviceaccount/token";
 
   /**
    * A store that can use the application's database.
@@ -109,11 +109,11 @@ public final class StoreChoice {
       ObjectProvider<DataSource> database,
       boolean inPod,
       Supplier<List<ElectionProvider>> installed) {
-    List<Store> candidates = candidateStores(settings.get("provider"));
-    if (candidates.isEmpty()) {
+    List<Store> stores = candidateStores(settings.get("provider"));
+    if (stores.isEmpty()) {
       return Optional.empty();
     }
-    for (Store store : candidates) {
+    for (Store store : stores) {
       if (settings.containsKey(store.provider + ".url")) {
         store.requireInstalled();
         return store.found.map(
@@ -136,7 +136,7 @@ public final class StoreChoice {
       throw noDataSource(kubernetes.isPresent());
     }
     return Optional.of(
-        providerFor(found, candidates).orElseThrow(() -> unsupportedDatabase(found, candidates)));
+        providerFor(found, stores).orElseThrow(() -> unsupportedDatabase(found, stores)));
   }
 
   /**
@@ -191,7 +191,7 @@ public final class StoreChoice {
   /** Returns whether this process runs in a pod that can use the API server. */
   static boolean inPod(Environment environment, ResourceLoader files) {
     return environment.containsProperty("KUBERNETES_SERVICE_HOST")
-        && files.getResource(TOKEN).isReadable();
+        && files.getResource(TOKEN_FILE).isReadable();
   }
 
   /**
@@ -199,14 +199,15 @@ public final class StoreChoice {
    * Kubernetes does not count: tests that run in a pod do not take part in elections there.
    */
   public static boolean exists(Environment environment, ObjectProvider<DataSource> database) {
-    List<Store> candidates = candidateStores(environment.getProperty(SETTINGS + "provider"));
-    if (candidates.isEmpty()
-        || candidates.stream()
-            .anyMatch(store -> environment.containsProperty(SETTINGS + store.provider + ".url"))) {
+    List<Store> stores = candidateStores(environment.getProperty(PROPERTY_PREFIX + "provider"));
+    if (stores.isEmpty()
+        || stores.stream()
+            .anyMatch(
+                store -> environment.containsProperty(PROPERTY_PREFIX + store.provider + ".url"))) {
       return true;
     }
     DataSource found = database.getIfUnique();
-    return found != null && providerFor(found, candidates).isPresent();
+    return found != null && providerFor(found, stores).isPresent();
   }
 
   /** Returns the canonical name of a store, for example {@code postgres} for {@code PostgreSQL}. */
@@ -242,11 +243,10 @@ public final class StoreChoice {
         .toList();
   }
 
-  private static Optional<ElectionProvider> providerFor(
-      DataSource database, List<Store> candidates) {
-    for (Store store : candidates) {
+  private static Optional<ElectionProvider> providerFor(DataSource database, List<Store> stores) {
+    for (Store store : stores) {
       if (!store.isInstalled()) {
-        if (candidates.size() == 1 || store.matchesUrlOf(database)) {
+        if (stores.size() == 1 || store.matchesUrlOf(database)) {
           store.requireInstalled();
         }
         continue;
@@ -272,9 +272,9 @@ public final class StoreChoice {
     }
   }
 
-  private static StartupException unsupportedDatabase(DataSource database, List<Store> candidates) {
+  private static StartupException unsupportedDatabase(DataSource database, List<Store> stores) {
     String product = product(database);
-    String titles = candidates.stream().map(Store::title).collect(Collectors.joining(", "));
+    String titles = stores.stream().map(Store::title).collect(Collectors.joining(", "));
     return new StartupException(
         (product.isEmpty() || titles.contains(product)
                 ? "Primacy cannot read the URL of a database with "

@@ -26,7 +26,7 @@ import org.springframework.boot.origin.TextResourceOrigin;
  */
 final class YamlNumbers implements BindHandler {
 
-  private static final Pattern PLAIN = Pattern.compile("[^\\s,\\[\\]{}]+");
+  private static final Pattern UNQUOTED_VALUE = Pattern.compile("[^\\s,\\[\\]{}]+");
 
   private final Map<String, String> originalTexts = new HashMap<>();
 
@@ -67,7 +67,7 @@ final class YamlNumbers implements BindHandler {
       return in.lines() // Read lazily, because Spring accepts files of any size.
           .skip(location.getLine())
           .findFirst()
-          .map(line -> PLAIN.matcher(line))
+          .map(line -> UNQUOTED_VALUE.matcher(line))
           .filter(value -> value.find(location.getColumn()))
           .map(Matcher::group);
     } catch (IOException | UncheckedIOException | IndexOutOfBoundsException e) {

@@ -68,7 +68,7 @@ class KubernetesTest {
         .withInitializer(
             context ->
                 context.addProtocolResolver(
-                    (file, others) -> file.equals(StoreChoice.TOKEN) ? token : null))
+                    (file, others) -> file.equals(StoreChoice.TOKEN_FILE) ? token : null))
         .withPropertyValues(
             "spring.application.name=payments",
             "KUBERNETES_SERVICE_HOST=127.0.0.1",

@@ -117,7 +117,7 @@ class StoreChoiceTest {
     DefaultResourceLoader files = new DefaultResourceLoader();
     files.addProtocolResolver(
         (file, others) ->
-            token && file.equals(StoreChoice.TOKEN)
+            token && file.equals(StoreChoice.TOKEN_FILE)
                 ? new ByteArrayResource(new byte[] {'t'})
                 : new DescriptiveResource("no file"));
 
