@@ -47,7 +47,7 @@ final class Job {
    * Held by the thread that decides and calls the method. Only that thread writes the other fields.
    */
   private final AtomicBoolean busy = new AtomicBoolean();
-  private volatile Optional<Memory> written = Optional.empty();
+  private volatile Optional<Memory> lastWritten = Optional.empty();
   private volatile @Nullable Run lastRun;
   private volatile @Nullable Failure failure;
 
@@ -166,7 +166,7 @@ final class Job {
       }
     }
     failure = null;
-    written = Optional.of(new Memory(leadership.token().value(), next));
+    lastWritten = Optional.of(new Memory(leadership.token().value(), next));
     decision.notices().forEach(notice -> log(name, host, notice));
     if (decision.runs()) {
       Run run = new Run(leadership, job.rules(), next);
@@ -178,7 +178,7 @@ final class Job {
 
   /** Returns this process's own knowledge of the last run, which may be newer than the store's. */
   private Optional<Memory> memory() {
-    Optional<Memory> last = written;
+    Optional<Memory> last = lastWritten;
     Run run = lastRun;
     return run == null
         ? last

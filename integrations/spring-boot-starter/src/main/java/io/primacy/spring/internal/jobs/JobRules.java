@@ -480,15 +480,16 @@ record JobRules(JobSchedule schedule, boolean makesUpMissed, boolean repeatsUnfi
       }
       long former = run.nextAt();
       boolean wasDue = former > 0 && former <= leadingSince;
-      boolean isShared = wasDue && schedule.next(former - 1) == former;
+      boolean isInBothSchedules = wasDue && schedule.next(former - 1) == former;
       notices.add(new Notice(false, "Its schedule has changed."));
-      if (wasDue && !isShared) {
+      if (wasDue && !isInBothSchedules) {
         warn(
             "Its former schedule had a run at "
                 + time(former)
                 + ", when no instance led. There is no catch-up run.");
       }
-      return settle(run, 0, Math.max(run.settledAt(), isShared ? former - 1 : leadingSince));
+      return settle(
+          run, 0, Math.max(run.settledAt(), isInBothSchedules ? former - 1 : leadingSince));
     }
 
     /**

@@ -78,7 +78,7 @@ public final class JobRunner implements Component, JobHost {
       this.leadership = leadership;
       this.removed =
           new RemovedJobs(
-              elections, leadership, JobRunner.this::names, JobRunner.this::followRecord);
+              elections, leadership, JobRunner.this::names, JobRunner.this::watchJobsRecord);
     }
   }
 
@@ -117,11 +117,11 @@ public final class JobRunner implements Component, JobHost {
   /** Watches the jobs record again after the elections were reopened. */
   public synchronized void reopened() {
     if (history != null) {
-      history = followRecord();
+      history = watchJobsRecord();
     }
   }
 
-  private synchronized JobHistory followRecord() {
+  private synchronized JobHistory watchJobsRecord() {
     return elections.election(election).jobs(Set.copyOf(names()));
   }
 
