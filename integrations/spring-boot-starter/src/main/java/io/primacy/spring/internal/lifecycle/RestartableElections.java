@@ -31,8 +31,8 @@ final class RestartableElections implements InvocationHandler {
       Set.of("leaveElections", "close", "closeAsync");
 
   private final Supplier<Elections> opener;
-  private final Map<String, LeaderElection> elections = new ConcurrentHashMap<>();
-  private final Map<String, Locks> locks = new ConcurrentHashMap<>();
+  private final Map<String, LeaderElection> electionProxies = new ConcurrentHashMap<>();
+  private final Map<String, Locks> locksProxies = new ConcurrentHashMap<>();
   private volatile Elections delegate;
   private volatile boolean hasEnded;
 
@@ -69,20 +69,20 @@ final class RestartableElections implements InvocationHandler {
     }
     Object result = forward(proxy, delegate, method, arguments);
     if (result instanceof Locks set) {
-      return locks.computeIfAbsent(set.name(), this::locks);
+      return locksProxies.computeIfAbsent(set.name(), this::newLocksProxy);
     }
     return result instanceof LeaderElection election
-        ? elections.computeIfAbsent(election.name(), this::election)
+        ? electionProxies.computeIfAbsent(election.name(), this::newElectionProxy)
         : result;
   }
 
-  private LeaderElection election(String name) {
+  private LeaderElection newElectionProxy(String name) {
     return proxy(
         LeaderElection.class,
         (proxy, method, arguments) -> forward(proxy, delegate.election(name), method, arguments));
   }
 
-  private Locks locks(String name) {
+  private Locks newLocksProxy(String name) {
     Locks set =
         proxy(
             Locks.class,
