@@ -26,7 +26,7 @@ final class TransactionalKeys {
   static final Duration DEADLOCK_TIMEOUT = Duration.ofSeconds(30);
 
   /** How many calls of {@code unlock} each thread has deferred, across all sets of locks. */
-  private static final Map<Thread, Integer> DEFERRED = new ConcurrentHashMap<>();
+  private static final Map<Thread, Integer> DEFERRED_UNLOCKS = new ConcurrentHashMap<>();
 
   private final Locks locks;
   private final Duration deadlockTimeout;
@@ -40,7 +40,7 @@ final class TransactionalKeys {
   }
 
   private static boolean hasDeferredUnlock() {
-    return DEFERRED.containsKey(Thread.currentThread());
+    return DEFERRED_UNLOCKS.containsKey(Thread.currentThread());
   }
 
   Lock of(String key) {
@@ -140,7 +140,7 @@ final class TransactionalKeys {
         Unlock unlock = new Unlock(delegate());
         TransactionSynchronizationManager.registerSynchronization(unlock);
         end.get().onEnd(unlock::run);
-        DEFERRED.merge(Thread.currentThread(), 1, Integer::sum);
+        DEFERRED_UNLOCKS.merge(Thread.currentThread(), 1, Integer::sum);
         unlock.requireHeld(); // Reports a loss at once, as outside a transaction.
       } else {
         delegate().unlock();
@@ -192,7 +192,7 @@ final class TransactionalKeys {
     }
 
     void run(int status) {
-      DEFERRED.computeIfPresent(thread, (same, count) -> count == 1 ? null : count - 1);
+      DEFERRED_UNLOCKS.computeIfPresent(thread, (same, count) -> count == 1 ? null : count - 1);
       try {
         lock.unlock();
       } catch (IllegalMonitorStateException lost) {
