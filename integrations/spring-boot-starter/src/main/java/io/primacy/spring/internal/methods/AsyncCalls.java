@@ -49,7 +49,8 @@ final class AsyncCalls implements MethodInterceptor {
   }
 
   /**
-   * @param admission calls {@link LeaderMethods#enqueue} if the method has {@link LeaderOnly}
+   * @param admission calls {@link LeaderMethods#admitBeforeQueueing} if the method has {@link
+   *     LeaderOnly}
    */
   AsyncCalls(Function<MethodInvocation, Optional<Origin>> admission) {
     this.admission = admission;
@@ -88,12 +89,12 @@ final class AsyncCalls implements MethodInterceptor {
       return call.proceed();
     }
     JobCall job = origin.job();
-    Moved moved = new Moved(origin, new CompletableFuture<>());
-    moved.end().whenComplete((value, failure) -> origin.releaseTicket());
+    Moved queuedCall = new Moved(origin, new CompletableFuture<>());
+    queuedCall.end().whenComplete((value, failure) -> origin.releaseTicket());
     if (job != null) {
-      job.include(moved.end());
+      job.include(queuedCall.end());
     }
-    ((ProxyMethodInvocation) call).setUserAttribute(ATTRIBUTE, moved);
+    ((ProxyMethodInvocation) call).setUserAttribute(ATTRIBUTE, queuedCall);
     try {
       Object result = call.proceed();
       if (result instanceof CompletableFuture<?> future) {
@@ -102,7 +103,7 @@ final class AsyncCalls implements MethodInterceptor {
       }
       return result;
     } catch (Throwable e) {
-      moved.end().completeExceptionally(e); // The executor rejected the task.
+      queuedCall.end().completeExceptionally(e); // The executor rejected the task.
       throw e;
     }
   }

@@ -24,7 +24,7 @@ final class CallStack {
    * Returns whether this thread runs one of Spring's scheduled tasks, or a periodic task of an
    * executor.
    */
-  static boolean hasScheduler() {
+  static boolean hasAnyScheduledTask() {
     return hasFrame(
         frame ->
             TASKS.contains(frame.getClassName()) || frame.getMethodName().equals("runAndReset"));

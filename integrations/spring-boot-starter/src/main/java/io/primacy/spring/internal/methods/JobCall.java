@@ -33,42 +33,42 @@ public final class JobCall {
    * The run that this thread is starting. Spring's task takes no arguments, so this is how the run
    * reaches LeaderOnlyInterceptor.
    */
-  private static final ThreadLocal<@Nullable JobCall> CALLING = new ThreadLocal<>();
+  private static final ThreadLocal<@Nullable JobCall> STARTING_RUN = new ThreadLocal<>();
 
   private final Leadership leadership;
   private final CompletableFuture<Outcome> outcome = new CompletableFuture<>();
   private final CompletableFuture<?> recorded;
   // Counts the method call itself, and each piece of its asynchronous work, until they end.
   private final AtomicInteger openParts = new AtomicInteger(1);
-  private final Queue<Runnable> polls = new ConcurrentLinkedQueue<>();
+  private final Queue<Runnable> completionChecks = new ConcurrentLinkedQueue<>();
   private volatile boolean failed;
 
   /**
-   * @param record writes the end of the run to the store, without blocking
+   * @param outcomeWriter writes the end of the run to the store, without blocking
    */
-  public JobCall(Leadership leadership, Function<Outcome, CompletionStage<Boolean>> record) {
+  public JobCall(Leadership leadership, Function<Outcome, CompletionStage<Boolean>> outcomeWriter) {
     this.leadership = leadership;
-    this.recorded = outcome.thenCompose(record);
+    this.recorded = outcome.thenCompose(outcomeWriter);
   }
 
   /** Takes the run that this thread is starting. Nested calls made by the job get null. */
   static @Nullable JobCall take() {
-    JobCall call = CALLING.get();
-    CALLING.remove();
+    JobCall call = STARTING_RUN.get();
+    STARTING_RUN.remove();
     return call;
   }
 
   /** Calls the task. Its exception goes to the error handler of the scheduler. */
   public void run(Runnable task) {
     boolean succeeded = false;
-    CALLING.set(this);
+    STARTING_RUN.set(this);
     try {
       if (!hasEnded()) {
         task.run();
         succeeded = true;
       }
     } finally {
-      CALLING.remove();
+      STARTING_RUN.remove();
       endPart(succeeded);
     }
   }
@@ -80,7 +80,7 @@ public final class JobCall {
       completable.whenComplete((value, failure) -> endPart(failure == null));
     } else {
       AtomicBoolean ended = new AtomicBoolean();
-      polls.add(
+      completionChecks.add(
           () -> {
             if (work.isDone() && ended.compareAndSet(false, true)) {
               endPart(hasSucceeded(work));
@@ -110,7 +110,7 @@ public final class JobCall {
 
   /** Polls the futures that have no completion callback. */
   public void poll() {
-    polls.forEach(Runnable::run);
+    completionChecks.forEach(Runnable::run);
   }
 
   /**

@@ -163,7 +163,7 @@ public final class LeaderMethods {
     if (otherElectionCall != null) {
       return otherElectionCall.asSource();
     }
-    if (CallStack.hasScheduler()) {
+    if (CallStack.hasAnyScheduledTask()) {
       return CallStack.hasScheduledMethod() ? Source.SCHEDULE : Source.TIMER;
     }
     return CallStack.hasListenerContainer() ? Source.MESSAGE : Source.OTHER;
@@ -294,7 +294,7 @@ public final class LeaderMethods {
    * @return the decision, or null on a standby, where it is left to the executor's thread
    * @throws NotLeadingException if a controller or unfinished work makes a call that is refused
    */
-  @Nullable Origin enqueue(Method method) {
+  @Nullable Origin admitBeforeQueueing(Method method) {
     // A controller that only publishes an event does not depend on its asynchronous listeners.
     boolean isRequest =
         ControllerDetector.isInController()

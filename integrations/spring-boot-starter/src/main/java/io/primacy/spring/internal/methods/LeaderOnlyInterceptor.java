@@ -44,20 +44,20 @@ public final class LeaderOnlyInterceptor implements MethodInterceptor {
       ClassUtils.isPresent(
           "reactor.core.publisher.Flux", LeaderOnlyInterceptor.class.getClassLoader());
 
-  private final ObjectProvider<? extends LeaderCalls> lifecycle;
-  private final ConfigurableBeanFactory properties;
+  private final ObjectProvider<? extends LeaderCalls> callsProvider;
+  private final ConfigurableBeanFactory beanFactory;
   private final Map<MethodClassKey, Optional<LeaderOnly>> annotations = new ConcurrentHashMap<>();
-  private final Set<Method> reported = ConcurrentHashMap.newKeySet();
-  private volatile @Nullable LeaderCalls calls;
+  private final Set<Method> warnedMethods = ConcurrentHashMap.newKeySet();
+  private volatile @Nullable LeaderCalls cachedCalls;
 
   /**
-   * @param lifecycle resolved at the first call, because post-processors are created before other
-   *     beans
+   * @param callsProvider resolved at the first call, because post-processors are created before
+   *     other beans
    */
   LeaderOnlyInterceptor(
-      ObjectProvider<? extends LeaderCalls> lifecycle, ConfigurableBeanFactory properties) {
-    this.properties = properties;
-    this.lifecycle = lifecycle;
+      ObjectProvider<? extends LeaderCalls> callsProvider, ConfigurableBeanFactory beanFactory) {
+    this.beanFactory = beanFactory;
+    this.callsProvider = callsProvider;
   }
 
   /**
@@ -74,10 +74,10 @@ public final class LeaderOnlyInterceptor implements MethodInterceptor {
   }
 
   /** Lets handovers wait for the queued {@code @Async} calls of a guarded bean. */
-  static void followAsyncCalls(Object bean) {
+  static void trackAsyncCalls(Object bean) {
     if (bean instanceof Advised proxy) {
       for (var advisor : Proxies.advisors(proxy, LeaderOnlyInterceptor.class)) {
-        new AsyncCalls(((LeaderOnlyInterceptor) advisor.getAdvice())::admit).addTo(bean);
+        new AsyncCalls(((LeaderOnlyInterceptor) advisor.getAdvice())::admitAsyncCall).addTo(bean);
       }
     }
   }
@@ -87,10 +87,10 @@ public final class LeaderOnlyInterceptor implements MethodInterceptor {
    * context is destroying its beans.
    */
   private LeaderCalls calls() {
-    LeaderCalls cached = calls;
+    LeaderCalls cached = cachedCalls;
     if (cached == null) {
-      cached = lifecycle.getObject();
-      calls = cached;
+      cached = callsProvider.getObject();
+      cachedCalls = cached;
     }
     return cached;
   }
@@ -99,10 +99,10 @@ public final class LeaderOnlyInterceptor implements MethodInterceptor {
    * Decides whether an {@code @Async} call may run, before it is queued. Returns empty on a
    * standby, or if the method lacks {@link LeaderOnly}.
    */
-  private Optional<Origin> admit(MethodInvocation call) {
+  private Optional<Origin> admitAsyncCall(MethodInvocation call) {
     Method method = methodOf(call);
     return annotationOf(call, method)
-        .map(annotation -> calls().methods(annotation.value()).enqueue(method));
+        .map(annotation -> calls().methods(annotation.value()).admitBeforeQueueing(method));
   }
 
   private static Method methodOf(MethodInvocation call) {
@@ -117,7 +117,7 @@ public final class LeaderOnlyInterceptor implements MethodInterceptor {
     Class<?> type = target == null ? method.getDeclaringClass() : target.getClass();
     return annotations.computeIfAbsent(
         new MethodClassKey(method, type),
-        key -> Optional.ofNullable(LeaderOnlyAnnotations.of(method, type, properties)));
+        key -> Optional.ofNullable(LeaderOnlyAnnotations.of(method, type, beanFactory)));
   }
 
   @Override
@@ -135,8 +135,9 @@ public final class LeaderOnlyInterceptor implements MethodInterceptor {
     // The origin holds what is already known about the call. An @Async call was admitted or refused
     // before it moved to this thread. A direct call may belong to a job's run, but has neither an
     // admission ticket (null) nor a refusal (false) yet.
-    AsyncCalls.Moved moved = AsyncCalls.attachedTo(call);
-    Origin origin = moved != null ? moved.origin() : new Origin(JobCall.take(), null, false);
+    AsyncCalls.Moved queuedCall = AsyncCalls.attachedTo(call);
+    Origin origin =
+        queuedCall != null ? queuedCall.origin() : new Origin(JobCall.take(), null, false);
     Callable<@Nullable Object> work =
         () ->
             leaderCalls.run(
@@ -144,7 +145,7 @@ public final class LeaderOnlyInterceptor implements MethodInterceptor {
                 annotation,
                 origin,
                 () -> trackAsyncResult(proceed(call), methods, method, annotation, origin.job()));
-    return moved != null ? moved.run(work) : work.call();
+    return queuedCall != null ? queuedCall.run(work) : work.call();
   }
 
   /* Tracks asynchronous work. It inspects the result, because the declared type may be Object. */
@@ -189,7 +190,7 @@ public final class LeaderOnlyInterceptor implements MethodInterceptor {
    * may not use the database at all.
    */
   private void warnIfFenced(Method method, LeaderOnly annotation) {
-    if (annotation.fenced() && reported.add(method)) {
+    if (annotation.fenced() && warnedMethods.add(method)) {
       LOG.log(
           Level.WARNING,
           "{0} has @LeaderOnly(fenced = true), but returned unfinished work. Transactions on other"

@@ -23,7 +23,7 @@ final class ListenerWatch {
 
   private final Thread listener = Thread.currentThread();
   private final long startNanos = System.nanoTime();
-  private final Set<Source> passing = ConcurrentHashMap.newKeySet();
+  private final Set<Source> admittedSources = ConcurrentHashMap.newKeySet();
   private final String event;
   private final Duration timeout;
 
@@ -44,14 +44,14 @@ final class ListenerWatch {
    * the rest of the event.
    */
   boolean letsPass(Source source) {
-    return passing.contains(source);
+    return admittedSources.contains(source);
   }
 
   /** Checks whether the listener is stuck, on behalf of the call that is waiting on this thread. */
   void check(Object name, Source source) {
     Duration elapsed = Duration.ofNanos(System.nanoTime() - startNanos);
     if (isStuck(source, listener.getState(), LockSupport.getBlocker(listener), elapsed)
-        && passing.add(source)) {
+        && admittedSources.add(source)) {
       LOG.log(
           Level.WARNING,
           "A listener of {0} may be waiting for {1}, which calls {2}. Calls from other threads"

@@ -40,7 +40,7 @@ final class ManagedListener {
    * and had not been started by a listener of Granted.
    */
   private volatile boolean shouldResume;
-  private volatile boolean startedWithGranted;
+  private volatile boolean startedByGrantedListener;
 
   ManagedListener(
       ListenerContainer container,
@@ -67,10 +67,10 @@ final class ManagedListener {
   }
 
   private void startIfWanted() {
-    startedWithGranted = container.isRunning();
+    startedByGrantedListener = container.isRunning();
     if (autoStartup || shouldResume) {
       connect(FIRST_RETRY_MILLIS);
-    } else if (!startedWithGranted) {
+    } else if (!startedByGrantedListener) {
       warn(
           "does not start although this instance leads, because its auto-startup is off. To start"
               + " it with each leadership, remove that setting.");
@@ -151,7 +151,7 @@ final class ManagedListener {
 
   private void stopOnCurrentThread() {
     try {
-      if (container.isRunning() && !startedWithGranted) {
+      if (container.isRunning() && !startedByGrantedListener) {
         shouldResume = true;
       }
       container.stop();

@@ -59,7 +59,7 @@ final class SkippedCalls {
    * helper that a {@code @Scheduled} method calls.
    */
   static boolean isCalledByScheduler(Method method) {
-    return CallStack.hasScheduler()
+    return CallStack.hasAnyScheduledTask()
         && (!CallStack.hasScheduledMethod() || LeaderOnlyAnnotations.isScheduled(method));
   }
 

@@ -90,7 +90,7 @@ public final class TaskOwners
         }
       }
     }
-    LeaderOnlyInterceptor.followAsyncCalls(bean); // The proxy has its @Async advice only now.
+    LeaderOnlyInterceptor.trackAsyncCalls(bean); // The proxy has its @Async advice only now.
     return bean;
   }
 
@@ -174,7 +174,7 @@ public final class TaskOwners
                               created.contains(found.bean()) && matchesTaskName(found, taskName))
                       .sorted(Comparator.comparingInt(found -> created.indexOf(found.bean())))
                       .toList();
-              if (!methods.isEmpty() && canTellApart(methods)) {
+              if (!methods.isEmpty() && checkAllBeansGuarded(methods)) {
                 int tasksPerMethod = sameTasks.size() / methods.size();
                 for (int i = 0; i < tasksPerMethod * methods.size(); i++) {
                   owners.put(sameTasks.get(i), methods.get(i / tasksPerMethod));
@@ -212,7 +212,7 @@ public final class TaskOwners
    * Returns whether every bean with this method is guarded, so that a task's name proves that it
    * calls a {@link LeaderOnly} method. Warns if not.
    */
-  private boolean canTellApart(List<LeaderOnlyMethod> methods) {
+  private boolean checkAllBeansGuarded(List<LeaderOnlyMethod> methods) {
     Class<?> type = declaringType(methods.get(0)).orElseThrow();
     boolean guardsAllBeans =
         !type.isInterface()

@@ -20,7 +20,7 @@ final class UnfinishedWork {
   private static final Logger LOG = System.getLogger("io.primacy.spring.UnfinishedWork");
 
   private final Set<Entry> entries = ConcurrentHashMap.newKeySet();
-  private final LogWriter log;
+  private final LogWriter logWriter;
 
   /*
    * This is not a record, because entries need identity: several calls can return the same future,
@@ -37,8 +37,8 @@ final class UnfinishedWork {
     }
   }
 
-  UnfinishedWork(LogWriter log) {
-    this.log = log;
+  UnfinishedWork(LogWriter logWriter) {
+    this.logWriter = logWriter;
   }
 
   void add(Method method, Future<?> work) {
@@ -71,7 +71,7 @@ final class UnfinishedWork {
   }
 
   private void cancel(Method method, Future<?> work, String reason) {
-    log.write(
+    logWriter.write(
         () ->
             LOG.log(
                 Level.WARNING,
@@ -82,7 +82,7 @@ final class UnfinishedWork {
     try {
       work.cancel(true);
     } catch (RuntimeException e) {
-      log.write(
+      logWriter.write(
           () ->
               LOG.log(Level.WARNING, "The future of " + method + " refused the cancellation.", e));
     }
