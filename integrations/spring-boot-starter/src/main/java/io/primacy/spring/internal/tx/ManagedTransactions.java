@@ -41,7 +41,7 @@ final class ManagedTransactions implements TransactionExecutionListener {
   private final boolean isLazy;
 
   /* The open transactions that do not commit through a fenced connection. */
-  private final Map<ConnectionHolder, Detached> detached =
+  private final Map<ConnectionHolder, Detached> privateWrappers =
       Collections.synchronizedMap(new WeakHashMap<>());
 
   /**
@@ -81,13 +81,14 @@ final class ManagedTransactions implements TransactionExecutionListener {
     // Two kinds of transaction are guarded only if they are really open in the fence's database. A
     // read-only transaction may belong to another database. A transaction without synchronization
     // may be over, and only calling its listeners.
-    boolean mayBeAbsent = readOnly || !TransactionSynchronizationManager.isSynchronizationActive();
-    if (!mayBeAbsent || isOpen(readOnly)) {
+    boolean mayBeElsewhereOrOver =
+        readOnly || !TransactionSynchronizationManager.isSynchronizationActive();
+    if (!mayBeElsewhereOrOver || isOpenInFencedDatabase(readOnly)) {
       guard(scope, readOnly);
     }
   }
 
-  private boolean isOpen(boolean readOnly) throws SQLException {
+  private boolean isOpenInFencedDatabase(boolean readOnly) throws SQLException {
     if (readOnly && !TransactionSynchronizationManager.hasResource(source)) {
       return false;
     }
@@ -111,7 +112,7 @@ final class ManagedTransactions implements TransactionExecutionListener {
             ? null
             : DataSources.unwrap(connection, FencedConnection.class);
     if (fenced == null) {
-      fenced = detached.computeIfAbsent(holder, same -> new Detached(connection)).connection;
+      fenced = privateWrappers.computeIfAbsent(holder, same -> new Detached(connection)).connection;
     }
     if (connection.getAutoCommit()) {
       throw notInDatabase();
@@ -178,32 +179,32 @@ final class ManagedTransactions implements TransactionExecutionListener {
   public void beforeCommit(TransactionExecution transaction) {
     // Check the connection only after the lease has expired, because it costs a round trip.
     FenceScope scope = FenceScope.current();
-    if (scope != null && !scope.isHeld() && endIfLost(transaction)) {
+    if (scope != null && !scope.isHeld() && handleIfConnectionLost(transaction)) {
       throw new IllegalStateException("The connection was closed before the commit.");
     }
-    Detached open = detached.get(TransactionSynchronizationManager.getResource(source));
-    if (open == null || !transaction.isNewTransaction()) {
+    Detached wrapper = privateWrappers.get(TransactionSynchronizationManager.getResource(source));
+    if (wrapper == null || !transaction.isNewTransaction()) {
       return;
     }
     try {
-      open.connection.guard();
-      open.isCommitting = true;
+      wrapper.connection.guard();
+      wrapper.isCommitting = true;
     } catch (SQLException e) {
-      endIfLost(transaction);
+      handleIfConnectionLost(transaction);
       throw new IllegalStateException("Cannot check the fence before the commit", e);
     }
   }
 
   @Override
   public void beforeRollback(TransactionExecution transaction) {
-    endIfLost(transaction);
+    handleIfConnectionLost(transaction);
   }
 
   /**
    * Returns whether a fenced method has lost its connection, and if so, makes Spring skip the
    * rollback.
    */
-  private boolean endIfLost(TransactionExecution transaction) {
+  private boolean handleIfConnectionLost(TransactionExecution transaction) {
     FenceScope scope = FenceScope.current();
     if (!hasFence || scope == null || !transaction.isNewTransaction()) {
       return false;
@@ -217,8 +218,8 @@ final class ManagedTransactions implements TransactionExecutionListener {
     if (!LostConnection.isLost(connection)) {
       return false;
     }
-    Detached open = detached.get(holder());
-    scope.lostConnection(open != null && open.isCommitting);
+    Detached wrapper = privateWrappers.get(holder());
+    scope.lostConnection(wrapper != null && wrapper.isCommitting);
     LostConnection.skipRollback(manager, transaction, connection);
     return true;
   }
@@ -236,10 +237,11 @@ final class ManagedTransactions implements TransactionExecutionListener {
   /* Spring calls this before it returns the connection to the pool, and for savepoints, too. */
   private void afterEnd(TransactionExecution transaction, @Nullable Throwable failure) {
     if (failure != null) {
-      endIfLost(transaction);
+      handleIfConnectionLost(transaction);
     }
     if (transaction.isNewTransaction()) {
-      Detached ended = detached.remove(TransactionSynchronizationManager.getResource(source));
+      Detached ended =
+          privateWrappers.remove(TransactionSynchronizationManager.getResource(source));
       if (ended != null) {
         ended.connection.release();
       }
