@@ -183,7 +183,7 @@ class OperationsWalkTest {
       if (line.startsWith("```")) {
         inside = line.equals("```console");
       } else if (inside && line.startsWith("$ primacy ")) {
-        String[] parts = line.substring("$ primacy ".length()).split("  # ", -1);
+        String[] parts = line.substring("$ primacy ".length()).split("  # exits with ", -1);
         steps.add(
             new Step(
                 split(parts[0].replace(" --config operators.conf", "") + " --config n1.conf"),
