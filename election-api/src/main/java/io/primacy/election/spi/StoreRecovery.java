@@ -17,7 +17,7 @@ import java.util.concurrent.CompletionStage;
  * <p>The backend notices the loss, and from then on refuses its ordinary calls. It decides nothing
  * else: Primacy's election core {@linkplain #inspect inspects} the store, takes one step, and
  * inspects it again. Any number of processes do that at once, and each can die at any point. {@code
- * docs/internals/architecture.md} has the safety argument.
+ * docs/internals/proofs.md} has the safety argument.
  *
  * <p>A recovery <em>raises</em> the versions of the records above a <em>floor</em>, a number chosen
  * to exceed the versions of the lost writes.

@@ -6,9 +6,9 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * The checks that the safety proof for locks in docs/internals/architecture.md relies on. As with
- * {@link Safety}, the simulation tests override each check with a faulty mutant and must detect the
- * fault. That is why some methods are trivial, or have parameters that only mutants use.
+ * The checks that the safety proof for locks in docs/internals/proofs.md relies on. As with {@link
+ * Safety}, the simulation tests override each check with a faulty mutant and must detect the fault.
+ * That is why some methods are trivial, or have parameters that only mutants use.
  *
  * <p>Keys are hashed into <em>buckets</em>, each of which is one record. A lock request queues for
  * a key by adding a <em>claim</em> to the key's bucket. A claim carries its node's

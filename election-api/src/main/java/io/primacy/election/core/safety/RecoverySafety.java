@@ -13,8 +13,8 @@ import java.util.Set;
 
 /**
  * The checks that make it safe to recover a store that may have lost writes, as
- * docs/internals/architecture.md explains. As with {@link Safety}, the simulation tests override
- * each check with a faulty mutant and must detect the fault.
+ * docs/internals/proofs.md explains. As with {@link Safety}, the simulation tests override each
+ * check with a faulty mutant and must detect the fault.
  *
  * <p>A recovery first needs <em>evidence</em> that no previous database server still confirms
  * renewals, for example because every process has <em>checked in</em> on the new server. It then
