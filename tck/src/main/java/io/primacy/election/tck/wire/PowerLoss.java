@@ -66,6 +66,9 @@ public final class PowerLoss implements Outage {
    * connections are still neither accepted nor refused.
    */
   public PowerLoss closeConnections() throws Exception {
+    if (pid == NO_PROCESS) {
+      return this; // A signal to process 0 would go to this JVM's own process group.
+    }
     signal(pid, "KILL");
     ProcessHandle.of(pid).ifPresent(process -> process.onExit().join());
     silencePorts();
