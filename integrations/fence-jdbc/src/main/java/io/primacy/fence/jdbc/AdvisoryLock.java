@@ -1,17 +1,17 @@
 package io.primacy.fence.jdbc;
 
 /**
- * An election's advisory lock, as SQL expressions for a row {@code f} of {@code primacy_fence}. The
- * leader's transactions hold it in shared mode, and a new leader takes it exclusively when it
- * {@linkplain JdbcFence enters the fence}, that is, stores its token.
+ * SQL expressions for the PostgreSQL advisory lock that keeps a new leader from being starved. In
+ * each, the alias {@code f} is the election's row in {@code primacy_fence}.
  *
- * <p>PostgreSQL grants advisory locks in request order. With row locks alone, a steady stream of
- * transactions could starve a new leader. Some nodes also rely on this lock to find a frozen
- * leader's transactions.
+ * <p>A new leader <em>enters</em> by writing its token to that row, on which the old leader's
+ * transactions hold share locks. A steady stream of them could block the write forever. Advisory
+ * locks are granted in request order, so transactions first take this lock in shared mode, and a
+ * new leader takes it exclusively. The lock also shows a new leader which sessions to terminate.
  *
  * <p>Any database role can take any advisory lock, so safety never depends on this lock. A holder
- * counts as a participant only if it has also locked the table, which requires write permission.
- * Nobody waits for any other holder, called a stranger here.
+ * is a <em>participant</em> only if it has also locked the table, which requires write permission.
+ * Any other holder is a <em>stranger</em>, and is not worth waiting for.
  */
 final class AdvisoryLock {
 
@@ -62,8 +62,8 @@ final class AdvisoryLock {
           + " is null then false else set_config('lock_timeout', '0', true) is not null end";
 
   /**
-   * Tries to take the lock exclusively. False means that only participants hold it, so waiting is
-   * worthwhile.
+   * Tries to take the lock exclusively. Yields true if there is no point in waiting, because the
+   * lock was taken or a stranger holds it, and false if only participants hold it.
    */
   static final String TRY_EXCLUSIVE =
       "case when pg_try_advisory_xact_lock"

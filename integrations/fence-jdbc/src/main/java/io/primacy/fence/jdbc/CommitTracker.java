@@ -8,7 +8,8 @@ import java.util.concurrent.atomic.AtomicReference;
  * Tracks who commits the transactions guarded under one {@link FenceEntry}: {@link
  * FenceEntry#commit}, or the application directly. Thread-safe.
  *
- * <p>In MySQL, {@code guard} marks its connection as working, and {@code commit} removes the mark.
+ * <p>In MySQL, {@code guard} checks the token and puts a {@link MysqlMark} on the connection, which
+ * tells the next leader to wait for the connection or kill it, and {@code commit} removes the mark.
  * If a framework commits, the mark stays, and the next leader would terminate connections that are
  * back in the pool. {@code guard} does not know who will commit, so it marks connections until the
  * application appears to commit without the fence.

@@ -20,13 +20,27 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tracks the transactions of one {@link FencedConnection}, and decides when to {@linkplain
- * FenceEntry#guard guard} each. A guard is a query that checks the leader's token, and takes a lock
- * that keeps a later leader out until the transaction ends.
+ * Decides when to guard each transaction of one {@link FencedConnection}. A <em>guard</em> is a
+ * query that checks the leader's token, and takes a lock that keeps a later leader out until the
+ * transaction ends.
  *
  * <p>The guard runs before the first <em>work</em>: a statement that can read or write data (see
  * {@link StatementKind}). In MySQL, it runs again before the commit, because a deadlock or DDL
- * silently ends the transaction, which loses the guard.
+ * silently ends the transaction, which releases that lock.
+ *
+ * <p>A {@link Caller} stands for the leader's code that is using the connection. It has one {@link
+ * FenceEntry}, and so one token, for each election that it leads. Code without a caller is not
+ * fenced. The current {@link GuardedTransaction} can be:
+ *
+ * <ul>
+ *   <li><em>enlisted</em>: a framework has declared it fenced, whichever code continues it;
+ *   <li><em>checked</em>: for each token, the guard is in place or has proved impossible, as in
+ *       another database;
+ *   <li><em>refused</em>: the fence has rejected it, so it must not commit.
+ * </ul>
+ *
+ * <p>The guard is <em>required</em> if the transaction is enlisted or a caller demands it. An
+ * impossible guard then fails a writable transaction, instead of only causing a warning.
  *
  * <p>This class never begins or commits a transaction itself, so it does not change a program's
  * results while the node leads.
@@ -84,6 +98,7 @@ final class ConnectionGuard {
     inner.isReadOnly |= isReadOnly;
   }
 
+  /** Implements {@link FencedConnection#guard}, which does not wait for the first statement. */
   void guardNow() throws SQLException {
     if (!isInTransaction()) {
       throw new IllegalStateException(
@@ -131,8 +146,9 @@ final class ConnectionGuard {
   }
 
   /*
-   * Returns whether a read-only query can skip the guard. In MySQL, trying to guard on a database
-   * without the fence would log an error in every transaction.
+   * Returns whether this is a query on a read-only MySQL connection whose guard is optional. The
+   * guard is not even tried then: the connection might lead to a database without the fence's
+   * table, where each attempt would log an error.
    */
   private boolean canSkipGuard(Caller caller, List<StatementKind> kinds) {
     return isReadOnly
@@ -148,8 +164,8 @@ final class ConnectionGuard {
   }
 
   /*
-   * Guards the transaction before work, and before a COMMIT of work. A mandatory guard also
-   * precedes SET ROLE and LOCK (the kind PREPARATION).
+   * Guards the transaction before work, and before a COMMIT of work. A required guard also precedes
+   * SET ROLE and LOCK (the kind PREPARATION).
    */
   private void beforeExecution(Caller caller, List<StatementKind> kinds, boolean inTransaction)
       throws SQLException {
@@ -212,6 +228,7 @@ final class ConnectionGuard {
     boolean isAutoCommit = !wasInTransaction || isBegunInSql;
     for (StatementKind kind : kinds) {
       if (kind == BEGIN) {
+        // With autocommit off, the driver already knows that a transaction is open.
         isBegunInSql = isAutoCommit;
         transaction.addCaller(caller);
         transaction.recordModeSetInSql();
@@ -233,8 +250,9 @@ final class ConnectionGuard {
   }
 
   /*
-   * Throws if a lease of the caller has ended. For an entry that does not know its leadership, this
-   * compares the token in the database instead, if mayQueryToken is set.
+   * Throws if any of the caller's leaderships has ended. An entry that was created from a bare
+   * token has no lease to check, so its token is compared with the database's instead, if
+   * mayQueryToken is set.
    */
   private void requireLeading(Caller caller, boolean mayQueryToken) throws SQLException {
     for (FenceEntry entry : caller.entries()) {
@@ -372,6 +390,7 @@ final class ConnectionGuard {
     if (transaction.isRefused()) {
       discardWork();
     } else if (table != null) {
+      // Unlike release(), this lets a new leader find the transaction if it is still open.
       transaction.abandon(table);
       transaction = new GuardedTransaction(connection);
     }
@@ -389,6 +408,7 @@ final class ConnectionGuard {
     isBegunInSql = false;
   }
 
+  /** Guards the transaction, and repeats an earlier guard if the database may have dropped it. */
   private void guardAgain() throws SQLException {
     if (canLoseGuard()) {
       transaction.requireRecheck();

@@ -11,7 +11,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Routes the calls of a {@link FencedConnection} through its {@link ConnectionGuard}.
+ * Routes the calls of a {@link FencedConnection} through its {@link ConnectionGuard}, which checks
+ * the leader's token in each transaction.
  *
  * <p>Data sources are often stacked, such as a lazy proxy over a routing data source over several
  * pools, and each may be wrapped. Only the innermost wrapper sees the whole transaction, so the
@@ -25,7 +26,9 @@ final class ConnectionHandler implements InvocationHandler {
   }
 
   private final Connection target;
+  // Supplies the leader's code that is using the connection, or null while other code uses it.
   private final Supplier<@Nullable Caller> callers;
+  // True if a framework has wrapped a connection that the rest of the application uses too.
   private final boolean isSharedWithUnfencedCode;
   private ConnectionGuard guard;
   private boolean hasSearchedForInner;
@@ -92,9 +95,10 @@ final class ConnectionHandler implements InvocationHandler {
   }
 
   /*
-   * Implements getConnection() for a statement or the metadata. Some pools return the driver's
-   * connection there, and code that was written for such a pool casts it, so that connection is
-   * passed through.
+   * Implements getConnection() for a statement or the metadata, which normally returns the proxy.
+   * Some pools return the driver's connection there instead of their own. If unfenced code shares
+   * the connection, it may rely on casting that result, so the driver's connection is passed
+   * through.
    */
   private @Nullable Object owningConnection(Object proxy, Class<?> type, Call getter)
       throws Throwable {
@@ -114,6 +118,7 @@ final class ConnectionHandler implements InvocationHandler {
     return FencedConnection.class.equals(type) ? proxy : null;
   }
 
+  /** Runs a call that returns an object of the driver, whose statements bypass this proxy. */
   private @Nullable Object expose(Call call) throws Throwable {
     linkToInnerWrapper();
     return isOuter ? call.run() : guard.expose(call);
@@ -131,6 +136,7 @@ final class ConnectionHandler implements InvocationHandler {
     };
   }
 
+  /** Implements the methods that {@link FencedConnection} adds to JDBC. */
   private @Nullable Object invokeFencedMethod(String name, Object[] arguments) throws SQLException {
     switch (name) {
       case "enlist" -> guard.enlist((Caller) arguments[0], (boolean) arguments[1]);
@@ -144,6 +150,7 @@ final class ConnectionHandler implements InvocationHandler {
         }
       }
       default -> {
+        // The only remaining method is unfenced().
         return target;
       }
     }

@@ -20,7 +20,8 @@ import java.util.UUID;
 interface FenceTable {
 
   /**
-   * The last entry of an election.
+   * The last entry of an election. The random {@code process} id tells apart two processes that
+   * were given the same token, as after the store was wiped.
    *
    * @param hasSlots whether this process has created {@link PostgresSlots} with the entry
    */
@@ -115,12 +116,18 @@ interface FenceTable {
     return row(connection, election, ownRow.location());
   }
 
-  /** Returns the server's current {@link Transaction#run}. */
+  /**
+   * Returns an id that changes when another server takes over the database. In PostgreSQL, it also
+   * changes with each restart or crash.
+   */
   String serverRun(Connection connection) throws SQLException;
 
   boolean isReadOnly(Connection connection) throws SQLException;
 
-  /** Reads the timeline in a separate transaction. Empty if this database has no timelines. */
+  /**
+   * Reads PostgreSQL's timeline, which rises with each promotion of a standby, in a separate
+   * transaction. Empty if this database has no timelines.
+   */
   default Optional<PostgresTimeline> timeline(Connection connection) throws SQLException {
     return Optional.empty();
   }

@@ -13,9 +13,7 @@ public interface FencedConnection extends Connection {
   /** The leader's code that is using a connection. */
   interface Caller {
 
-    /**
-     * Returns the entries under which the caller writes; several if it serves several elections.
-     */
+    /** Returns the caller's permissions to write, one for each election that it serves. */
     List<FenceEntry> entries();
 
     /** Returns true if a transaction that cannot be guarded fails, false if it is only reported. */

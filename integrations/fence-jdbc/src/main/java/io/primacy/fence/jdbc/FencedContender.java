@@ -9,7 +9,8 @@ import io.primacy.election.Leadership;
 import java.util.function.Supplier;
 
 /**
- * A contender that enters a {@link JdbcFence} before it calls the application's code.
+ * A contender that <em>enters</em> a {@link JdbcFence}, that is, stores its token in the database,
+ * before it calls the application's code.
  *
  * <p>If the database rejects the token as stale, which happens after the coordination store was
  * wiped or replaced, the code is not called. The leadership ends at once, and the next token is

@@ -14,9 +14,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * The fencing state of one transaction on a {@link FencedConnection}. Each {@link Caller} that uses
  * the transaction brings one {@link FenceEntry} per election that it leads, and the transaction
- * must be {@linkplain FenceEntry#guard guarded} under all of these entries. They are kept until it
- * ends, so once the fence has refused an entry, every later statement and the commit are refused
- * too.
+ * must be guarded under each: a query checks the entry's token, and locks later leaders out until
+ * the transaction ends. The entries are kept until then, so once the fence has refused an entry,
+ * every later statement and the commit are refused too.
  */
 final class GuardedTransaction {
 
@@ -90,6 +90,7 @@ final class GuardedTransaction {
     return isRefused;
   }
 
+  /** Returns whether each entry's guard is in place, or has proved impossible. */
   boolean isChecked() {
     return !callers.isEmpty() && checked.size() == callers.size();
   }
@@ -144,6 +145,7 @@ final class GuardedTransaction {
     }
   }
 
+  /** Guards under one entry. Returns {@code NONE} if the guard is impossible but may be omitted. */
   private Access guard(FenceEntry entry, @Nullable FenceTable table, boolean readOnly)
       throws SQLException, StaleTokenException {
     if (!guardAttempted.contains(entry)) {

@@ -18,8 +18,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Each transaction {@linkplain HeldLock#pin pins} the lock, so a release takes effect only after
  * the transaction has ended. If its connection breaks, the node cannot tell when the transaction
- * ends. The lock is then lost, and the next holder shuts out this node's current {@linkplain
- * LockHolder generation}, which also ends the transactions of the node's other locks.
+ * ends. The lock is then lost, and the next holder <em>shuts out</em> this node: it makes the
+ * database reject the node's current {@linkplain LockHolder generation}, the number under which the
+ * node holds all its locks. That also ends the transactions of the node's other locks.
  */
 public final class LockEntry {
 
@@ -194,6 +195,9 @@ public final class LockEntry {
     return lock.pin().orElseThrow(() -> lockEndedException(lock));
   }
 
+  /**
+   * Fails if the database has lost the writes that keep the lock's former holders from committing.
+   */
   private void requireShutOuts(Connection connection, FenceTable.Transaction guarded)
       throws SQLException, StaleTokenException {
     if (!shutOuts.areInForceOn(connection, guarded.run(), entry.row(), lock.holder())) {

@@ -22,8 +22,9 @@ import javax.sql.DataSource;
  * }</pre>
  *
  * <p>It fences nodes, not keys: the table gets one row for each node, however many keys there are.
- * One fence serves all sets of locks, so create one for each database and share it. Thread-safe.
- * The limits of {@link JdbcFence} apply.
+ * A new holder <em>shuts out</em> a former one by raising the token in that node's row. One fence
+ * serves all sets of locks, so create one for each database and share it. Thread-safe. The limits
+ * of {@link JdbcFence} apply.
  */
 public final class LockFence {
 
@@ -37,7 +38,7 @@ public final class LockFence {
   private final EntryTurn turn;
   private final ShutOuts shutOuts;
 
-  /* Keyed by row name. Only the thread that holds the turn changes this map. */
+  /* Keyed by row name. Only the thread that holds entryMutex changes this map. */
   private final Map<String, Own> entries = new ConcurrentHashMap<>();
 
   private LockFence(LockRows rows) {
@@ -94,13 +95,15 @@ public final class LockFence {
     }
     turn.acquire();
     try {
+      // A database that has lost this node's token may have lost the shut-outs too.
       if (entries.values().removeIf(each -> each.entry().isLost())) {
         shutOuts.clearCache();
       }
       shutOuts.shutOutFormerHolders(holder);
       return new LockEntry(lock, ownEntry(holder), shutOuts);
     } catch (StaleTokenException e) {
-      // Abandoning a pin makes the node continue with a new generation.
+      // The database rejects the generation under which this node holds its locks. Abandoning a pin
+      // gives up this lock, and makes the node continue with a higher generation.
       lock.pin().ifPresent(HeldLock.Pin::abandon);
       throw LockEntry.refusalException(lock, e);
     } finally {

@@ -20,18 +20,29 @@ import java.util.Optional;
 import javax.sql.DataSource;
 
 /**
- * Reads and writes the rows of {@code primacy_fence} for a {@link LockFence}: one for each node,
- * and one for each namespace. A row's token encodes a {@linkplain LockHolder generation} g of the
- * node's locks. To <em>shut out</em> a generation is to ensure that none of its transactions can
+ * Stores the tokens with which a {@link LockFence} keeps former lock holders from committing.
+ *
+ * <p>A node holds all its locks under one number, its <em>generation</em>, which rises with each
+ * new session and whenever the node abandons a lock. Before another node uses the keys of a lost
+ * lock, it must <em>shut out</em> the old generation: ensure that none of its transactions can
  * commit.
  *
- * <p>The odd token 2g + 1 shuts out the generations up to g, and no transaction runs under it. A
- * node enters with the even token 2g, but only after it has shut out g - 1. So an even token proves
- * that all earlier work has ended. An odd token does not prove that in MySQL, where its writer must
- * still terminate the connections that have lost their guard.
+ * <p>Each node has a row in {@code primacy_fence}, which is managed by a {@link JdbcFence} as if it
+ * were an election's. To <em>enter</em> is to store a higher token in the row, after which
+ * transactions under lower tokens are rejected. A generation g has two tokens:
  *
- * <p>The row of a namespace holds the {@linkplain LockHolder#floor floor} of the last recovery in
- * the same way. It stops the nodes that had no row when the other nodes were shut out.
+ * <ul>
+ *   <li>2g + 1 shuts out the generations up to g. No transaction runs under it. In MySQL, the
+ *       shut-out may still be incomplete: after storing the token, its writer must {@linkplain
+ *       FenceTable#endFormerWork terminate connections} that could commit without a check.
+ *   <li>2g is the token of the node's own transactions. The node stores it only after it has
+ *       completely shut out g - 1, so an even token proves that all earlier work has ended.
+ * </ul>
+ *
+ * <p>A recovered store may have forgotten who held locks, so every node must then be shut out up to
+ * a generation f, the <em>floor</em>. One more row per namespace records the floor, to stop nodes
+ * that have no row yet. Its token is 2f + 1 while the nodes are being shut out, and 2(f + 1)
+ * afterwards.
  */
 record LockRows(DataSource source, Duration gracePeriod, MysqlDurability durability) {
 
@@ -76,7 +87,10 @@ record LockRows(DataSource source, Duration gracePeriod, MysqlDurability durabil
     return row.token() % 2 == 0 && row.token() > shutOutToken(generation).value();
   }
 
-  /** Enters the row of a holder's node with its generation. */
+  /**
+   * Stores the token of the holder's generation in its node's row, and returns the permission to
+   * write under that token.
+   */
   FenceEntry enter(LockHolder holder) throws SQLException, StaleTokenException {
     String name = nodeRowName(holder.namespace(), holder.node());
     FencingToken token = tokenOf(holder.generation());
@@ -85,7 +99,8 @@ record LockRows(DataSource source, Duration gracePeriod, MysqlDurability durabil
     try {
       entry = fence(name).enter(token, holder.node());
     } catch (StaleTokenException e) {
-      // A generation belongs to one process, which may have entered through another fence.
+      // If the row already has this very token, another LockFence object in this process stored it,
+      // because no two processes share a generation. Reuse that entry.
       Row same = read(name).filter(row -> row.token() == token.value()).orElseThrow(() -> e);
       entry =
           new FenceEntry(
@@ -125,6 +140,9 @@ record LockRows(DataSource source, Duration gracePeriod, MysqlDurability durabil
     }
   }
 
+  /**
+   * Completes a shut-out whose token is already stored, because its writer may not have finished.
+   */
   private void endFormerWork(String name, Row found) throws SQLException, StaleTokenException {
     long now = System.nanoTime();
     long deadline = now + fence(name).longestEnter().toNanos();
@@ -147,7 +165,8 @@ record LockRows(DataSource source, Duration gracePeriod, MysqlDurability durabil
     try {
       fence(namespaceRow).enter(tokenOf(floor + 1), holder.node());
     } catch (StaleTokenException overtaken) {
-      // Another node has finished first. This token only saves later nodes the work.
+      // Another node has stored this token or a higher one. That is harmless: the token only lets
+      // later calls skip the loop above.
     }
   }
 
@@ -167,6 +186,9 @@ record LockRows(DataSource source, Duration gracePeriod, MysqlDurability durabil
     return names;
   }
 
+  /**
+   * Returns the {@linkplain FenceTable#serverRunId id} by which a database failover is detected.
+   */
   String serverRun() throws SQLException {
     return query(connection -> FenceTables.of(connection).serverRun(connection));
   }

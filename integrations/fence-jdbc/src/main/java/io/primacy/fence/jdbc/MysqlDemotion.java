@@ -14,8 +14,8 @@ import javax.sql.DataSource;
 final class MysqlDemotion {
 
   /*
-   * Bounds the loop in borrow() if one address leads to several read-only servers, whose connection
-   * ids cannot be compared.
+   * Bounds the loop in borrowPreferringWritable() if one address leads to several read-only
+   * servers, whose connection ids cannot be compared.
    */
   private static final int MAX_DISCARDED = 100;
 
@@ -23,7 +23,7 @@ final class MysqlDemotion {
 
   /**
    * Borrows a connection, and skips those that a pool has kept to a read-only server. Otherwise
-   * each such connection would make one new leader fail to enter the fence. If even a new
+   * each such connection would make one new leader fail to store its token. If even a new
    * connection reaches a read-only server, this returns it.
    */
   static Connection borrow(DataSource source) throws SQLException {

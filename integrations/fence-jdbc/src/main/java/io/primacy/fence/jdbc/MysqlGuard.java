@@ -19,8 +19,12 @@ import java.util.UUID;
  * Guards transactions in MySQL and MariaDB: locks the election's row in {@code primacy_fence},
  * checks that it still holds this leader's token, and puts {@link MysqlMark}s on the connection.
  *
- * <p>A connection is marked as working only while it holds the lock on the row and finds its own
- * entry there. So when a new leader has written the row, all marks of former leaders exist already.
+ * <p>Marks are named locks by which a new leader finds the connections that it must wait for or
+ * kill. The <em>row mark</em> ({@code ROW}) says that a connection may have locked the row. A
+ * <em>work mark</em> ({@code UNTIL_COMMIT} or {@code UNTIL_RELEASE}) says that guarded work is in
+ * progress. A work mark is set only while the row is locked and equals {@code ownRow}, which is
+ * what this leader wrote. So once a new leader has written the row, former leaders can set no more
+ * work marks, and its search misses none.
  */
 final class MysqlGuard {
 
@@ -42,8 +46,8 @@ final class MysqlGuard {
   private static final String RELEASE = "release_lock(" + LOCK_NAME + ")";
 
   /*
-   * Keeps the row mark while the connection is still guarded, because the work in transact can call
-   * commit and continue.
+   * Releases the UNTIL_COMMIT mark, and then the row mark unless UNTIL_RELEASE is still held,
+   * because the work in FenceEntry.transact can commit and continue.
    */
   private static final String AFTER_COMMIT =
       "do %1$s, if(is_used_lock(%2$s) <=> connection_id(), 0, %1$s)".formatted(RELEASE, LOCK_NAME);
@@ -208,7 +212,7 @@ final class MysqlGuard {
         ROW.prefix(ownRow.process()));
   }
 
-  /** Removes all marks, after the transaction has ended. */
+  /** Removes the work marks and the row mark, after the transaction has ended. */
   static void release(Connection connection, Row ownRow) {
     unmark(
         connection,

@@ -9,8 +9,8 @@ import java.util.Set;
 import java.util.UUID;
 
 /**
- * Lets a new leader find former leaders' connections by their {@link MysqlMark}s, wait for them,
- * and kill them.
+ * Lets a new leader find former leaders' connections by their {@link MysqlMark}s (named locks that
+ * contain the connection id), wait for them, and kill them.
  */
 final class MysqlHolders {
 

@@ -5,7 +5,8 @@ import java.util.UUID;
 /**
  * The MySQL named locks ({@code GET_LOCK}) by which a new leader finds earlier leaders'
  * connections. They are needed because only administrators can see who has locked a row. A named
- * lock survives commits and rollbacks.
+ * lock survives commits and rollbacks. Marks are set by the <em>guard</em>, the query with which a
+ * transaction locks its election's row and checks the token.
  *
  * <p>Each name ends with its connection id. Any user can take any name, so each name starts with
  * part of the {@code process} column of {@code primacy_fence}, a 36-character UUID, which only
@@ -36,7 +37,7 @@ enum MysqlMark {
   /**
    * How many characters of the {@code process} column each leader inherits from its predecessor.
    * The shared prefix lets a leader find the work of all earlier leaders, even if one of them died
-   * while entering.
+   * after writing its token, before it had ended its predecessor's work.
    */
   static final int INHERITED_LENGTH = 19;
 

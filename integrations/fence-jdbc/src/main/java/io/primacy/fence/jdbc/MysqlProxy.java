@@ -8,8 +8,9 @@ import java.util.Map;
 import java.util.OptionalLong;
 
 /**
- * Detects a proxy that gives its clients different connection ids than the server does. Such a
- * proxy interprets the id in a {@code KILL} as one of its own, and disconnects the wrong client.
+ * Detects a proxy that gives its clients different connection ids than the server does. A new
+ * leader sends {@code KILL} with the server's ids to disconnect a former leader. Such a proxy would
+ * interpret each id as one of its own, and disconnect the wrong client.
  */
 final class MysqlProxy {
 

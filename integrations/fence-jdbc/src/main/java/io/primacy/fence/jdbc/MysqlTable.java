@@ -21,12 +21,15 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * The {@link FenceTable} for MySQL and MariaDB.
+ * The {@link FenceTable} for MySQL and MariaDB. A new leader <em>enters</em> by writing its token
+ * to the election's row. Each transaction runs a <em>guard</em>, a query that share-locks the row
+ * and checks the token.
  *
  * <p>A stored procedure or DDL can commit in the middle of the guarded work, which releases the
  * lock on the row. The work could then commit again without a check. Therefore, each guard also
- * {@linkplain MysqlMark marks} its connection, and a new leader has entered only when it has
- * written the row and no marked work of a former leader is left.
+ * {@linkplain MysqlMark marks} its connection with a named lock, which survives commits, and a new
+ * leader has entered only when it has written the row and no marked work of a former leader is
+ * left.
  *
  * <p>InnoDB grants the lock on the row in order, so that a stream of transactions cannot block a
  * new leader.
@@ -148,7 +151,10 @@ final class MysqlTable implements FenceTable {
     }
   }
 
-  /* This locks the row, so it also sets the mark by which the row's owner can end the transaction. */
+  /*
+   * This locks another node's row, so it also marks the connection. That node can then kill the
+   * connection if it blocks a new token.
+   */
   @Override
   public Optional<Row> rowDuringWork(Connection connection, String election, Row ownRow)
       throws SQLException {
@@ -220,6 +226,7 @@ final class MysqlTable implements FenceTable {
   @Override
   public boolean isOver(Connection connection, Transaction transaction, Row ownRow)
       throws SQLException {
+    // The caller has rolled back, which ended the transaction unless the driver had reconnected.
     return MysqlGuard.isSameSession(connection, transaction.id(), ownRow);
   }
 
@@ -298,7 +305,8 @@ final class MysqlTable implements FenceTable {
     Connection connection = session.connection();
     MysqlHolders holders = new MysqlHolders(session, last.process());
     List<Holder> working = holders.findWorking();
-    // The suspected connections may be doing unrelated work, so first try without killing them.
+    // First kill only the connections with guarded work in progress. Those that are merely
+    // suspected of locking the row may be back in their pool, doing unrelated work.
     if (terminatedIds.isEmpty() && !working.isEmpty()) {
       requireNotStale(connection, election, ownRow);
       holders.kill(working, terminatedIds);

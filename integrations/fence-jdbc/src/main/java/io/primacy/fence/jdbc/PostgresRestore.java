@@ -21,8 +21,9 @@ final class PostgresRestore {
 
   /**
    * Extends a filter on {@code primacy_fence}, so that it finds no row while a dump is loading. The
-   * dump can contain the entry of a leader that is still running. Comparing the table's OID would
-   * not detect a restore, because a dump gives the table the same OID on each new server.
+   * dump can contain the token of a leader that is still running, whose transactions would
+   * otherwise pass. Comparing the table's OID would not detect a restore, because a dump gives the
+   * table the same OID on each new server.
    */
   static final String AND_LOADED = " and pg_indexes_size(tableoid) > 0";
 

@@ -55,8 +55,11 @@ final class PostgresSchema {
           + PostgresSlots.INSTALLED
           + " from pg_class where oid = to_regclass('primacy_fence')";
 
-  /* No leader can enter while the script waits for its lock or holds it, even if this process is
-  suspended. Together, these limits are shorter than the time that a leader has to enter. */
+  /*
+   * No new leader can store its token while the script waits for its lock or holds it, even if this
+   * process is suspended. Together, these limits are shorter than the time that a leader waits to
+   * do so.
+   */
   private static final Duration SLOTS_LOCK_TIMEOUT = Duration.ofSeconds(1);
   private static final String SET_IDLE_TIMEOUT =
       "set local idle_in_transaction_session_timeout = '2s'";

@@ -18,8 +18,8 @@ import java.sql.SQLException;
  * versions that predate slots.
  *
  * <p>A transaction that gets no slot locks the row. A transaction with a slot always holds the
- * {@link AdvisoryLock} in shared mode too, because that is how a new leader of any version finds
- * its connection.
+ * {@link AdvisoryLock} in shared mode too, so that a new leader can find and terminate the
+ * transaction if it hangs, even if that leader's library predates slots.
  */
 final class PostgresSlots {
 
@@ -28,15 +28,21 @@ final class PostgresSlots {
   /* Connections begin their search at different slots, so that they rarely meet a locked one. */
   private static final int START_POSITIONS = 32;
 
-  /* Caps the number of slots, because each change of leader rewrites all slots of its election. */
+  /*
+   * The most concurrent transactions to provide slots for, capped because each change of leader
+   * rewrites all slots. START_POSITIONS more are created, since a search does not wrap around.
+   */
   private static final int MAX_TRANSACTIONS = 512;
 
   /**
-   * SQL for a row {@code f} of {@code primacy_fence}: 1 if it has locked a slot, otherwise null. It
-   * never waits. The statement must also contain a query of {@code primacy_fence} with {@code for
-   * share}, which takes a table-level lock even if that query is never evaluated. Any role can take
-   * the {@link AdvisoryLock}, so a new leader ignores holders that lack this table lock. The {@code
-   * order by} makes the planner use the index.
+   * An SQL expression that tries to lock a slot without waiting. It yields 1 on success, and
+   * otherwise null. The alias {@code f} must be the election's row in {@code primacy_fence}. The
+   * {@code order by} makes the planner use the index.
+   *
+   * <p>Any role can take the {@link AdvisoryLock}, so a new leader ignores holders that have not
+   * also locked the table {@code primacy_fence}. The enclosing statement must therefore contain a
+   * {@code for share} query of that table, which takes the table lock even if it is never
+   * evaluated.
    */
   static final String TAKE =
       "case when "

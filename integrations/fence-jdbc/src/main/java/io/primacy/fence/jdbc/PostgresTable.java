@@ -17,11 +17,15 @@ import java.util.Set;
 import java.util.UUID;
 
 /**
- * The {@link FenceTable} for PostgreSQL.
+ * The {@link FenceTable} for PostgreSQL. A new leader <em>enters</em> by writing its token to the
+ * election's row. Each transaction share-locks that row and checks the token, which is called a
+ * <em>guard</em>. If such transactions block a new leader for too long, it terminates their
+ * sessions: a <em>forced entry</em>.
  *
- * <p>The {@link AdvisoryLock} is taken before the lock on the row, and makes it fair. A transaction
- * takes both locks either at its beginning, or at its end in one round trip with its commit. If it
- * can, it locks one of the {@link PostgresSlots} instead of the row.
+ * <p>The {@link AdvisoryLock} is taken before the lock on the row, so that a stream of transactions
+ * cannot starve a new leader. A transaction takes both locks either at its beginning, or at its end
+ * in one round trip with its commit. If it can, it locks one of the {@link PostgresSlots} instead
+ * of the row.
  *
  * <p>Statements named {@code TRY_} never wait for the advisory lock. Those named {@code IN_ORDER}
  * queue for it behind a new leader that is entering.
@@ -80,6 +84,7 @@ final class PostgresTable implements FenceTable {
           + " = 1 from primacy_fence f where election = ? and token = ? and process = ?"
           + AND_LOADED;
 
+  /* Selects the stored entry and the transaction's identity. %s takes an optional extra column. */
   private static final String GUARD =
       "select token, node, process, txid_current(), "
           + SERVER_RUN
@@ -164,8 +169,9 @@ final class PostgresTable implements FenceTable {
           + " where election = ? and (token < ? or token = ? and process = ?)";
 
   /*
-   * Takes a key-share lock, which never waits for a leader's transaction. With more than one
-   * locker, xmax then is a MultiXact that lists the transactions holding the row.
+   * Takes a key-share lock, which never waits for a leader's transaction. If others have locked the
+   * row too, its system column xmax then names a MultiXact, PostgreSQL's list of the transactions
+   * that hold the row.
    */
   private static final String JOIN_HOLDERS =
       "select 1 from primacy_fence where election = ? and token < ? for key share";

@@ -38,8 +38,9 @@ record RejectionReporter(Leadership leadership, Supplier<LeaderElection> electio
   }
 
   /*
-   * Ends the leadership. Storing the same token again would not be enough, because the
-   * application's state in memory can be ahead of the database.
+   * Ends the leadership, as raiseAbove does when given the current token. Storing the same token
+   * again would not be enough, because the application's state in memory can be ahead of the
+   * database.
    */
   @Override
   public void entryLost() {

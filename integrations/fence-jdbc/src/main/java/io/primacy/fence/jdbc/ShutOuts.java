@@ -10,14 +10,21 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Shuts out the former holders of locks, by raising their nodes' tokens in {@link LockRows} so that
- * they cannot commit. Caches the completed shut-outs, so that most locks need no SQL statement.
+ * Keeps the former holders of a lock from committing, before the new holder writes.
  *
- * <p>Those writes go to the rows of other nodes, so a failover can lose them while this node's own
- * entry survives. A cached shut-out is therefore valid only for one {@linkplain
- * FenceTable.Transaction server run}, and a transaction that finds itself in another run reads the
- * rows again. On PostgreSQL, a restart ends a run. On MySQL, a run is the {@code server_id}, so the
- * rows are not read again after a restart or a restore in place.
+ * <p>A node holds its locks under a rising number, its <em>generation</em>. A <em>shut-out</em>
+ * raises the token in that node's {@linkplain LockRows row}, so that the database rejects its
+ * transactions up to some generation. Completed shut-outs are cached, so most locks need no SQL
+ * statement.
+ *
+ * <p>If the database fails over to a lagging replica, it can lose a shut-out. The new holder's
+ * transactions would not notice, because they check only their own node's row. So the cache records
+ * the <em>server run id</em>, which identifies the server that stored each shut-out, and a
+ * transaction that sees another id reads the former holders' rows again.
+ *
+ * <p>On PostgreSQL, the id also changes with each restart. On MySQL, it is the {@code server_id},
+ * which leaves a gap: this class does not detect a shut-out that is lost in a restore on the same
+ * server.
  */
 final class ShutOuts {
 
@@ -61,7 +68,12 @@ final class ShutOuts {
     byRow.clear();
   }
 
-  /** Returns whether the server of a guarded transaction still shuts out the former holders. */
+  /**
+   * Returns whether the server that runs a transaction still shuts out the former holders.
+   *
+   * @param serverRunId identifies that server
+   * @param ownRow the row of the holder's own node, which tells where the table is
+   */
   boolean areInForceOn(Connection connection, String run, FenceTable.Row ownRow, LockHolder holder)
       throws SQLException {
     for (Map.Entry<String, Long> requirement : neededBy(holder).entrySet()) {
@@ -70,6 +82,8 @@ final class ShutOuts {
       }
       String row = requirement.getKey();
       long generation = requirement.getValue();
+      // The namespace's row gets its shut-out token before the nodes' rows do. Only the next token
+      // proves that all nodes were shut out.
       FencingToken written =
           isNamespaceRow(requirement, holder)
               ? LockRows.tokenOf(generation + 1)
@@ -99,7 +113,11 @@ final class ShutOuts {
     return requirement.getKey().equals(LockRows.namespaceRowName(holder.namespace()));
   }
 
-  /** Returns, by row name, the generation up to which former holders must be shut out. */
+  /**
+   * Returns, by row name, the generation up to which former holders must be shut out. The holder's
+   * {@code floor} applies to the whole namespace after a recovery of the store, and {@code lost}
+   * lists the nodes that have lost locks. Generation 0 means that there is nothing to shut out.
+   */
   private static Map<String, Long> neededBy(LockHolder holder) {
     Map<String, Long> requirements = new LinkedHashMap<>();
     requirements.put(LockRows.namespaceRowName(holder.namespace()), holder.floor());

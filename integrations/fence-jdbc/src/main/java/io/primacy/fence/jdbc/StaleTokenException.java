@@ -3,8 +3,8 @@ package io.primacy.fence.jdbc;
 import io.primacy.election.FencingToken;
 
 /**
- * Thrown when the database rejects a fencing token because a leader with a higher token has
- * {@linkplain JdbcFence entered the fence}. The transaction has no effect; if {@link
+ * Thrown when the database rejects a fencing token because a later leader has {@linkplain JdbcFence
+ * entered the fence}, that is, stored a higher token. The transaction has no effect; if {@link
  * FenceEntry#guard} threw this exception, the caller must roll the transaction back.
  *
  * <p>If {@link #highest} is below {@link #token}, the database has instead lost this leader's

@@ -123,6 +123,7 @@ final class StatementHandler implements InvocationHandler {
         (proxy, method, arguments) -> {
           Call call = () -> Forwarding.call(rows, method, arguments);
           return switch (method.getName()) {
+            // These calls have no SQL text, so "update" stands in to classify them as changes.
             case "insertRow", "updateRow", "deleteRow" ->
                 guard.execute(List.of("update"), call, (kinds, result) -> true);
             case "getStatement" -> statement;

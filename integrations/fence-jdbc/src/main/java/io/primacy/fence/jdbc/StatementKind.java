@@ -16,13 +16,17 @@ enum StatementKind {
   /** DDL, procedures, and whatever is not recognized. */
   OTHER,
   /**
-   * {@code SET}, {@code SHOW} or an unlock. It changes no data, and may have to run after the
-   * leadership has ended, to clean up.
+   * Session housekeeping: {@code SET}, {@code SHOW} or the release of a lock. It is not guarded,
+   * because it changes no data, and may have to clean up after the leadership has ended.
    */
   SETTING,
-  /** {@code SET ROLE} and {@code LOCK}, which may have to precede the transaction's snapshot. */
+  /**
+   * {@code SET ROLE} and {@code LOCK}, which applications run before their first query fixes the
+   * transaction's snapshot. The guard is a query, so it waits until after them, unless the
+   * transaction is required to be guarded.
+   */
   PREPARATION,
-  /** {@code SET TRANSACTION}, which fails after any query, and so after a guard. */
+  /** {@code SET TRANSACTION}. It must precede all queries, so the guard has to run after it. */
   MODE,
   BEGIN,
   COMMIT,
@@ -52,8 +56,10 @@ enum StatementKind {
     SqlWords words = new SqlWords(sql, isMysql);
     do {
       String first = words.next();
+      // END means COMMIT only in PostgreSQL. Even there, assume that it closes a routine's body if
+      // it follows possible DDL, and the text has not begun a transaction.
       if (first.equals("end") && (isMysql || (kinds.contains(OTHER) && !kinds.contains(BEGIN)))) {
-        kinds.add(OTHER); // The end of a routine's body.
+        kinds.add(OTHER);
       } else if (!first.isEmpty()) {
         add(first, words, kinds);
       }
