@@ -13,17 +13,18 @@ import java.util.concurrent.ThreadLocalRandom;
 import javax.sql.DataSource;
 
 /**
- * Opens unpooled connections with a pool's URL and credentials, so that {@link LockEntries} can
- * reach the fence table even if the pool is exhausted. Each connection is verified to use the same
- * database, schema and role as the pool.
+ * Opens direct (unpooled) connections with a pool's URL and credentials, so that {@link
+ * LockEntries} can reach the fence table even if the pool is exhausted. Each connection is verified
+ * to use the same database, schema and role as the pool.
  */
 final class DirectConnections {
 
+  /** Makes {@link ApplicationDataSource}, which reads the pool's login, accept every JDBC URL. */
   private static final ApplicationDataSource.Kind ANY_DATABASE =
       new ApplicationDataSource.Kind(
           "a database", "", url -> true, List.of(), type -> Optional.empty());
 
-  /** Shorter than the time for which other threads wait while this thread enters the fence. */
+  /** Must be shorter than the time that other threads wait while this thread enters the fence. */
   private static final int CONNECT_TIMEOUT_SECONDS = 2;
 
   private static final int SOCKET_TIMEOUT_MILLIS = 30_000;

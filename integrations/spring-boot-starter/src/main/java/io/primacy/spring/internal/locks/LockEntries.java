@@ -18,9 +18,13 @@ import org.springframework.jdbc.datasource.DelegatingDataSource;
 import org.springframework.jdbc.datasource.SingleConnectionDataSource;
 
 /**
- * Enters the {@link LockFence}, which shuts out a lock's former holders, on behalf of {@code
- * LockGuard}. That can need a second connection while the caller's transaction holds one. Such
- * callers may have exhausted the pool, so the second connection is unpooled where possible.
+ * Obtains the {@link LockEntry} with which {@code LockGuard} guards a transaction. That is called
+ * <em>entering</em> the {@link LockFence}, and makes the database reject the lock's former holders.
+ *
+ * <p>Entering usually needs no database access. After a start, a lost lock or a recovery of the
+ * store, however, it needs a connection besides the one that the caller's transaction holds. If
+ * such transactions held all of the pool's connections, none could get a second. So this class
+ * opens a <em>direct</em> connection, outside the pool, where possible.
  */
 public final class LockEntries {
 
@@ -79,7 +83,8 @@ public final class LockEntries {
   /**
    * Enters the fence for a lock, outside the caller's transaction.
    *
-   * @param caller the connection of the transaction that is to be guarded
+   * @param caller the connection of the transaction that is to be guarded. A direct connection is
+   *     used only if it has the same URL and schema
    */
   public LockEntry enter(HeldLock lock, Connection caller)
       throws SQLException, StaleTokenException {
@@ -96,8 +101,8 @@ public final class LockEntries {
   }
 
   /**
-   * One call of {@link #enter}. Most calls need no connection, so the unpooled connection is opened
-   * lazily, and then reused for all steps.
+   * One call of {@link #enter}. It opens a direct connection when the fence first requests a
+   * connection, and reuses it until the call ends. It falls back to the pool.
    */
   private final class Attempt {
     private final Connection caller;

@@ -76,7 +76,10 @@ public final class TransactionEnd implements TransactionSynchronization {
     actions.add(action);
   }
 
-  /** Keeps the keys of a lock that is about to be released until the transaction is over. */
+  /**
+   * Pins a lock that is about to be released, so that its keys stay locked until the transaction
+   * ends.
+   */
   void deferRelease(HeldLock lock) {
     lock.pin()
         .ifPresent(

@@ -26,7 +26,12 @@ import org.springframework.core.annotation.AnnotatedElementUtils;
 import org.springframework.scheduling.annotation.Async;
 import org.springframework.util.ClassUtils;
 
-/** Recognizes the endpoints of {@link LeaderOnly} methods, for both JMS and Kafka. */
+/**
+ * Finds the JMS and Kafka listeners that have {@link LeaderOnly}, so that standbys do not consume
+ * their messages. Spring describes each listener as an <em>endpoint</em>, and creates a
+ * <em>container</em> that receives its messages. That container is handed to the election's {@link
+ * LeaderListeners}, which starts and stops it.
+ */
 final class ListenerEndpoints {
 
   private static final Logger LOG = System.getLogger("io.primacy.spring.ListenerEndpoints");

@@ -4,7 +4,9 @@ import io.primacy.spring.LeaderOnly;
 import io.primacy.spring.LeadershipEvent;
 
 /**
- * The stages of a leadership, and what each does with a call of a {@link LeaderOnly} method.
+ * The stages of a leadership, in order. The stage and the caller's {@link Source} determine whether
+ * a call of a {@link LeaderOnly} method runs (is <em>admitted</em>), waits or is refused. {@link
+ * LeaderSequence} advances the stage, and {@link Gate} enforces the verdict.
  *
  * <p>While the listeners of a {@link LeadershipEvent} run, a call from an unknown thread waits,
  * because no other choice is safe. If the thread works for a listener, skipping the call would lose
@@ -89,7 +91,10 @@ enum Admission {
     };
   }
 
-  /** Returns how another election classifies a call from a method that is running in this stage. */
+  /**
+   * Returns the source of a call across elections: a method whose election is in this stage calls a
+   * {@link LeaderOnly} method of another election.
+   */
   Source sourceOfNestedCall() {
     return switch (this) {
       case STARTING, REVOKING, ABORTING, CLOSED -> Source.OWN;

@@ -21,6 +21,11 @@ import org.springframework.aop.support.DefaultPointcutAdvisor;
 /**
  * Tracks a {@link LeaderOnly} call through the queue of the {@code @Async} executor, so that a
  * handover waits for the call, and a job's run is not recorded as finished too early.
+ *
+ * <p>This interceptor runs on the caller's thread. It has the call admitted or refused there, and
+ * attaches the decision to the invocation, where {@link LeaderOnlyInterceptor} finds it on the
+ * executor's thread. An admitted call has a <em>ticket</em>, which holds up a handover until it is
+ * released.
  */
 final class AsyncCalls implements MethodInterceptor {
 

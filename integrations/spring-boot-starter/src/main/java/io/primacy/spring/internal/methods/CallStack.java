@@ -22,7 +22,7 @@ final class CallStack {
 
   /**
    * Returns whether this thread runs one of Spring's scheduled tasks, or a periodic task of an
-   * executor.
+   * executor, which the JDK runs through {@code FutureTask.runAndReset}.
    */
   static boolean hasAnyScheduledTask() {
     return hasFrame(

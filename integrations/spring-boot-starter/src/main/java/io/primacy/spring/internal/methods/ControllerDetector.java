@@ -12,8 +12,12 @@ import org.springframework.web.context.request.RequestContextHolder;
 import org.springframework.web.servlet.HandlerMapping;
 
 /**
- * Detects whether this thread runs a controller, whose client would mistake a skipped method for
- * success.
+ * Detects whether this thread is handling an HTTP request. A standby normally skips a void
+ * {@code @LeaderOnly} method, but must throw in a controller, or the client would get a success
+ * response.
+ *
+ * <p>This class also marks a request as <em>admitted</em> once its first such method may run. A
+ * handover lets admitted requests finish, and refuses new ones.
  */
 final class ControllerDetector {
 
@@ -49,7 +53,8 @@ final class ControllerDetector {
   /**
    * Notes that this thread's Spring MVC request, if any, has begun work under a leadership.
    *
-   * @param begin called the first time; its result runs when the request completes
+   * @param begin called only if the request is not yet marked for this leadership; its result runs
+   *     when the request completes
    */
   static void markAdmitted(Leadership leadership, Supplier<Runnable> begin) {
     RequestAttributes request =

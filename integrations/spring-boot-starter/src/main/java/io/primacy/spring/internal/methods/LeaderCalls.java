@@ -8,10 +8,16 @@ import org.jspecify.annotations.Nullable;
 /** Runs the calls that {@link LeaderOnlyInterceptor} intercepts, in the right election. */
 public interface LeaderCalls {
 
-  /** Returns the methods of an election, or of the first election if the name is empty. */
+  /**
+   * Returns the object that admits an election's calls. An empty name means the first configured
+   * election.
+   */
   LeaderMethods methods(String election);
 
-  /** Runs an annotated method, inside the fence if it asks for one. */
+  /**
+   * Runs an annotated method if its call is admitted, and fences its transactions if it has {@code
+   * fenced = true}.
+   */
   @Nullable Object run(
       Method method,
       LeaderOnly annotation,

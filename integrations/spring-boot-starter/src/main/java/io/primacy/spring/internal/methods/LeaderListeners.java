@@ -9,7 +9,14 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Future;
 import org.jspecify.annotations.Nullable;
 
-/** Runs an election's {@link LeaderOnly} message listeners while this instance leads. */
+/**
+ * Runs an election's {@link LeaderOnly} JMS and Kafka listeners only while this instance leads, so
+ * that a standby consumes no messages.
+ *
+ * <p>The containers of those listeners are <em>managed</em>: this class starts and stops them. All
+ * other containers are <em>unmanaged</em>, but if the application stops one during a handover, the
+ * handover waits for it too.
+ */
 public final class LeaderListeners {
 
   private final List<ManagedListener> managed = new CopyOnWriteArrayList<>();

@@ -20,7 +20,14 @@ import org.springframework.context.ApplicationEventPublisher;
 import org.springframework.context.event.EventListener;
 import org.springframework.core.annotation.AnnotatedElementUtils;
 
-/** Runs, skips or rejects the calls of an election's {@link LeaderOnly} methods. */
+/**
+ * Runs or refuses the calls of an election's {@link LeaderOnly} methods.
+ *
+ * <p>On the leader, this class classifies the caller as a {@link Source}, the {@link Gate} decides
+ * whether to admit the call, and {@link RunningWork} tracks it so that a handover can wait for it.
+ * A standby refuses all calls. A refused call of a void method is normally <em>skipped</em>, which
+ * means that it returns without running. Other refused calls throw {@link NotLeadingException}.
+ */
 public final class LeaderMethods {
 
   private static final Duration REDELIVERY_DELAY = Duration.ofSeconds(2);

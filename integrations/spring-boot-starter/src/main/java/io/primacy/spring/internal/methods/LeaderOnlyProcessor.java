@@ -38,7 +38,11 @@ import org.springframework.scheduling.annotation.ScheduledAnnotationBeanPostProc
 import org.springframework.scheduling.config.TaskManagementConfigUtils;
 import org.springframework.util.ClassUtils;
 
-/** Proxies each bean that uses {@link LeaderOnly}, and fails the startup if it cannot. */
+/**
+ * Proxies each bean that uses {@link LeaderOnly}, so that its calls pass through {@link
+ * LeaderOnlyInterceptor}. Such a bean is <em>guarded</em>. An unguarded method would silently run
+ * on every instance, so the startup fails if a bean cannot be guarded.
+ */
 public final class LeaderOnlyProcessor extends AbstractBeanFactoryAwareAdvisingPostProcessor
     implements ApplicationListener<ContextRefreshedEvent> {
 

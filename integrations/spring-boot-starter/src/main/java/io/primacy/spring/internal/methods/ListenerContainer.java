@@ -3,7 +3,10 @@ package io.primacy.spring.internal.methods;
 import io.primacy.spring.LeaderOnly;
 import java.util.List;
 
-/** The container of a JMS or Kafka listener. */
+/**
+ * A common view of Spring's JMS and Kafka listener containers, which receive messages and pass them
+ * to a listener method. It keeps {@link LeaderListeners} independent of those optional libraries.
+ */
 public interface ListenerContainer {
 
   /** Lists the containers without {@link LeaderOnly} for one kind of broker. */

@@ -12,8 +12,11 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Breaks a deadlock between a {@code LeadershipEvent} listener and the calls that wait at the
- * {@link Gate} for it to return. If the listener's thread stays blocked, it may be waiting for one
- * of those calls, so they are let through. Java does not reveal what a thread is waiting for, so
+ * {@link Gate} for it to return. For example, the listener submits a task to an executor and waits
+ * for it, and the task calls a {@code @LeaderOnly} method.
+ *
+ * <p>The waiting calls sample the listener's thread. If it stays blocked, they are let through, one
+ * kind of caller ({@link Source}) at a time. Java does not reveal what a thread is waiting for, so
  * this is a heuristic, and is always logged.
  */
 final class ListenerWatch {
@@ -72,6 +75,8 @@ final class ListenerWatch {
    */
   synchronized boolean isStuck(
       Source source, Thread.State state, @Nullable Object blocker, Duration elapsed) {
+    // Only a parked thread has a blocker. Otherwise its state stands in, so TIMED_WAITING means a
+    // sleep or a timed wait().
     Object currentBlocker = Objects.requireNonNullElse(blocker, state);
     if (currentBlocker != lastBlocker) {
       lastBlocker = currentBlocker;

@@ -16,7 +16,11 @@ import org.springframework.core.annotation.MergedAnnotations;
 import org.springframework.core.annotation.MergedAnnotations.SearchStrategy;
 import org.springframework.util.ClassUtils;
 
-/** Decides whether a proxy can guard a {@link LeaderOnly} method, and explains why not. */
+/**
+ * Decides whether a proxy can guard a {@link LeaderOnly} method, and explains why not. The proxy
+ * must intercept every call, and must be able to tell when the work has ended. Otherwise the method
+ * could run on a standby.
+ */
 final class ProxyLimits {
 
   /* Spring calls methods with these annotations directly, bypassing the proxy. */

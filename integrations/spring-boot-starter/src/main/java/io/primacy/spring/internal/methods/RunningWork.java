@@ -21,13 +21,16 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tracks the calls, futures and job runs of one leadership, so that a handover can wait for them or
- * interrupt them.
+ * Tracks the {@code @LeaderOnly} calls, futures and job runs of one leadership, so that a handover
+ * can wait for them or interrupt them. New work must first pass the {@link Gate}, which admits,
+ * delays or refuses it, depending on the leadership's stage ({@link Admission}) and the kind of
+ * caller ({@link Source}).
  *
- * <p>Work that is admitted during {@link Admission#DRAINING} is <em>late</em>, unless early work
- * starts it directly. All other work is <em>early</em>. A handover first waits for the early work.
- * It waits for the late work only once new calls are held back, because they might never stop
- * coming.
+ * <p>A handover waits in two steps. First it waits for the <em>early</em> work: what was already
+ * running, and the futures and {@code @Async} calls that this starts. During that step ({@link
+ * Admission#DRAINING}), the gate still admits calls from other threads, because the early work may
+ * depend on them. Only those calls are <em>late</em>. They might never stop coming, so in the
+ * second step the gate holds back new calls, and the handover waits for the rest.
  */
 public final class RunningWork {
 
@@ -72,7 +75,10 @@ public final class RunningWork {
       return leadership;
     }
 
-    /** Returns how another election classifies a nested call that this call makes. */
+    /**
+     * Returns the kind of caller that this method counts as if it calls a {@code @LeaderOnly}
+     * method of another election.
+     */
     Source asSource() {
       return gate.stage().sourceOfNestedCall();
     }
@@ -112,7 +118,10 @@ public final class RunningWork {
     }
   }
 
-  /** Admitted work outside a method: a queued {@code @Async} call, or the rest of a request. */
+  /**
+   * Holds up a handover for admitted work that is not inside a method: a queued {@code @Async}
+   * call, or an HTTP request that has made a call and is not yet complete.
+   */
   final class Ticket {
 
     private final boolean early;
@@ -189,8 +198,8 @@ public final class RunningWork {
         return addTicket(caller.early);
       }
     }
-    // An interrupted call counts as OWN, which never waits at the gate. Otherwise the call would
-    // wait for its own end.
+    // An interrupted call must not wait at the gate, because the handover is waiting for that call
+    // to end. So it uses Source.OWN, which gets an immediate verdict.
     Supplier<Source> effectiveSource = caller == null ? source : () -> Source.OWN;
     return gate.admit(name, effectiveSource, stage -> addTicket(stage != Admission.DRAINING));
   }
@@ -233,7 +242,10 @@ public final class RunningWork {
     }
   }
 
-  /** Records the running jobs as unfinished, however they end. */
+  /**
+   * Sets the outcome of the running jobs to interrupted, however they end. Their threads are not
+   * affected.
+   */
   void abandonJobs() {
     jobs.values().forEach(JobCall::interrupt);
   }

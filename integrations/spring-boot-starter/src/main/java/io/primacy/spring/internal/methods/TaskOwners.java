@@ -29,9 +29,11 @@ import org.springframework.scheduling.annotation.ScheduledAnnotationBeanPostProc
 import org.springframework.scheduling.config.Task;
 
 /**
- * Maps Spring's scheduled tasks to their owners, the {@link LeaderOnly} methods that they call. A
- * task does not expose its bean, so this class notes which tasks appear while a bean passes from
- * {@link LeaderOnlyProcessor} to this post-processor. Being an unordered {@link
+ * Maps Spring's scheduled tasks to their owners, the {@link LeaderOnly} (or <em>guarded</em>)
+ * methods that they call, so that Primacy can take over their scheduling.
+ *
+ * <p>A task does not expose its bean, so this class notes which tasks appear while a bean passes
+ * from {@link LeaderOnlyProcessor} to this post-processor. Being an unordered {@link
  * MergedBeanDefinitionPostProcessor}, it runs after the post-processor for {@code @Scheduled}.
  */
 public final class TaskOwners

@@ -12,8 +12,9 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Future;
 
 /**
- * The futures and subscriptions that have outlived their {@link LeaderOnly} methods. It uses no
- * lock, because a future can run application code.
+ * The futures and subscriptions that have outlived their {@link LeaderOnly} methods. A handover
+ * waits for them, and cancels those that take too long. This class uses no lock, because a future
+ * can run application code.
  */
 final class UnfinishedWork {
 

@@ -20,9 +20,10 @@ import org.springframework.jdbc.datasource.TransactionAwareDataSourceProxy;
 import org.springframework.util.function.SingletonSupplier;
 
 /**
- * Wraps the data source beans of an application that has fenced methods, so that the fence sees
- * their statements. This post-processor runs before the post-processors of other libraries, so that
- * its wrapper is closest to the pool.
+ * Wraps the data source beans of an application that has {@code @LeaderOnly(fenced = true)}
+ * methods, so that the connections can check the leader's token in those methods' transactions.
+ * This post-processor runs before the post-processors of other libraries, so that its wrapper is
+ * closest to the pool.
  */
 public final class DataSourceFences
     implements SmartInstantiationAwareBeanPostProcessor, PriorityOrdered {

@@ -20,8 +20,9 @@ import org.springframework.util.ClassUtils;
 import org.springframework.util.ReflectionUtils;
 
 /**
- * Stands in for a data source bean, and wraps its connections. The proxy is a subclass, so the bean
- * can still be injected as, for example, a {@code HikariDataSource}.
+ * Stands in for a data source bean, and wraps each connection in a {@link FencedConnection}, which
+ * checks the leader's token when a fenced method uses it. The proxy is a subclass, so the bean can
+ * still be injected as, for example, a {@code HikariDataSource}.
  */
 final class DataSourceProxy implements MethodInterceptor {
 

@@ -8,7 +8,11 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.jdbc.datasource.LazyConnectionDataSourceProxy;
 import org.springframework.util.ClassUtils;
 
-/** Finds out how an application's data source is put together. */
+/**
+ * Detects whether a data source connects lazily, or routes connections to different databases.
+ * {@link ManagedTransactions} needs this to decide how early in a transaction it can check the
+ * fence.
+ */
 final class DataSources {
 
   /* Pools and drivers, whose connections do not depend on what the application's thread is doing. */

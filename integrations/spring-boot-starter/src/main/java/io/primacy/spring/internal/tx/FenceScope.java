@@ -20,7 +20,10 @@ import org.springframework.transaction.TransactionException;
 
 /**
  * One call of a {@code @LeaderOnly(fenced = true)} method. The scope is bound to the thread while
- * the method runs, and tells each {@link FencedConnection} which fences to check.
+ * the method runs, and tells each {@link FencedConnection} which tokens to check: one {@link
+ * FenceEntry} for this method's election, and one for each other election whose fenced method is
+ * further up the stack. The connections report rejections and lost connections back to the scope,
+ * which throws {@link NotLeadingException} if the fence was the cause.
  */
 public final class FenceScope implements FencedConnection.Caller {
 
@@ -144,8 +147,8 @@ public final class FenceScope implements FencedConnection.Caller {
   }
 
   /*
-   * A guard is mandatory only for the default transaction manager, where ManagedTransactions
-   * enforces it.
+   * The token check is mandatory only for transactions of the default transaction manager, where
+   * ManagedTransactions enforces it.
    */
   @Override
   public boolean requiresGuard() {

@@ -16,8 +16,12 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Reports that an election's fence has rejected this instance. The fence is working as intended, so
- * this logs a single line, and stack traces only at debug level.
+ * Logs that the database's fence has stopped a former leader's transaction, and creates the {@link
+ * NotLeadingException} for the caller. This happens after a new leader has <em>entered</em> the
+ * fence by storing its higher token.
+ *
+ * <p>The fence is then working as intended, so this class logs a single line, and stack traces only
+ * at debug level.
  */
 final class FenceStop {
 

@@ -26,9 +26,11 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
 import org.springframework.transaction.support.TransactionTemplate;
 
 /**
- * The database of the application's default transaction manager, prepared for a fence.
+ * The database of the application's default transaction manager, with the table in which the fence
+ * keeps its tokens. Fenced methods and {@code LockGuard} both use it.
  *
- * @param hasFence false if development or a test uses a database such as H2
+ * @param hasFence false if the database does not support fencing, like H2. That is allowed only
+ *     with an in-memory store, in development or tests
  */
 public record FencedDatabase(
     PlatformTransactionManager manager,
@@ -46,9 +48,9 @@ public record FencedDatabase(
   public record Feature(String name, String removable) {}
 
   /**
-   * Creates the fence's table.
+   * Finds the database, and creates the fence's table in it.
    *
-   * @throws StartupException if the manager's transactions cannot be guarded
+   * @throws StartupException if the manager's transactions cannot be fenced
    */
   public static FencedDatabase prepare(
       Feature feature, Elections elections, ListableBeanFactory beans) {

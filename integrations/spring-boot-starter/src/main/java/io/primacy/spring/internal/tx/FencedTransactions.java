@@ -29,13 +29,23 @@ import org.springframework.util.ClassUtils;
 import org.springframework.util.function.SingletonSupplier;
 
 /**
- * Enters the fence for each leadership, and runs {@code @LeaderOnly(fenced = true)} methods in a
- * {@link FenceScope}, so that the database rejects their transactions after a takeover.
+ * Implements {@code @LeaderOnly(fenced = true)}, so that the database rejects a former leader's
+ * transactions.
+ *
+ * <p>Before its work begins, a new leader <em>enters</em> the {@link JdbcFence}: it stores its
+ * token in the database, and gets a {@link FenceEntry}. Each fenced method then runs in a {@link
+ * FenceScope}, which binds that entry to the thread. {@link ManagedTransactions} <em>guards</em>
+ * the method's transactions by checking that the token is still the highest, and {@link FenceStop}
+ * reports a rejection.
+ *
+ * <p>In development and tests, the database may be one without a fence, such as H2. Only the lease
+ * is checked then.
  */
 public final class FencedTransactions implements NodeExtension {
 
   private static final Logger LOG = System.getLogger("io.primacy.spring.FencedTransactions");
 
+  /** For error messages: this feature's name, and what to remove to do without it. */
   private static final FencedDatabase.Feature FEATURE =
       new FencedDatabase.Feature("@LeaderOnly(fenced = true)", "fenced = true");
 
@@ -129,7 +139,8 @@ public final class FencedTransactions implements NodeExtension {
             .entry()
             .token()
             .equals(leadership.token())) {
-      // The caller belongs to an earlier leadership and did not stop in time.
+      // The caller belongs to an earlier leadership and did not stop in time, so it is refused
+      // before the method runs.
       throw NotLeadingException.before(leadership.election(), leadership.token());
     }
     FenceScope scope = new FenceScope(leadership, fence, text -> warnOnce(method, text));
