@@ -14,21 +14,23 @@ import java.lang.annotation.Target;
  * Spring MVC or WebFlux controller calls it, and the client then receives the status 503.
  *
  * <p>Before this instance hands over, it waits until running methods have returned, at most for the
- * drain limit. Their worker threads can keep calling annotated methods meanwhile. If the leadership
- * ends without a handover, for example because the database is down, the threads that run such
- * methods are interrupted, and the method throws {@code NotLeadingException} when it returns. Until
- * that work has ended, a refused call throws even if its method is {@code void}.
+ * drain limit. Meanwhile, threads to which those methods have handed work can still call annotated
+ * methods.
  *
- * <p>While a leadership begins or ends, a call from one of the application's own threads can
- * {@linkplain LeadershipEvent wait}.
+ * <p>If the leadership ends without a handover, for example because the database is down, running
+ * methods are interrupted, and their callers get a {@code NotLeadingException} instead of the
+ * result. Until that work has ended, a refused call throws even if its method is {@code void}.
+ *
+ * <p>While a leadership begins or ends, a call from one of the application's own threads, such as a
+ * polling loop, can block until that change is complete. See {@link LeadershipEvent}.
  *
  * <p>On a {@code @JmsListener} or {@code @KafkaListener}, the annotation starts and stops the
  * listener's container with the leadership, so that standbys receive no messages.
  *
  * <p>A returned {@code Future} or {@code CompletionStage}, and each subscription to a returned
  * {@code Mono} or {@code Flux}, count as a running method until they are done, and are cancelled
- * where a thread would be interrupted. Any other work that the method hands to other threads is not
- * covered.
+ * where a thread would be interrupted. Any other work that the method hands to other threads is
+ * neither awaited nor cancelled.
  *
  * <p>On a class, the annotation applies to every method that other beans can call, unless the
  * method has its own annotation. Spring's lifecycle methods and listeners for {@link
@@ -56,7 +58,8 @@ public @interface LeaderOnly {
    * otherwise the application does not start. Covers all transactions on the method's thread that
    * use a data source bean for that database, whichever library begins them. A statement outside a
    * transaction is only checked against the lease, and logs a warning if it changes rows. Other
-   * threads must call a fenced method themselves. A read-only transaction cannot write.
+   * threads must call a fenced method themselves. If a transaction is declared read-only, that is
+   * enforced: it cannot write.
    */
   boolean fenced() default false;
 
@@ -65,8 +68,8 @@ public @interface LeaderOnly {
    * at least a minute. Defaults to the bean and method name, for example {@code reports.daily}. If
    * you rename either of them, set this to the old name: a job with a new name counts as never run.
    *
-   * <p>With a name, a schedule with an endless period, such as {@code Long.MAX_VALUE}, runs once
-   * for all instances and deployments. Without one, it runs once after each start.
+   * <p>If this attribute is set, a schedule with an endless period, such as {@code Long.MAX_VALUE},
+   * runs once for all instances and deployments. Otherwise it runs once after each start.
    */
   String job() default "";
 

@@ -34,7 +34,7 @@ public final class Proxies {
   /**
    * Restores Spring's default order, in which {@code @Async} comes first, so that the leadership
    * check happens on the thread that runs the method. {@code @EnableAsync(order = ...)} changes
-   * that order.
+   * that order. Does nothing if the proxy is frozen.
    */
   public static void moveAsyncFirst(Advised proxy) {
     if (!proxy.isFrozen()) {
@@ -45,12 +45,14 @@ public final class Proxies {
     }
   }
 
+  /** Returns whether the bean, or any proxy nested in it, has advice of the given type. */
   public static boolean hasAdvice(@Nullable Object bean, Class<?> type) {
     return bean instanceof Advised proxy
         && (!advisors(proxy, type).isEmpty()
             || hasAdvice(AopProxyUtils.getSingletonTarget(proxy), type));
   }
 
+  /** Returns the proxy's advisors with advice of the given type, ignoring nested proxies. */
   public static List<Advisor> advisors(Advised proxy, Class<?> type) {
     return Arrays.stream(proxy.getAdvisors())
         .filter(advisor -> type.isInstance(advisor.getAdvice()))

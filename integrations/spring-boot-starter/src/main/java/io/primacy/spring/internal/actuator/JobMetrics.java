@@ -21,7 +21,8 @@ import org.springframework.boot.context.event.ApplicationStartedEvent;
 import org.springframework.context.ApplicationListener;
 
 /**
- * Registers the meters of the periodic jobs. All instances report the values in the store. Unknown
+ * Registers the meters of the jobs, the scheduled {@code @LeaderOnly} methods whose runs are
+ * recorded in the store. The values come from those records, so standbys report them too. Unknown
  * values are NaN, so that alerts ignore them.
  */
 public final class JobMetrics

@@ -157,6 +157,10 @@ public final class PrimacyEndpoint {
     return job;
   }
 
+  /**
+   * Describes this node. It "leads" while it holds the leadership, and is "active" once its work
+   * has started too.
+   */
   private static Map<String, Object> thisNode(ElectionStatus status) {
     return Map.of(
         "state", status.state().phase().word(),

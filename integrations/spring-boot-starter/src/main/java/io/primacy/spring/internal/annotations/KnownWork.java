@@ -24,7 +24,8 @@ import org.springframework.util.ReflectionUtils.MethodFilter;
 
 /**
  * Lists the work that this instance would do as leader, so that an instance without work can yield
- * to one with work. Code that only calls {@code Leadership.isHeld()} cannot be detected.
+ * the leadership to one with work. Work means {@link LeaderOnly} methods and listeners for {@link
+ * LeadershipEvent}. Code that only calls {@code Leadership.isHeld()} cannot be detected.
  */
 public final class KnownWork {
 

@@ -9,8 +9,11 @@ import org.springframework.core.annotation.MergedAnnotations.SearchStrategy;
 import org.springframework.util.ClassUtils;
 
 /**
- * Recognizes methods that receive messages. Annotations and interfaces are matched by name, because
- * the messaging libraries are optional.
+ * Recognizes methods that receive messages from a broker. With {@code @LeaderOnly}, a standby would
+ * consume those messages without processing them. Primacy therefore stops JMS and Kafka listeners
+ * on a standby, and warns about other kinds.
+ *
+ * <p>Annotations and interfaces are matched by name, because the messaging libraries are optional.
  */
 public final class MessageListeners {
 

@@ -37,8 +37,8 @@ import org.springframework.core.env.Environment;
  * Reads {@code primacy.elections}, whose entries are names or objects.
  *
  * <p>Spring's own binding takes a whole list from one property source. A machine with {@code
- * PRIMACY_ELECTIONS_0_PRIORITY=10} would thus lose the name in {@code application.yaml}, and lead
- * an election of its own.
+ * PRIMACY_ELECTIONS_0_PRIORITY=10} would thus lose the name in {@code application.yaml}, fall back
+ * to the application's name, and so lead a different election than the other machines.
  *
  * <p>This class therefore binds the list itself. The names come from the highest-precedence source
  * that has any, and the other settings of each election are merged from all sources.
@@ -134,6 +134,7 @@ final class CandidacyProperties {
     Map<Integer, Map<String, String>> overrides = read(source);
     if (source.getConfigurationProperty(LIST_KEY) != null
         || overrides.values().stream().anyMatch(entry -> entry.containsKey(NAME))) {
+      // Carry the old settings over into the new list, and then drop the old list.
       overrides.values().forEach(entry -> inheritedSettings(entry).forEach(entry::putIfAbsent));
       merged.values().removeIf(entry -> entry.containsKey(NAME));
     }
@@ -157,6 +158,8 @@ final class CandidacyProperties {
         new Binder(List.of(source), new PropertySourcesPlaceholdersResolver(environment));
     Map<Integer, Map<String, String>> found = new TreeMap<>();
     for (ConfigurationPropertyName key : indexedKeys(source)) {
+      // During bind(), this handler saves the text of a value that YAML read as a number or
+      // boolean.
       YamlNumbers numbers = new YamlNumbers();
       String setting = settingName(key);
       String value = binder.bind(key, Bindable.of(String.class), numbers).orElse("");

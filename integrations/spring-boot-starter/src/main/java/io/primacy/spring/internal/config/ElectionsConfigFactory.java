@@ -20,7 +20,13 @@ import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.core.env.Environment;
 import org.springframework.core.io.ResourceLoader;
 
-/** Builds the configuration of the elections from the application's properties and beans. */
+/**
+ * Builds the {@link ElectionsConfig} from the application's properties and beans. The store is an
+ * {@link ElectionProvider} bean if there is one, and is otherwise picked by {@link StoreChoice}.
+ *
+ * <p>A <em>training run</em> starts the application only to fill a CDS archive or an AOT cache. It
+ * often has no database, and then gets {@link TrainingRun} as a dummy store.
+ */
 public final class ElectionsConfigFactory {
 
   private final Environment environment;
@@ -48,6 +54,8 @@ public final class ElectionsConfigFactory {
     // The application name is checked too, because it is the default namespace.
     TrailingComment.warning("spring.application.name", PrimacyProperties.originalName(environment))
         .ifPresent(PropertyWarnings::log);
+    // The sanitized name is the default application and namespace in the store. The identity keeps
+    // the original spelling, to tell apart applications whose sanitized names are equal.
     String name = PrimacyProperties.applicationName(environment);
     ElectionsConfig.Builder builder =
         ElectionsConfig.builder()
@@ -57,8 +65,8 @@ public final class ElectionsConfigFactory {
     // Create the store bean first, because in a test it adds properties.
     ElectionProvider providerBean = storeBean.getIfAvailable();
     ElectionProperties properties = new ElectionProperties(environment, providerBean);
-    // A test or a training run must not take part in the elections of the store that move-from
-    // names.
+    // The "move-from" properties describe the old store during a move between stores. Tests and
+    // training runs ignore them, so that they do not join the real elections there.
     boolean mayMove = !inTest && !TrainingRun.isActive();
     properties.copyTo(builder, mayMove);
     Optional.ofNullable(providerBean)
@@ -105,6 +113,7 @@ public final class ElectionsConfigFactory {
       return Optional.empty();
     }
     try {
+      // Passes inPod = false, because Kubernetes is no fallback for the old database.
       return StoreChoice.choose(settings, database, false, Elections::providers);
     } catch (StartupException e) {
       throw new StartupException(

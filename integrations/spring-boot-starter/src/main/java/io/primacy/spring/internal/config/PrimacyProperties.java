@@ -54,7 +54,7 @@ public final class PrimacyProperties {
 
   /**
    * Returns the application name as configured. It distinguishes applications whose {@linkplain
-   * #applicationName reduced names} are equal.
+   * #applicationName sanitized names} are equal.
    */
   static String originalName(Environment environment) {
     String name = environment.getProperty("spring.application.name", "");

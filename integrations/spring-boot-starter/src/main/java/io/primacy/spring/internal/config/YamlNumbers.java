@@ -22,7 +22,11 @@ import org.springframework.boot.origin.TextResourceOrigin;
 
 /**
  * Recovers the original text of an unquoted YAML value that was not parsed as a string: {@code
- * 00123456} becomes the number 42798, and {@code yes} becomes {@code true}.
+ * 00123456} becomes the number 42798, and {@code yes} becomes {@code true}. That would corrupt a
+ * password or a name.
+ *
+ * <p>Pass an instance to Spring's {@code Binder}, and then call {@link #originalTexts}. It rereads
+ * each such value from its position in the file.
  */
 final class YamlNumbers implements BindHandler {
 

@@ -23,10 +23,14 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A periodic job, which carries out the decisions of {@link JobRules}. The scheduler thread records
- * the start of a run in the store immediately before it calls the method. As a result, no other
- * leader repeats the run, and a run that is still queued during a handover is left to the next
- * leader.
+ * A scheduled {@code @LeaderOnly} method whose last run is recorded in the store, so that its
+ * schedule survives a change of leader. {@link JobRunner} calls {@link #check} several times a
+ * second, {@link JobRules} decides whether a run is due, and this class carries out the decision on
+ * the application's scheduler.
+ *
+ * <p>The scheduler thread records the start of a run in the store immediately before it calls the
+ * method. As a result, no other leader repeats the run, and a run that is still queued during a
+ * handover is left to the next leader.
  */
 final class Job {
 

@@ -5,7 +5,10 @@ import io.primacy.spring.internal.annotations.LeaderOnlyMethod;
 import io.primacy.spring.internal.methods.LeaderMethods;
 import java.util.List;
 
-/** What {@link LeaderJobs} needs from the elections of the application. */
+/**
+ * Lets {@link LeaderJobs}, which takes over Spring's scheduled tasks, find the election that each
+ * {@link LeaderOnly} method belongs to. {@code PrimacyLifecycle} implements it.
+ */
 public interface JobElections {
 
   /** Returns the {@link LeaderOnly} methods that were found at startup. */

@@ -16,7 +16,10 @@ interface JobHost {
    */
   long CHECK_INTERVAL_MILLIS = 250;
 
-  /** What the rules need to decide about a job, and the leadership under which it would run. */
+  /**
+   * The input for {@link JobRules}: the leader's view of the time, and the job's stored record. The
+   * job would run under the given leadership.
+   */
   record Situation(Leadership leadership, Moment moment, Optional<JobRun> stored) {}
 
   String election();

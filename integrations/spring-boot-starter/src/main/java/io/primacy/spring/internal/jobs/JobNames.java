@@ -11,7 +11,13 @@ import org.springframework.aop.scope.ScopedProxyUtils;
 
 /**
  * Assigns the names under which the store records an election's jobs. A name must stay the same
- * across Primacy versions and when Spring recreates a bean, because a renamed job runs again.
+ * across Primacy versions and when Spring recreates a bean, because a renamed job counts as never
+ * run.
+ *
+ * <p>Each schedule of a method is a job, named for example {@code reports.daily} and {@code
+ * reports.daily-2}. Names are <em>reserved</em> in a fixed order at startup, <em>taken</em> when
+ * Spring schedules the task, and <em>released</em> when it cancels the task. All jobs of an
+ * election share one record in the store, which limits their number.
  */
 public final class JobNames {
 

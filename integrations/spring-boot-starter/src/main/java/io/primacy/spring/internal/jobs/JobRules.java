@@ -17,7 +17,8 @@ import java.util.Optional;
  * function of the last run and the time. All times and durations are in milliseconds.
  *
  * <p>A job is "settled" up to a time when every run that was due by then has been started or
- * counted as missed.
+ * counted as missed. A run is "unfinished" if its instance crashed or Primacy interrupted it. A
+ * period is "endless" if it is so long that the job is meant to run only once.
  *
  * @param makesUpMissed whether one catch-up run replaces the missed runs of a cron job
  * @param repeatsUnfinished whether an unfinished run is repeated, once

@@ -6,12 +6,14 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * What this instance knows about a job.
+ * A snapshot of a scheduled job, for the actuator endpoint and the metrics. Times are in
+ * milliseconds since 1970-01-01 UTC.
  *
- * @param last the job's record, whose result is {@code WAITING} before the first run; empty if
- *     there is no record, or the store has not been read yet
- * @param nextAt when it runs next, in the past if it is overdue; {@link JobSchedule#NEVER} if that
- *     is unknown
+ * @param stored the job's record, which describes its last run, or is a placeholder with the result
+ *     {@code WAITING} before the first run; empty if there is no record, or the store has not been
+ *     read yet
+ * @param nextAt when the job runs next, in the past if it is overdue; {@link JobSchedule#NEVER} if
+ *     there is no next run, or its time is not known yet
  * @param now the time of this snapshot
  */
 public record JobStatus(String job, Optional<JobRun> last, long nextAt, long now) {
@@ -21,6 +23,7 @@ public record JobStatus(String job, Optional<JobRun> last, long nextAt, long now
     return last.filter(run -> run.result() != Result.WAITING);
   }
 
+  /** Returns the time since the last run began. */
   public Optional<Duration> age() {
     return lastRun().map(run -> Duration.ofMillis(now - run.startedAt()));
   }
@@ -39,10 +42,15 @@ public record JobStatus(String job, Optional<JobRun> last, long nextAt, long now
         : Optional.of(Duration.ofMillis(nextAt - now));
   }
 
+  /** Returns how many due runs did not start, in total since the job was first recorded. */
   public long missed() {
     return last.map(JobRun::missed).orElse(0L);
   }
 
+  /**
+   * Returns the last run's result. An interrupted run is unfinished, even if it is still stored as
+   * running.
+   */
   public Result result() {
     return last.map(run -> run.interrupted() ? Result.UNFINISHED : run.result())
         .orElse(Result.WAITING);

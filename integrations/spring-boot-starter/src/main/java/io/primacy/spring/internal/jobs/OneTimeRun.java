@@ -10,9 +10,10 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A task that is meant to run once per start. If it falls due on a standby, it waits until that
- * instance leads. Otherwise it would never run during a rolling update, where each new instance
- * starts as a standby.
+ * A scheduled {@code @LeaderOnly} task that is meant to run once per start of the application,
+ * because it has no period, or a practically infinite one. If it falls due on a standby, it waits
+ * until that instance leads. Otherwise it would never run during a rolling update, where each new
+ * instance starts as a standby.
  */
 final class OneTimeRun {
 

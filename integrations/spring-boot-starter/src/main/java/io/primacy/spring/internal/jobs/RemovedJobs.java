@@ -17,9 +17,10 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.core.NestedExceptionUtils;
 
 /**
- * Clears the next run of the recorded jobs that the leader's application does not define, once per
- * leadership, so that they do not become overdue. The rest of their record is kept, in case the
- * application is rolled back.
+ * Handles scheduled jobs that were removed from the application. The store still has the time of
+ * their next run, so they would be reported as overdue. Once per leadership, this class clears that
+ * time for each recorded job that the leader does not define. The rest of the record is kept, in
+ * case the application is rolled back.
  */
 final class RemovedJobs {
 

@@ -49,8 +49,11 @@ import org.springframework.core.env.Environment;
 
 /**
  * Makes this instance a candidate once the application has started. At shutdown, it lets the
- * leader's methods finish and hands over first, while all other beans still work. The node stays
- * open: see {@link PrimacyNode}.
+ * leader's methods finish and hands over first, while all other beans still work. The session stays
+ * open until {@link PrimacyNode} closes it, because other beans may still use locks.
+ *
+ * <p>For each election, this class owns the {@link LeaderMethods}, which admits calls of {@link
+ * LeaderOnly} methods, and the {@link JobRunner}, which runs the scheduled ones.
  */
 public final class PrimacyLifecycle
     implements LeaderCalls,

@@ -18,7 +18,8 @@ import org.springframework.util.ClassUtils;
 /**
  * Lets the {@link Elections} and {@link LeaderElection} beans survive a restart of the application
  * context. Each start opens new elections: a CRaC checkpoint must not contain connections, and
- * processes restored from the same checkpoint must not share a session or a run id.
+ * processes restored from the same checkpoint must not share a session or a run id. The beans are
+ * therefore dynamic proxies, which forward each call to the current elections.
  */
 final class RestartableElections implements InvocationHandler {
 
