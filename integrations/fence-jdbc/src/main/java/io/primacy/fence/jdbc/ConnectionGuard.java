@@ -65,7 +65,7 @@ final class ConnectionGuard {
           + " still commit it. Write only to the database of the fence.";
 
   private final Connection connection;
-  private final Supplier<@Nullable Caller> callers;
+  private final Supplier<@Nullable Caller> currentCaller;
 
   private GuardedTransaction transaction;
   // Whether a BEGIN statement has opened a transaction while the driver is in autocommit mode.
@@ -79,9 +79,9 @@ final class ConnectionGuard {
   private boolean isDatabaseKnown;
   private @Nullable FenceTable table; // Null if the database cannot have a fence.
 
-  ConnectionGuard(Connection connection, Supplier<@Nullable Caller> callers) {
+  ConnectionGuard(Connection connection, Supplier<@Nullable Caller> currentCaller) {
     this.connection = connection;
-    this.callers = callers;
+    this.currentCaller = currentCaller;
     this.transaction = new GuardedTransaction(connection);
   }
 
@@ -104,7 +104,7 @@ final class ConnectionGuard {
       throw new IllegalStateException(
           "The connection is in autocommit mode, so it has no transaction to guard.");
     }
-    guardAgain();
+    refreshGuard();
     transaction.recordWork();
   }
 
@@ -181,7 +181,7 @@ final class ConnectionGuard {
     } else if (kinds.contains(COMMIT) && (hasWork || transaction.hasWork())) {
       beforeCommit();
     } else if (hasWork || (transaction.isGuardRequired() && kinds.contains(PREPARATION))) {
-      guard();
+      guardIfUnchecked();
     }
   }
 
@@ -216,7 +216,7 @@ final class ConnectionGuard {
       hasUnguardedWork |= kind.isWork() && !isGuardInPlace;
       isGuardInPlace &= !kind.endsTransaction();
     }
-    return isReadOnly && !transaction.isGuarded() ? READ_ONLY_WARNING : null;
+    return isReadOnly && !transaction.wasGuardAttempted() ? READ_ONLY_WARNING : null;
   }
 
   /*
@@ -225,11 +225,11 @@ final class ConnectionGuard {
    * may not have been reached.
    */
   private void afterExecution(Caller caller, List<StatementKind> kinds, boolean wasInTransaction) {
-    boolean isAutoCommit = !wasInTransaction || isBegunInSql;
+    boolean driverIsInAutoCommit = !wasInTransaction || isBegunInSql;
     for (StatementKind kind : kinds) {
       if (kind == BEGIN) {
         // With autocommit off, the driver already knows that a transaction is open.
-        isBegunInSql = isAutoCommit;
+        isBegunInSql = driverIsInAutoCommit;
         transaction.addCaller(caller);
         transaction.recordModeSetInSql();
       } else if (kind.endsTransaction()) {
@@ -244,7 +244,7 @@ final class ConnectionGuard {
       }
     }
     boolean hasEnded = !kinds.isEmpty() && kinds.get(kinds.size() - 1).endsTransaction();
-    if (hasEnded || (isAutoCommit && !isBegunInSql)) {
+    if (hasEnded || (driverIsInAutoCommit && !isBegunInSql)) {
       endTransaction();
     }
   }
@@ -278,7 +278,7 @@ final class ConnectionGuard {
    * transaction, which would delay PostgreSQL's {@code LISTEN} notifications, and make {@code
    * setReadOnly} fail.
    */
-  @Nullable Object expose(Call call) throws Throwable {
+  @Nullable Object exposeDriverObject(Call call) throws Throwable {
     isDriverExposed = true;
     if (connection.isClosed()) {
       return call.run();
@@ -286,7 +286,7 @@ final class ConnectionGuard {
     Caller caller = caller();
     boolean inTransaction = isInTransaction();
     if (inTransaction && transaction.isEnlisted()) {
-      guard();
+      guardIfUnchecked();
     } else if (caller != null && !transaction.isChecked()) {
       requireLeading(caller, false);
     }
@@ -309,11 +309,11 @@ final class ConnectionGuard {
     if (isBegunInSql && connection.getAutoCommit()) {
       return call.run();
     }
-    GuardedTransaction open = transaction;
+    GuardedTransaction transactionBefore = transaction;
     try {
       return commitWork(call);
     } catch (SQLException | RuntimeException e) {
-      if (!open.equals(transaction)) {
+      if (!transactionBefore.equals(transaction)) {
         // The transaction was rolled back. Enable autocommit anyway, since not every pool resets
         // it.
         Jdbc.restore(connection, true);
@@ -343,7 +343,7 @@ final class ConnectionGuard {
   /* Rolls back on failure, because many frameworks assume that a failed commit has done so. */
   private void beforeCommit() throws SQLException {
     try {
-      guardAgain();
+      refreshGuard();
     } catch (SQLException | RuntimeException e) {
       discardWork();
       throw e;
@@ -409,14 +409,14 @@ final class ConnectionGuard {
   }
 
   /** Guards the transaction, and repeats an earlier guard if the database may have dropped it. */
-  private void guardAgain() throws SQLException {
+  private void refreshGuard() throws SQLException {
     if (canLoseGuard()) {
       transaction.requireRecheck();
     }
-    guard();
+    guardIfUnchecked();
   }
 
-  private void guard() throws SQLException {
+  private void guardIfUnchecked() throws SQLException {
     if (transaction.isChecked()) {
       return;
     }
@@ -447,7 +447,7 @@ final class ConnectionGuard {
   }
 
   private @Nullable Caller caller() {
-    Caller current = callers.get();
+    Caller current = currentCaller.get();
     return current != null ? current : transaction.caller();
   }
 

@@ -27,27 +27,31 @@ final class ConnectionHandler implements InvocationHandler {
 
   private final Connection target;
   // Supplies the leader's code that is using the connection, or null while other code uses it.
-  private final Supplier<@Nullable Caller> callers;
+  private final Supplier<@Nullable Caller> currentCaller;
   // True if a framework has wrapped a connection that the rest of the application uses too.
   private final boolean isSharedWithUnfencedCode;
-  private ConnectionGuard guard;
+  private ConnectionGuard connectionGuard;
   private boolean hasSearchedForInner;
   private boolean isOuter;
 
   private ConnectionHandler(
-      Connection target, Supplier<@Nullable Caller> callers, boolean isSharedWithUnfencedCode) {
+      Connection target,
+      Supplier<@Nullable Caller> currentCaller,
+      boolean isSharedWithUnfencedCode) {
     this.target = target;
-    this.callers = callers;
+    this.currentCaller = currentCaller;
     this.isSharedWithUnfencedCode = isSharedWithUnfencedCode;
-    this.guard = new ConnectionGuard(target, callers);
+    this.connectionGuard = new ConnectionGuard(target, currentCaller);
   }
 
   /** Returns a proxy that guards the transactions of {@code target}. */
   static FencedConnection wrap(
-      Connection target, Supplier<@Nullable Caller> callers, boolean isSharedWithUnfencedCode) {
+      Connection target,
+      Supplier<@Nullable Caller> currentCaller,
+      boolean isSharedWithUnfencedCode) {
     return (FencedConnection)
         Forwarding.proxyLike(
-            target, new ConnectionHandler(target, callers, isSharedWithUnfencedCode));
+            target, new ConnectionHandler(target, currentCaller, isSharedWithUnfencedCode));
   }
 
   @Override
@@ -64,20 +68,20 @@ final class ConnectionHandler implements InvocationHandler {
             statement,
             arguments,
             (type, getter) -> owningConnection(proxy, type, getter),
-            isOuter ? null : guard);
+            isOuter ? null : connectionGuard);
       }
       case "getMetaData" -> metaData(Forwarding.callNonNull(target, method, arguments), proxy);
       case "isWrapperFor" -> unwrapLocally(proxy, arguments[0]) != null ? true : call.run();
       case "unwrap" -> {
         Object unwrapped = unwrapLocally(proxy, arguments[0]);
-        yield unwrapped != null ? unwrapped : expose(call);
+        yield unwrapped != null ? unwrapped : exposeDriverObject(call);
       }
       // The last two are how Tomcat's pool and c3p0 offer the driver's connection.
       case "getCopyAPI", "getLargeObjectAPI", "getConnection", "rawConnectionOperation" ->
-          expose(call);
+          exposeDriverObject(call);
       case "setSavepoint" -> {
         linkToInnerWrapper();
-        yield isOuter ? call.run() : guard.savepoint(call);
+        yield isOuter ? call.run() : connectionGuard.savepoint(call);
       }
       default -> isOuter ? call.run() : transactionControl(method.getName(), arguments, call);
     };
@@ -104,7 +108,7 @@ final class ConnectionHandler implements InvocationHandler {
       throws Throwable {
     return type.isInstance(proxy) && (!isSharedWithUnfencedCode || getter.run() == target)
         ? proxy
-        : expose(getter);
+        : exposeDriverObject(getter);
   }
 
   /*
@@ -119,19 +123,23 @@ final class ConnectionHandler implements InvocationHandler {
   }
 
   /** Runs a call that returns an object of the driver, whose statements bypass this proxy. */
-  private @Nullable Object expose(Call call) throws Throwable {
+  private @Nullable Object exposeDriverObject(Call call) throws Throwable {
     linkToInnerWrapper();
-    return isOuter ? call.run() : guard.expose(call);
+    return isOuter ? call.run() : connectionGuard.exposeDriverObject(call);
   }
 
   private @Nullable Object transactionControl(String name, Object[] arguments, Call call)
       throws Throwable {
     return switch (name) {
-      case "commit" -> guard.commit(call);
-      case "setAutoCommit" -> (boolean) arguments[0] ? guard.enableAutoCommit(call) : call.run();
-      case "rollback" -> arguments == null ? guard.rollback(call) : guard.rollbackToSavepoint(call);
-      case "setReadOnly" -> guard.setReadOnly((boolean) arguments[0], call);
-      case "close" -> guard.close(call);
+      case "commit" -> connectionGuard.commit(call);
+      case "setAutoCommit" ->
+          (boolean) arguments[0] ? connectionGuard.enableAutoCommit(call) : call.run();
+      case "rollback" ->
+          arguments == null
+              ? connectionGuard.rollback(call)
+              : connectionGuard.rollbackToSavepoint(call);
+      case "setReadOnly" -> connectionGuard.setReadOnly((boolean) arguments[0], call);
+      case "close" -> connectionGuard.close(call);
       default -> call.run();
     };
   }
@@ -139,14 +147,14 @@ final class ConnectionHandler implements InvocationHandler {
   /** Implements the methods that {@link FencedConnection} adds to JDBC. */
   private @Nullable Object invokeFencedMethod(String name, Object[] arguments) throws SQLException {
     switch (name) {
-      case "enlist" -> guard.enlist((Caller) arguments[0], (boolean) arguments[1]);
+      case "enlist" -> connectionGuard.enlist((Caller) arguments[0], (boolean) arguments[1]);
       case "guard" -> {
         linkToInnerWrapper();
-        guard.guardNow();
+        connectionGuard.guardNow();
       }
       case "release" -> {
         if (!isOuter) {
-          guard.endTransaction();
+          connectionGuard.endTransaction();
         }
       }
       default -> {
@@ -167,10 +175,10 @@ final class ConnectionHandler implements InvocationHandler {
     }
     hasSearchedForInner = true;
     ConnectionHandler inner = inner();
-    if (inner != null && inner.callers.equals(callers)) {
+    if (inner != null && inner.currentCaller.equals(currentCaller)) {
       inner.linkToInnerWrapper();
-      guard.transferTo(inner.guard);
-      guard = inner.guard;
+      connectionGuard.transferTo(inner.connectionGuard);
+      connectionGuard = inner.connectionGuard;
       isOuter = true;
     }
   }

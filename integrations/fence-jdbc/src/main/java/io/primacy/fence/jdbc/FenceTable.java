@@ -111,7 +111,7 @@ interface FenceTable {
       throws SQLException;
 
   /** Like {@link #row}, but inside a guarded transaction, whose snapshot it must not affect. */
-  default Optional<Row> rowDuringWork(Connection connection, String election, Row ownRow)
+  default Optional<Row> rowInGuardedTransaction(Connection connection, String election, Row ownRow)
       throws SQLException {
     return row(connection, election, ownRow.location());
   }
@@ -120,7 +120,7 @@ interface FenceTable {
    * Returns an id that changes when another server takes over the database. In PostgreSQL, it also
    * changes with each restart or crash.
    */
-  String serverRun(Connection connection) throws SQLException;
+  String serverRunId(Connection connection) throws SQLException;
 
   boolean isReadOnly(Connection connection) throws SQLException;
 

@@ -95,7 +95,7 @@ final class GuardedTransaction {
     return !callers.isEmpty() && checked.size() == callers.size();
   }
 
-  boolean isGuarded() {
+  boolean wasGuardAttempted() {
     return !guardAttempted.isEmpty();
   }
 

@@ -35,7 +35,7 @@ public final class LockFence {
   private record Own(long generation, FenceEntry entry) {}
 
   private final LockRows rows;
-  private final EntryTurn turn;
+  private final EntryTurn entryMutex;
   private final ShutOuts shutOuts;
 
   /* Keyed by row name. Only the thread that holds entryMutex changes this map. */
@@ -44,7 +44,7 @@ public final class LockFence {
   private LockFence(LockRows rows) {
     this.rows = rows;
     this.shutOuts = new ShutOuts(rows);
-    this.turn = new EntryTurn(rows.gracePeriod().plus(SLOW_ENTRY_MARGIN));
+    this.entryMutex = new EntryTurn(rows.gracePeriod().plus(SLOW_ENTRY_MARGIN));
   }
 
   /**
@@ -93,7 +93,7 @@ public final class LockFence {
         && shutOuts.areDoneFor(holder)) {
       return new LockEntry(lock, cached.entry(), shutOuts);
     }
-    turn.acquire();
+    entryMutex.acquire();
     try {
       // A database that has lost this node's token may have lost the shut-outs too.
       if (entries.values().removeIf(each -> each.entry().isLost())) {
@@ -107,7 +107,7 @@ public final class LockFence {
       lock.pin().ifPresent(HeldLock.Pin::abandon);
       throw LockEntry.refusalException(lock, e);
     } finally {
-      turn.release();
+      entryMutex.release();
     }
   }
 

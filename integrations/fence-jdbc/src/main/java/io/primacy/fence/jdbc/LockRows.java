@@ -97,27 +97,31 @@ record LockRows(DataSource source, Duration gracePeriod, MysqlDurability durabil
     shutOut(name, holder.generation() - 1, holder.node());
     FenceEntry entry;
     try {
-      entry = fence(name).enter(token, holder.node());
+      entry = fenceForRow(name).enter(token, holder.node());
     } catch (StaleTokenException e) {
       // If the row already has this very token, another LockFence object in this process stored it,
       // because no two processes share a generation. Reuse that entry.
-      Row same = read(name).filter(row -> row.token() == token.value()).orElseThrow(() -> e);
+      Row existing = read(name).filter(row -> row.token() == token.value()).orElseThrow(() -> e);
       entry =
           new FenceEntry(
               source,
               name,
-              same.withLocation(query(connection -> FenceTables.of(connection).locate(connection))),
+              existing.withLocation(
+                  query(connection -> FenceTables.of(connection).locate(connection))),
               Optional.empty());
     }
     // Read the floor only after writing this node's row. A node that raises the floor concurrently
     // then either finds that row, or its floor is seen here.
     String namespaceRow = namespaceRowName(holder.namespace());
     // (token - 1) / 2 is the highest generation that a token shuts out.
-    Optional<Row> floor =
+    Optional<Row> blockingFloor =
         read(namespaceRow).filter(row -> (row.token() - 1) / 2 >= holder.generation());
-    if (floor.isPresent()) {
+    if (blockingFloor.isPresent()) {
       throw new StaleTokenException(
-          namespaceRow, token, new FencingToken(floor.get().token()), floor.get().node());
+          namespaceRow,
+          token,
+          new FencingToken(blockingFloor.get().token()),
+          blockingFloor.get().node());
     }
     return entry;
   }
@@ -129,7 +133,7 @@ record LockRows(DataSource source, Duration gracePeriod, MysqlDurability durabil
       Optional<Row> last = read(name).filter(row -> row.token() >= token.value());
       try {
         if (last.isEmpty()) {
-          fence(name).enter(token, actingNode);
+          fenceForRow(name).enter(token, actingNode);
         } else if (!provesWorkEnded(last.get(), generation)) {
           endFormerWork(name, last.get());
         }
@@ -145,8 +149,8 @@ record LockRows(DataSource source, Duration gracePeriod, MysqlDurability durabil
    */
   private void endFormerWork(String name, Row found) throws SQLException, StaleTokenException {
     long now = System.nanoTime();
-    long deadline = now + fence(name).longestEnter().toNanos();
-    try (Connection connection = MysqlDemotion.borrow(source)) {
+    long deadline = now + fenceForRow(name).longestEnter().toNanos();
+    try (Connection connection = MysqlDemotion.borrowPreferringWritable(source)) {
       FenceTables.of(connection, durability)
           .endFormerWork(connection, name, found, now + gracePeriod.toNanos(), deadline);
     }
@@ -163,7 +167,7 @@ record LockRows(DataSource source, Duration gracePeriod, MysqlDurability durabil
       shutOut(name, floor, holder.node());
     }
     try {
-      fence(namespaceRow).enter(tokenOf(floor + 1), holder.node());
+      fenceForRow(namespaceRow).enter(tokenOf(floor + 1), holder.node());
     } catch (StaleTokenException overtaken) {
       // Another node has stored this token or a higher one. That is harmless: the token only lets
       // later calls skip the loop above.
@@ -189,11 +193,11 @@ record LockRows(DataSource source, Duration gracePeriod, MysqlDurability durabil
   /**
    * Returns the {@linkplain FenceTable#serverRunId id} by which a database failover is detected.
    */
-  String serverRun() throws SQLException {
-    return query(connection -> FenceTables.of(connection).serverRun(connection));
+  String serverRunId() throws SQLException {
+    return query(connection -> FenceTables.of(connection).serverRunId(connection));
   }
 
-  private JdbcFence fence(String name) {
+  private JdbcFence fenceForRow(String name) {
     return JdbcFence.of(source, name).withPatience(gracePeriod).withDurability(durability);
   }
 
@@ -207,7 +211,7 @@ record LockRows(DataSource source, Duration gracePeriod, MysqlDurability durabil
 
   /** Runs a query in a new transaction, so that it sees every commit before this call. */
   private <T> T query(Query<T> query) throws SQLException {
-    try (Connection connection = MysqlDemotion.borrow(source)) {
+    try (Connection connection = MysqlDemotion.borrowPreferringWritable(source)) {
       if (connection.getAutoCommit()) {
         return query.on(connection);
       }

@@ -26,7 +26,7 @@ final class MysqlDemotion {
    * each such connection would make one new leader fail to store its token. If even a new
    * connection reaches a read-only server, this returns it.
    */
-  static Connection borrow(DataSource source) throws SQLException {
+  static Connection borrowPreferringWritable(DataSource source) throws SQLException {
     Connection connection = source.getConnection();
     // Connection ids rise, so an id above this one belongs to a newly opened connection.
     long lastOldId = Long.MAX_VALUE;

@@ -156,7 +156,7 @@ final class MysqlTable implements FenceTable {
    * connection if it blocks a new token.
    */
   @Override
-  public Optional<Row> rowDuringWork(Connection connection, String election, Row ownRow)
+  public Optional<Row> rowInGuardedTransaction(Connection connection, String election, Row ownRow)
       throws SQLException {
     return MysqlGuard.readRowWithLock(connection, election, ownRow);
   }
@@ -166,7 +166,7 @@ final class MysqlTable implements FenceTable {
    * server.
    */
   @Override
-  public String serverRun(Connection connection) throws SQLException {
+  public String serverRunId(Connection connection) throws SQLException {
     return Jdbc.queryString(connection, "select @@server_id");
   }
 
@@ -259,7 +259,8 @@ final class MysqlTable implements FenceTable {
   public void requireIdleTimeout(Connection connection) {}
 
   @Override
-  public boolean commit(Connection connection, String election, Row ownRow, boolean inOrder)
+  public boolean commit(
+      Connection connection, String election, Row ownRow, boolean queueBehindNewLeader)
       throws SQLException, StaleTokenException {
     if (!MysqlGuard.check(connection, election, ownRow)) {
       throw new IllegalStateException(

@@ -25,7 +25,7 @@ final class PostgresRestore {
    * otherwise pass. Comparing the table's OID would not detect a restore, because a dump gives the
    * table the same OID on each new server.
    */
-  static final String AND_LOADED = " and pg_indexes_size(tableoid) > 0";
+  static final String AND_NOT_RESTORING = " and pg_indexes_size(tableoid) > 0";
 
   private static final String NOT_READY = "55000";
 

@@ -3,7 +3,7 @@ package io.primacy.fence.jdbc;
 import static io.primacy.fence.jdbc.Postgres.prepare;
 import static io.primacy.fence.jdbc.Postgres.run;
 import static io.primacy.fence.jdbc.PostgresOutcome.SERVER_RUN;
-import static io.primacy.fence.jdbc.PostgresRestore.AND_LOADED;
+import static io.primacy.fence.jdbc.PostgresRestore.AND_NOT_RESTORING;
 
 import java.sql.Connection;
 import java.sql.PreparedStatement;
@@ -46,7 +46,7 @@ final class PostgresTable implements FenceTable {
   private static final String CANCELLED = "57014";
 
   private static final String SELECT_ROW =
-      "select token, node, process from primacy_fence where election = ?" + AND_LOADED;
+      "select token, node, process from primacy_fence where election = ?" + AND_NOT_RESTORING;
 
   private static final String SCHEMA =
       "select relnamespace::regnamespace::text, session_user from pg_class"
@@ -82,14 +82,14 @@ final class PostgresTable implements FenceTable {
       "with participant as (select from primacy_fence for share) select "
           + PostgresSlots.TAKE
           + " = 1 from primacy_fence f where election = ? and token = ? and process = ?"
-          + AND_LOADED;
+          + AND_NOT_RESTORING;
 
   /* Selects the stored entry and the transaction's identity. %s takes an optional extra column. */
   private static final String GUARD =
       "select token, node, process, txid_current(), "
           + SERVER_RUN
           + "%s from primacy_fence f where election = ?"
-          + AND_LOADED;
+          + AND_NOT_RESTORING;
 
   /* Finds no row if the advisory lock is not free. */
   private static final String TRY_GUARD =
@@ -101,7 +101,7 @@ final class PostgresTable implements FenceTable {
       "select token, node, process, txid_current(), "
           + SERVER_RUN
           + " from (select tableoid, * from primacy_fence where election = ?"
-          + AND_LOADED
+          + AND_NOT_RESTORING
           + " offset 0) f"
           + " where coalesce("
           + PostgresSlots.TAKE
@@ -123,7 +123,7 @@ final class PostgresTable implements FenceTable {
   private static final String COMMIT =
       "select 1 / coalesce(%s(select case when %s then 1 else 2 end from primacy_fence f"
           + " where election = ? and token = ? and process = ?"
-          + AND_LOADED
+          + AND_NOT_RESTORING
           + " for share), 0); commit";
 
   /* A first argument for the coalesce in COMMIT, so that the row is locked only if no slot is. */
@@ -131,7 +131,7 @@ final class PostgresTable implements FenceTable {
       "(select "
           + PostgresSlots.TAKE
           + " from primacy_fence f where election = ? and token = ? and process = ?"
-          + AND_LOADED
+          + AND_NOT_RESTORING
           + "), ";
 
   private static final String TRY_COMMIT = COMMIT.formatted("", AdvisoryLock.TRY_SHARE);
@@ -221,7 +221,7 @@ final class PostgresTable implements FenceTable {
   }
 
   @Override
-  public String serverRun(Connection connection) throws SQLException {
+  public String serverRunId(Connection connection) throws SQLException {
     return Jdbc.queryString(connection, "select " + SERVER_RUN);
   }
 

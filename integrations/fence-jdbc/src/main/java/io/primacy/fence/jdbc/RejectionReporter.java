@@ -33,7 +33,7 @@ record RejectionReporter(Leadership leadership, Supplier<LeaderElection> electio
   }
 
   @Override
-  public void refused() {
+  public void transactionRejected() {
     election.get().reportRefusedWrite();
   }
 

@@ -32,40 +32,40 @@ final class ShutOuts {
   private static final int MAX_CACHED_ROWS = 10_000;
 
   /** A completed shut-out: the highest generation it covers, and the server run that stored it. */
-  private record Done(long generation, String run) {}
+  private record Done(long generation, String serverRunId) {}
 
   private final LockRows rows;
-  private final Map<String, Done> byRow = new ConcurrentHashMap<>();
+  private final Map<String, Done> completedByRow = new ConcurrentHashMap<>();
 
   ShutOuts(LockRows rows) {
     this.rows = rows;
   }
 
   boolean areDoneFor(LockHolder holder) {
-    return neededBy(holder).entrySet().stream()
+    return requiredShutOuts(holder).entrySet().stream()
         .allMatch(requirement -> findCached(requirement).isPresent());
   }
 
   void shutOutFormerHolders(LockHolder holder) throws SQLException {
-    if (byRow.size() > MAX_CACHED_ROWS) {
+    if (completedByRow.size() > MAX_CACHED_ROWS) {
       clearCache();
     }
-    for (Map.Entry<String, Long> requirement : neededBy(holder).entrySet()) {
+    for (Map.Entry<String, Long> requirement : requiredShutOuts(holder).entrySet()) {
       if (findCached(requirement).isEmpty()) {
         // Read the run before writing, so that a failover in between causes a recheck.
-        String run = rows.serverRun();
+        String serverRunId = rows.serverRunId();
         if (isNamespaceRow(requirement, holder)) {
           rows.shutOutAllNodes(holder, requirement.getValue());
         } else {
           rows.shutOut(requirement.getKey(), requirement.getValue(), holder.node());
         }
-        byRow.put(requirement.getKey(), new Done(requirement.getValue(), run));
+        completedByRow.put(requirement.getKey(), new Done(requirement.getValue(), serverRunId));
       }
     }
   }
 
   void clearCache() {
-    byRow.clear();
+    completedByRow.clear();
   }
 
   /**
@@ -74,38 +74,41 @@ final class ShutOuts {
    * @param serverRunId identifies that server
    * @param ownRow the row of the holder's own node, which tells where the table is
    */
-  boolean areInForceOn(Connection connection, String run, FenceTable.Row ownRow, LockHolder holder)
+  boolean areInForceOn(
+      Connection connection, String serverRunId, FenceTable.Row ownRow, LockHolder holder)
       throws SQLException {
-    for (Map.Entry<String, Long> requirement : neededBy(holder).entrySet()) {
-      if (findCached(requirement).filter(known -> known.run().equals(run)).isPresent()) {
+    for (Map.Entry<String, Long> requirement : requiredShutOuts(holder).entrySet()) {
+      if (findCached(requirement)
+          .filter(known -> known.serverRunId().equals(serverRunId))
+          .isPresent()) {
         continue;
       }
       String row = requirement.getKey();
       long generation = requirement.getValue();
       // The namespace's row gets its shut-out token before the nodes' rows do. Only the next token
       // proves that all nodes were shut out.
-      FencingToken written =
+      FencingToken requiredToken =
           isNamespaceRow(requirement, holder)
               ? LockRows.tokenOf(generation + 1)
               : LockRows.shutOutToken(generation);
       if (FenceTables.of(connection)
-          .rowDuringWork(connection, row, ownRow)
-          .filter(found -> found.token() >= written.value())
+          .rowInGuardedTransaction(connection, row, ownRow)
+          .filter(found -> found.token() >= requiredToken.value())
           .isEmpty()) {
         Rejections.requireWritable(connection);
-        if (byRow.remove(row) != null) {
+        if (completedByRow.remove(row) != null) {
           Rejections.warnOfLoss(
               "the row " + row + " of primacy_fence no longer shuts out a former holder");
         }
         return false;
       }
-      byRow.put(row, new Done(generation, run));
+      completedByRow.put(row, new Done(generation, serverRunId));
     }
     return true;
   }
 
   private Optional<Done> findCached(Map.Entry<String, Long> requirement) {
-    return Optional.ofNullable(byRow.get(requirement.getKey()))
+    return Optional.ofNullable(completedByRow.get(requirement.getKey()))
         .filter(known -> known.generation() >= requirement.getValue());
   }
 
@@ -118,7 +121,7 @@ final class ShutOuts {
    * {@code floor} applies to the whole namespace after a recovery of the store, and {@code lost}
    * lists the nodes that have lost locks. Generation 0 means that there is nothing to shut out.
    */
-  private static Map<String, Long> neededBy(LockHolder holder) {
+  private static Map<String, Long> requiredShutOuts(LockHolder holder) {
     Map<String, Long> requirements = new LinkedHashMap<>();
     requirements.put(LockRows.namespaceRowName(holder.namespace()), holder.floor());
     holder

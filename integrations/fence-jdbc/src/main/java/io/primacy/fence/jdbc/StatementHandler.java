@@ -22,16 +22,19 @@ final class StatementHandler implements InvocationHandler {
   }
 
   private final Statement target;
-  private final Owner owner;
+  private final Owner connectionResolver;
   private final @Nullable ConnectionGuard guard;
   private final @Nullable String preparedSql;
   private final boolean isUpdatable;
   private List<String> batch = new ArrayList<>();
 
   private StatementHandler(
-      Statement target, Object[] creationArguments, Owner owner, @Nullable ConnectionGuard guard) {
+      Statement target,
+      Object[] creationArguments,
+      Owner connectionResolver,
+      @Nullable ConnectionGuard guard) {
     this.target = target;
-    this.owner = owner;
+    this.connectionResolver = connectionResolver;
     this.guard = guard;
     this.preparedSql = sqlIn(creationArguments);
     this.isUpdatable =
@@ -44,9 +47,12 @@ final class StatementHandler implements InvocationHandler {
    * @param guard null if an inner wrapper guards the statement
    */
   static Object wrap(
-      Statement target, Object[] creationArguments, Owner owner, @Nullable ConnectionGuard guard) {
+      Statement target,
+      Object[] creationArguments,
+      Owner connectionResolver,
+      @Nullable ConnectionGuard guard) {
     return Forwarding.proxyLike(
-        target, new StatementHandler(target, creationArguments, owner, guard));
+        target, new StatementHandler(target, creationArguments, connectionResolver, guard));
   }
 
   private static @Nullable String sqlIn(Object @Nullable [] arguments) {
@@ -58,7 +64,7 @@ final class StatementHandler implements InvocationHandler {
     String name = method.getName();
     Call call = () -> Forwarding.call(target, method, arguments);
     if (name.equals("getConnection")) {
-      return owner.get(method.getReturnType(), call);
+      return connectionResolver.get(method.getReturnType(), call);
     }
     if (guard == null) {
       return call.run();
@@ -68,18 +74,18 @@ final class StatementHandler implements InvocationHandler {
     } else if (name.equals("clearBatch")) {
       batch.clear();
     } else if (name.equals("unwrap")) {
-      return guard.expose(call);
+      return guard.exposeDriverObject(call);
     }
     Object result =
         name.startsWith("execute")
-            ? guard.execute(takeSql(arguments), call, this::hasChangedRows)
+            ? guard.execute(takeSqlToExecute(arguments), call, this::hasChangedRows)
             : call.run();
     return isUpdatable && result instanceof ResultSet rows
         ? wrapUpdatable(rows, proxy, guard)
         : result;
   }
 
-  private List<String> takeSql(Object[] arguments) {
+  private List<String> takeSqlToExecute(Object[] arguments) {
     String sql = sqlIn(arguments);
     sql = sql == null ? preparedSql : sql;
     if (sql != null) {
