@@ -41,7 +41,7 @@ public final class PrimacyEndpoint {
 
   private final PrimacyLifecycle lifecycle;
   // Both guarded by this.
-  private @Nullable Operations cachedOperations;
+  private @Nullable Operations cacheKey;
   private @Nullable SnapshotCache cache;
 
   public PrimacyEndpoint(PrimacyLifecycle lifecycle) {
@@ -64,8 +64,8 @@ public final class PrimacyEndpoint {
 
   /** Returns the cache, and replaces it if a restart of the context has opened new elections. */
   private synchronized SnapshotCache cacheOf(NodeStatus node) {
-    if (cache == null || !node.elections().operations().equals(cachedOperations)) {
-      cachedOperations = node.elections().operations();
+    if (cache == null || !node.elections().operations().equals(cacheKey)) {
+      cacheKey = node.elections().operations();
       cache = new SnapshotCache(node, node.clock(), System::nanoTime);
     }
     return cache;
@@ -95,7 +95,11 @@ public final class PrimacyEndpoint {
             .toList());
     document.put(
         "elections",
-        node.all().stream().map(one -> election(node, one, jobs.apply(one.election()))).toList());
+        node.all().stream()
+            .map(
+                electionStatus ->
+                    election(node, electionStatus, jobs.apply(electionStatus.election())))
+            .toList());
     return document;
   }
 
