@@ -166,7 +166,8 @@ final class CandidacyProperties {
       String yamlText = numbers.originalTexts().get(key.toString());
       TrailingComment.warning(key.toString(), value).ifPresent(warnings::add);
       if (setting.equals(NAME)) {
-        PropertyWarnings.misreadNumber(key.toString(), value, yamlText).ifPresent(warnings::add);
+        PropertyWarnings.aboutMisreadNumber(key.toString(), value, yamlText)
+            .ifPresent(warnings::add);
       } else if (yamlText != null && !setting.equals("eligible")) {
         // YAML has converted the value, for example 010 to 8, so restore the text as written. The
         // flag "eligible" keeps YAML's conversion, such as that of "yes" to true.

@@ -44,7 +44,7 @@ final class ElectionProperties {
   /** Keeps the original text of unquoted values that YAML has converted, such as 010 to 8. */
   private final YamlNumbers yamlNumbers = new YamlNumbers();
 
-  private final Map<String, String> asWritten;
+  private final Map<String, String> rawProperties;
   private final Map<String, String> declaredNames = new HashMap<>();
 
   /**
@@ -57,7 +57,7 @@ final class ElectionProperties {
    * @param providerBean the store that the application declares as a bean, if any
    */
   ElectionProperties(Environment environment, @Nullable ElectionProvider providerBean) {
-    asWritten =
+    rawProperties =
         Binder.get(environment)
             .bind("primacy.election", Bindable.mapOf(String.class, String.class), yamlNumbers)
             .orElse(Map.of());
@@ -66,11 +66,11 @@ final class ElectionProperties {
     List<ElectionProvider> stores =
         providerBean != null
             ? List.of(providerBean)
-            : asWritten.isEmpty() ? List.of() : Elections.providers();
+            : rawProperties.isEmpty() ? List.of() : Elections.providers();
     for (ElectionProvider store : stores) {
       store.settings().forEach(setting -> declare(store.name() + "." + setting.name(), setting));
     }
-    if (asWritten.keySet().stream().anyMatch(ElectionProperties::isMoveFromKey)) {
+    if (rawProperties.keySet().stream().anyMatch(ElectionProperties::isMoveFromKey)) {
       declare(MOVE_FROM + "provider", GeneralSettings.PROVIDER);
       declare(MOVE_FROM + "namespace", GeneralSettings.NAMESPACE);
       for (ElectionProvider store : Elections.providers()) {
@@ -92,8 +92,8 @@ final class ElectionProperties {
   }
 
   /** Returns the values by their key without the prefix, in the application's spelling. */
-  Map<String, String> asWritten() {
-    return asWritten;
+  Map<String, String> rawProperties() {
+    return rawProperties;
   }
 
   /**
@@ -102,7 +102,7 @@ final class ElectionProperties {
    */
   Map<String, String> moveFromSettings() {
     Map<String, String> values = new HashMap<>();
-    asWritten.forEach(
+    rawProperties.forEach(
         (key, value) -> {
           if (declaredName(key).startsWith(MOVE_FROM)) {
             values.put(declaredName(key).substring(MOVE_FROM.length()), value.strip());
@@ -113,7 +113,7 @@ final class ElectionProperties {
 
   /** Sets the properties in the builder, and warns about values that are probably mistakes. */
   void copyTo(ElectionsConfig.Builder config, boolean includeMoveFrom) {
-    asWritten.forEach(
+    rawProperties.forEach(
         (key, value) -> {
           if (includeMoveFrom || !isMoveFromKey(key)) {
             copy(key, value, config);
@@ -134,7 +134,7 @@ final class ElectionProperties {
     config.set(CORE_PREFIX + name, verbatim ? value : value.strip());
     // Timing settings and the flag "shared" are not text, so a conversion needs no warning.
     if (!name.startsWith("timing.") && !name.equals(GeneralSettings.SHARED.name())) {
-      PropertyWarnings.misreadNumber(PREFIX + name, value, yamlText)
+      PropertyWarnings.aboutMisreadNumber(PREFIX + name, value, yamlText)
           .ifPresent(PropertyWarnings::log);
     }
   }
@@ -155,10 +155,10 @@ final class ElectionProperties {
   }
 
   private Optional<String> valueOf(String coreKey) {
-    return asWritten.keySet().stream()
+    return rawProperties.keySet().stream()
         .filter(key -> coreKey.equals(CORE_PREFIX + declaredName(key)))
         .findFirst()
-        .map(asWritten::get);
+        .map(rawProperties::get);
   }
 
   /** Returns the declared spelling of a key, or the key itself if it matches no setting. */

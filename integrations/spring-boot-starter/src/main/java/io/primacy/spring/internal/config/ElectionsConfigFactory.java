@@ -49,18 +49,19 @@ public final class ElectionsConfigFactory {
   }
 
   public ElectionsConfig create() {
-    PropertyWarnings.withoutEffect(environment).forEach(PropertyWarnings::log);
+    PropertyWarnings.aboutIgnoredKeys(environment).forEach(PropertyWarnings::log);
     new CandidacyProperties(environment).warnings().forEach(PropertyWarnings::log);
     // The application name is checked too, because it is the default namespace.
-    TrailingComment.warning("spring.application.name", PrimacyProperties.originalName(environment))
+    TrailingComment.warning(
+            "spring.application.name", PrimacyProperties.originalApplicationName(environment))
         .ifPresent(PropertyWarnings::log);
     // The sanitized name is the default application and namespace in the store. The identity keeps
     // the original spelling, to tell apart applications whose sanitized names are equal.
-    String name = PrimacyProperties.applicationName(environment);
+    String name = PrimacyProperties.sanitizedApplicationName(environment);
     ElectionsConfig.Builder builder =
         ElectionsConfig.builder()
             .application(name)
-            .identity(PrimacyProperties.originalName(environment))
+            .identity(PrimacyProperties.originalApplicationName(environment))
             .namespace(name);
     // Create the store bean first, because in a test it adds properties.
     ElectionProvider providerBean = storeBean.getIfAvailable();
@@ -70,7 +71,7 @@ public final class ElectionsConfigFactory {
     boolean mayMove = !inTest && !TrainingRun.isActive();
     properties.copyTo(builder, mayMove);
     Optional.ofNullable(providerBean)
-        .or(() -> chooseStore(properties.asWritten()))
+        .or(() -> chooseStore(properties.rawProperties()))
         .ifPresent(builder::provider);
     if (mayMove) {
       oldDatabase(properties.moveFromSettings()).ifPresent(builder::moveFrom);
@@ -86,7 +87,7 @@ public final class ElectionsConfigFactory {
       if (StoreChoice.resolve(settings.getOrDefault("provider", "").strip())
           .equals(MemoryStore.NAME)) {
         if (!inTest) {
-          StoreChoice.requireNoDatabaseBesideMemory(database);
+          StoreChoice.rejectMemoryStoreIfDatabaseExists(database);
         }
         PropertyWarnings.log(MemoryStore.WARNING);
         return Optional.of(new MemoryStore());
@@ -95,7 +96,7 @@ public final class ElectionsConfigFactory {
       return StoreChoice.choose(settings, database, inPod, Elections::providers);
     } catch (StartupException e) {
       if (!TrainingRun.isActive()) {
-        throw StoreChoice.forR2dbc(environment, settings, database).orElse(e);
+        throw StoreChoice.errorIfOnlyR2dbc(environment, settings, database).orElse(e);
       }
       PropertyWarnings.log(
           "This training run continues without a store. A normal start fails: " + e.getMessage());
@@ -132,7 +133,7 @@ public final class ElectionsConfigFactory {
           .anyMatch(problem -> isCausedByApplicationName(problem, properties))) {
         throw new StartupException(
             "spring.application.name = '"
-                + Excerpt.of(PrimacyProperties.originalName(environment))
+                + Excerpt.of(PrimacyProperties.originalApplicationName(environment))
                 + "' cannot name an election: begin it with an ASCII letter or digit, without quotes.",
             e);
       }
@@ -146,7 +147,7 @@ public final class ElectionsConfigFactory {
    * replaced, so only the first character, which must be a letter or digit, can be invalid.
    */
   private boolean isCausedByApplicationName(Problem problem, ElectionProperties properties) {
-    String firstCharacter = PrimacyProperties.applicationName(environment).substring(0, 1);
+    String firstCharacter = PrimacyProperties.sanitizedApplicationName(environment).substring(0, 1);
     return !Names.isValid(firstCharacter)
         && Set.of("election.application", "election.namespace").contains(problem.key())
         && !properties.isSet(problem.key());

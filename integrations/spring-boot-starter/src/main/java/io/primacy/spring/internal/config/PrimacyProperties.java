@@ -44,19 +44,20 @@ public final class PrimacyProperties {
 
   /** Returns this instance's candidacy in each of its {@linkplain #elections elections}. */
   public static Map<String, Candidacy> candidacies(Environment environment) {
-    return new CandidacyProperties(environment).candidacies(() -> applicationName(environment));
+    return new CandidacyProperties(environment)
+        .candidacies(() -> sanitizedApplicationName(environment));
   }
 
   /** Returns the application name, reduced to the characters that the store accepts. */
-  static String applicationName(Environment environment) {
-    return originalName(environment).replaceAll("[^A-Za-z0-9._-]+", "-");
+  static String sanitizedApplicationName(Environment environment) {
+    return originalApplicationName(environment).replaceAll("[^A-Za-z0-9._-]+", "-");
   }
 
   /**
    * Returns the application name as configured. It distinguishes applications whose {@linkplain
-   * #applicationName sanitized names} are equal.
+   * #sanitizedApplicationName sanitized names} are equal.
    */
-  static String originalName(Environment environment) {
+  static String originalApplicationName(Environment environment) {
     String name = environment.getProperty("spring.application.name", "");
     if (name.isBlank()) {
       throw new StartupException(

@@ -49,7 +49,7 @@ final class PropertyWarnings {
    * original text. The changed value stays in effect, because other instances may already use it as
    * a name.
    */
-  static Optional<String> misreadNumber(String key, String value, @Nullable String written) {
+  static Optional<String> aboutMisreadNumber(String key, String value, @Nullable String written) {
     return Optional.ofNullable(written)
         .map(
             text ->
@@ -59,13 +59,13 @@ final class PropertyWarnings {
   }
 
   /** Returns warnings about properties that look like Primacy's, but have no effect. */
-  static List<String> withoutEffect(Environment environment) {
+  static List<String> aboutIgnoredKeys(Environment environment) {
     List<String> warnings = new ArrayList<>();
     if (environment instanceof ConfigurableEnvironment sources) {
       for (PropertySource<?> source : sources.getPropertySources()) {
         if (source instanceof EnumerablePropertySource<?> enumerable) {
           for (String name : enumerable.getPropertyNames()) {
-            misplaced(name, enumerable, environment).ifPresent(warnings::add);
+            aboutMisplacedKey(name, enumerable, environment).ifPresent(warnings::add);
           }
         }
         if (source instanceof EnumerablePropertySource<?> enumerable
@@ -97,7 +97,7 @@ final class PropertyWarnings {
    * Returns a warning if a property looks like a Primacy setting under the wrong key, unless the
    * correct key has the same value.
    */
-  private static Optional<String> misplaced(
+  private static Optional<String> aboutMisplacedKey(
       String name, PropertySource<?> source, Environment environment) {
     String bare = ByteOrderMark.strip(name); // Spring ignores the mark too.
 

@@ -143,7 +143,7 @@ public final class StoreChoice {
    * Returns the error for an application that uses only R2DBC. The usual advice would not help,
    * because Spring Boot creates no data source when R2DBC is present.
    */
-  static Optional<StartupException> forR2dbc(
+  static Optional<StartupException> errorIfOnlyR2dbc(
       Environment environment, Map<String, String> settings, ObjectProvider<DataSource> database) {
     boolean hasR2dbc =
         environment.containsProperty("spring.r2dbc.url")
@@ -167,7 +167,7 @@ public final class StoreChoice {
    * Rejects the in-memory store if the application has a database that could hold the elections.
    * Development does not need the setting then, and it has probably leaked into production.
    */
-  static void requireNoDatabaseBesideMemory(ObjectProvider<DataSource> database) {
+  static void rejectMemoryStoreIfDatabaseExists(ObjectProvider<DataSource> database) {
     DataSource found = database.getIfUnique();
     for (Store store : candidateStores(null)) {
       if (found != null && store.isInstalled() && providerFor(found, List.of(store)).isPresent()) {

@@ -134,7 +134,7 @@ final class CandidacyPropertiesTest {
             entry(
                 "ledger",
                 new Candidacy(10, false, attributes, new Failback(Duration.ofSeconds(30), 4))));
-    assertThat(PropertyWarnings.withoutEffect(environment)).isEmpty();
+    assertThat(PropertyWarnings.aboutIgnoredKeys(environment)).isEmpty();
   }
 
   @ParameterizedTest
