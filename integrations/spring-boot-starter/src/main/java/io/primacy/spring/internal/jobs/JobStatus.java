@@ -16,11 +16,11 @@ import java.util.Optional;
  *     there is no next run, or its time is not known yet
  * @param now the time of this snapshot
  */
-public record JobStatus(String job, Optional<JobRun> last, long nextAt, long now) {
+public record JobStatus(String job, Optional<JobRun> stored, long nextAt, long now) {
 
   /** Returns the last run, if there was one. */
   public Optional<JobRun> lastRun() {
-    return last.filter(run -> run.result() != Result.WAITING);
+    return stored.filter(run -> run.result() != Result.WAITING);
   }
 
   /** Returns the time since the last run began. */
@@ -44,7 +44,7 @@ public record JobStatus(String job, Optional<JobRun> last, long nextAt, long now
 
   /** Returns how many due runs did not start, in total since the job was first recorded. */
   public long missed() {
-    return last.map(JobRun::missed).orElse(0L);
+    return stored.map(JobRun::missed).orElse(0L);
   }
 
   /**
@@ -52,7 +52,8 @@ public record JobStatus(String job, Optional<JobRun> last, long nextAt, long now
    * running.
    */
   public Result result() {
-    return last.map(run -> run.interrupted() ? Result.UNFINISHED : run.result())
+    return stored
+        .map(run -> run.interrupted() ? Result.UNFINISHED : run.result())
         .orElse(Result.WAITING);
   }
 }

@@ -177,7 +177,7 @@ final class JobRunnerTest {
     }
 
     JobRun last() {
-      return runner.status().get(0).last().orElseThrow();
+      return runner.status().get(0).stored().orElseThrow();
     }
 
     @Override

@@ -340,7 +340,7 @@ public final class LeaderJobsTest {
           .until(
               () ->
                   lifecycle.jobs("cleaning").status().stream()
-                      .filter(job -> job.last().isPresent())
+                      .filter(job -> job.stored().isPresent())
                       .map(JobStatus::job)
                       .toList()
                       .containsAll(expected));
