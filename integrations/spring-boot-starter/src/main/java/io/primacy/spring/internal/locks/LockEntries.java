@@ -34,12 +34,12 @@ public final class LockEntries {
   private static final ThreadLocal<@Nullable Attempt> ATTEMPT = new ThreadLocal<>();
 
   private final DataSource pool;
-  private final Optional<DirectConnections> direct;
+  private final Optional<DirectConnections> directConnections;
   private final LockFence fence;
 
   public LockEntries(FencedDatabase database) {
     pool = database.source();
-    direct = findDirectConnections(pool);
+    directConnections = findDirectConnections(pool);
     DataSource attemptSource =
         new DelegatingDataSource(pool) {
           @Override
@@ -94,8 +94,8 @@ public final class LockEntries {
       return fence.enter(lock);
     } finally {
       ATTEMPT.remove();
-      if (attempt.unpooled != null) {
-        attempt.unpooled.destroy();
+      if (attempt.directSource != null) {
+        attempt.directSource.destroy();
       }
     }
   }
@@ -107,18 +107,18 @@ public final class LockEntries {
   private final class Attempt {
     private final Connection caller;
     private boolean hasTriedDirect;
-    private @Nullable SingleConnectionDataSource unpooled;
+    private @Nullable SingleConnectionDataSource directSource;
 
     Attempt(Connection caller) {
       this.caller = caller;
     }
 
     Connection connection() throws SQLException {
-      if (!hasTriedDirect && direct.isPresent()) {
+      if (!hasTriedDirect && directConnections.isPresent()) {
         hasTriedDirect = true;
         try {
-          unpooled =
-              direct
+          directSource =
+              directConnections
                   .get()
                   .openFor(caller)
                   .map(opened -> new SingleConnectionDataSource(opened, true))
@@ -127,7 +127,7 @@ public final class LockEntries {
           warn(e);
         }
       }
-      return (unpooled == null ? pool : unpooled).getConnection();
+      return (directSource == null ? pool : directSource).getConnection();
     }
   }
 }
