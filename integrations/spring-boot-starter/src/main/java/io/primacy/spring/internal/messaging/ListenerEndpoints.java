@@ -97,7 +97,7 @@ final class ListenerEndpoints {
     List<Method> methods =
         handlers.stream().map(method -> AopUtils.getMostSpecificMethod(method, type)).toList();
     List<Optional<LeaderListeners>> elections =
-        methods.stream().map(method -> electionOf(method, type)).distinct().toList();
+        methods.stream().map(method -> listenersOf(method, type)).distinct().toList();
     if (elections.size() > 1) {
       LOG.log(
           Level.WARNING,
@@ -118,7 +118,7 @@ final class ListenerEndpoints {
     return Optional.of(guarded);
   }
 
-  private Optional<LeaderListeners> electionOf(Method method, Class<?> type) {
+  private Optional<LeaderListeners> listenersOf(Method method, Class<?> type) {
     return Optional.ofNullable(LeaderOnlyAnnotations.of(method, type, beans))
         .map(annotation -> calls.methods(annotation.value()).listeners());
   }
