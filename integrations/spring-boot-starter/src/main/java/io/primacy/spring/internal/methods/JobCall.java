@@ -100,7 +100,7 @@ public final class JobCall {
   }
 
   /** Marks the run as interrupted. Has no effect on a run that has ended. */
-  void interrupt() {
+  void markInterrupted() {
     outcome.complete(Outcome.INTERRUPTED);
   }
 

@@ -179,7 +179,7 @@ public final class LeaderMethods {
   /** Refuses a call. Skips it instead of throwing only if nobody would mistake that for success. */
   private void refuse(Method method, Origin origin, boolean wasLeading) {
     if (origin.job() != null) {
-      origin.job().interrupt();
+      origin.job().markInterrupted();
     }
     rejectIfMessage(method);
     boolean maySkip =

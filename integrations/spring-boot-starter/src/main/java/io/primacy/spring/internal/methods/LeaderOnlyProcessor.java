@@ -55,16 +55,16 @@ public final class LeaderOnlyProcessor extends AbstractBeanFactoryAwareAdvisingP
   private final transient Map<Creation, Class<?>> originalClasses = new ConcurrentHashMap<>();
 
   /* The names of the guarded beans, because another post-processor may wrap the proxy, too. */
-  private final transient Set<String> guarded = ConcurrentHashMap.newKeySet();
+  private final transient Set<String> guardedBeans = ConcurrentHashMap.newKeySet();
 
-  private final transient ObjectProvider<? extends LeaderCalls> lifecycle;
+  private final transient ObjectProvider<? extends LeaderCalls> callsProvider;
   private final transient TaskOwners owners;
   private transient @Nullable ConfigurableListableBeanFactory beans;
 
   private record Creation(Thread thread, String bean) {}
 
   public LeaderOnlyProcessor(
-      ObjectProvider<? extends LeaderCalls> lifecycle,
+      ObjectProvider<? extends LeaderCalls> callsProvider,
       TaskOwners owners,
       boolean proxyTargetClass) {
     this.owners = owners;
@@ -75,7 +75,7 @@ public final class LeaderOnlyProcessor extends AbstractBeanFactoryAwareAdvisingP
     // Run before the @Async post-processor, so that the check happens on the thread that runs the
     // method.
     setOrder(Ordered.LOWEST_PRECEDENCE - 1);
-    this.lifecycle = lifecycle;
+    this.callsProvider = callsProvider;
   }
 
   @Override
@@ -84,7 +84,7 @@ public final class LeaderOnlyProcessor extends AbstractBeanFactoryAwareAdvisingP
     beans = (ConfigurableListableBeanFactory) factory;
     advisor =
         new DefaultPointcutAdvisor(
-            LeaderOnlyAnnotations.pointcut(), new LeaderOnlyInterceptor(lifecycle, beans));
+            LeaderOnlyAnnotations.pointcut(), new LeaderOnlyInterceptor(callsProvider, beans));
   }
 
   /*
@@ -141,7 +141,7 @@ public final class LeaderOnlyProcessor extends AbstractBeanFactoryAwareAdvisingP
     }
     Proxies.moveAsyncFirst(advised);
     methodsOf(type).keySet().forEach(method -> requireIntercepted(method, type, proxy));
-    guarded.add(name);
+    guardedBeans.add(name);
     owners.expect(name, methodsOf(type));
     return proxy;
   }
@@ -215,7 +215,7 @@ public final class LeaderOnlyProcessor extends AbstractBeanFactoryAwareAdvisingP
       if (!factory.containsSingleton(bean)) {
         requireGuardable(bean, type);
       } else if (!LeaderOnlyInterceptor.isGuarded(factory.getBean(bean))
-          && !guarded.contains(bean)) {
+          && !guardedBeans.contains(bean)) {
         throw new StartupException(
             "@LeaderOnly has no effect in bean '"
                 + bean

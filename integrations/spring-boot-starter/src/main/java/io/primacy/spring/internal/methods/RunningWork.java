@@ -56,7 +56,7 @@ public final class RunningWork {
   /* All guarded by this. Lock order: first the gate, then this. */
   private final Map<Thread, Call> running = new HashMap<>();
   // Weak, because an executor can discard a task without telling anybody.
-  private final Set<Ticket> queued = Collections.newSetFromMap(new WeakHashMap<>());
+  private final Set<Ticket> tickets = Collections.newSetFromMap(new WeakHashMap<>());
 
   /** A running method. Nested calls on the same thread count as part of it. */
   public final class Call {
@@ -101,7 +101,7 @@ public final class RunningWork {
     public void include(String jobName, JobCall job) {
       jobs.put(jobName, job);
       if (wasInterrupted()) {
-        job.interrupt();
+        job.markInterrupted();
       }
     }
 
@@ -133,7 +133,7 @@ public final class RunningWork {
     /** Stops counting this work as pending. Has no effect if the call has begun. */
     void release() {
       synchronized (RunningWork.this) {
-        queued.remove(this);
+        tickets.remove(this);
       }
     }
   }
@@ -176,7 +176,7 @@ public final class RunningWork {
    */
   @Nullable Call begin(Object name, Supplier<Source> source, @Nullable Ticket ticket) {
     synchronized (this) {
-      if (ticket != null && leadership.isHeld() && queued.remove(ticket)) {
+      if (ticket != null && leadership.isHeld() && tickets.remove(ticket)) {
         return addCall(name, ticket.early);
       }
     }
@@ -206,7 +206,7 @@ public final class RunningWork {
 
   private synchronized Ticket addTicket(boolean early) {
     Ticket ticket = new Ticket(early);
-    queued.add(ticket);
+    tickets.add(ticket);
     return ticket;
   }
 
@@ -223,11 +223,11 @@ public final class RunningWork {
 
   private synchronized boolean hasEarlyCalls() {
     return running.values().stream().anyMatch(call -> call.early)
-        || queued.stream().anyMatch(ticket -> ticket.early);
+        || tickets.stream().anyMatch(ticket -> ticket.early);
   }
 
   private synchronized boolean hasCalls() {
-    return !running.isEmpty() || !queued.isEmpty();
+    return !running.isEmpty() || !tickets.isEmpty();
   }
 
   /**
@@ -247,7 +247,7 @@ public final class RunningWork {
    * affected.
    */
   void abandonJobs() {
-    jobs.values().forEach(JobCall::interrupt);
+    jobs.values().forEach(JobCall::markInterrupted);
   }
 
   /**
@@ -274,7 +274,7 @@ public final class RunningWork {
                           "Interrupted " + thread.getName() + ", which runs " + call.name, reason));
             }
           });
-      int waiting = queued.size();
+      int waiting = tickets.size();
       if (waiting > 0) {
         warnings.add(
             () ->
@@ -286,7 +286,7 @@ public final class RunningWork {
                             "requests or queued @Async calls"),
                     reason));
       }
-      queued.clear();
+      tickets.clear();
     }
     warnings.forEach(Runnable::run);
     earlyFutures.cancel(reason);
