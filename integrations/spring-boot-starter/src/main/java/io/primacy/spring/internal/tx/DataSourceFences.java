@@ -109,7 +109,7 @@ public final class DataSourceFences
    *
    * @param isDefaultWrapped whether the default transaction manager has fenced connections
    */
-  void warnOfUnwrapped(boolean isDefaultWrapped) {
+  void warnOfUnfencedDataSources(boolean isDefaultWrapped) {
     obstacles.forEach((bean, obstacle) -> warn("the data source '" + bean + "'", obstacle));
     if (!isDefaultWrapped && obstacles.isEmpty()) {
       warn(

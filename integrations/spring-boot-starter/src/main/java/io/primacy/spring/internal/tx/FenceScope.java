@@ -31,7 +31,7 @@ public final class FenceScope implements FencedConnection.Caller {
    * The fence that a leadership has entered by storing its token, and the reporter of its
    * rejections.
    */
-  record Fence(FenceEntry entry, FenceStop stop) {}
+  record Fence(FenceEntry entry, FenceStop rejectionReporter) {}
 
   private static final ThreadLocal<@Nullable FenceScope> CURRENT = new ThreadLocal<>();
 
@@ -110,7 +110,7 @@ public final class FenceScope implements FencedConnection.Caller {
   /** Returns a {@link NotLeadingException} if the fence caused the failure, or else the failure. */
   private Exception translate(Exception failure) {
     if (fence != null && hasLostConnection) {
-      return fence.stop.afterLostConnection(leadership, failure, mayHaveCommitted);
+      return fence.rejectionReporter.afterLostConnection(leadership, failure, mayHaveCommitted);
     }
     // Unwraps the fence's refusal, because JPA and MyBatis wrap whatever a connection throws. The
     // application's own exceptions are left as they are.
@@ -171,7 +171,7 @@ public final class FenceScope implements FencedConnection.Caller {
 
   private NotLeadingException reportRejection(FenceEntry entry, Exception reason) {
     return fence != null && fence.entry.equals(entry)
-        ? fence.stop.reportRejection(leadership, reason)
+        ? fence.rejectionReporter.reportRejection(leadership, reason)
         : requireNonNull(outer).reportRejection(entry, reason);
   }
 

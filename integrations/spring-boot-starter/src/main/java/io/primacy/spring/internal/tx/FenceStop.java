@@ -46,14 +46,16 @@ final class FenceStop {
       // node has taken over.
       return leadershipEnded(leadership, cause);
     }
-    NotLeadingException stop = NotLeadingException.fenced(election.name(), leadership.token());
+    NotLeadingException rejection = NotLeadingException.fenced(election.name(), leadership.token());
     if (reportedToken.getAndSet(leadership.token().value()) != leadership.token().value()) {
       LOG.log(
-          Level.WARNING, "{0} Whatever the method has already committed stays.", stop.getMessage());
+          Level.WARNING,
+          "{0} Whatever the method has already committed stays.",
+          rejection.getMessage());
     }
     LOG.log(Level.DEBUG, "The failure of the fenced transaction", cause);
-    stop.setStackTrace(new StackTraceElement[0]); // A scheduler would log the stack trace.
-    return stop;
+    rejection.setStackTrace(new StackTraceElement[0]); // A scheduler would log the stack trace.
+    return rejection;
   }
 
   /**

@@ -74,7 +74,9 @@ public final class FencedTransactions implements NodeExtension {
     this.transactions = new ManagedTransactions(database);
     beans.getBeansOfType(PlatformTransactionManager.class).forEach(this::addListenerTo);
     if (database.hasFence()) {
-      beans.getBean(DataSourceFences.class).warnOfUnwrapped(transactions.hasFencedConnections());
+      beans
+          .getBean(DataSourceFences.class)
+          .warnOfUnfencedDataSources(transactions.hasFencedConnections());
     }
   }
 
@@ -111,7 +113,7 @@ public final class FencedTransactions implements NodeExtension {
     JdbcFence fence =
         JdbcFence.of(database.source(), elections.originalNamespace() + "/" + election)
             .withDurability(database.durability());
-    FenceStop stop = new FenceStop(elections.election(election), fence);
+    FenceStop rejectionReporter = new FenceStop(elections.election(election), fence);
     return new FencedContender(
         elections.election(election),
         fence,
@@ -119,7 +121,7 @@ public final class FencedTransactions implements NodeExtension {
         new FencedContender.Code() {
           @Override
           public void granted(Leadership leadership, FenceEntry entry) throws Exception {
-            enteredFences.put(election, new FenceScope.Fence(entry, stop));
+            enteredFences.put(election, new FenceScope.Fence(entry, rejectionReporter));
             contender.granted(leadership);
           }
 
