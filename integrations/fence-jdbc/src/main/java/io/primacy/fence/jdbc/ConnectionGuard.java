@@ -34,8 +34,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <ul>
  *   <li><em>enlisted</em>: a framework has declared it fenced, whichever code continues it;
- *   <li><em>checked</em>: for each token, the guard is in place or has proved impossible, as in
- *       another database;
+ *   <li><em>checked</em>: for each token, the guard is in place or has proved impossible, for
+ *       example because the connection leads to a database without the fence;
  *   <li><em>refused</em>: the fence has rejected it, so it must not commit.
  * </ul>
  *
@@ -71,6 +71,7 @@ final class ConnectionGuard {
   // Whether a BEGIN statement has opened a transaction while the driver is in autocommit mode.
   private boolean isBegunInSql;
   private boolean isReadOnly;
+  // Whether a caller's statement has failed. If so, close() checks for a demoted MySQL primary.
   private boolean hasFailed;
   // Whether the application has obtained the driver's objects, through which it can run statements
   // that this class does not see.
@@ -164,8 +165,9 @@ final class ConnectionGuard {
   }
 
   /*
-   * Guards the transaction before work, and before a COMMIT of work. A required guard also precedes
-   * SET ROLE and LOCK (the kind PREPARATION).
+   * Only checks the leadership if there is no transaction, or the SQL must run before any guard.
+   * Otherwise guards the transaction before work, and before a COMMIT of work. A required guard
+   * also precedes SET ROLE and LOCK (the kind PREPARATION).
    */
   private void beforeExecution(Caller caller, List<StatementKind> kinds, boolean inTransaction)
       throws SQLException {
@@ -175,7 +177,7 @@ final class ConnectionGuard {
     }
     if (!inTransaction || (!transaction.isRefused() && mustRunBeforeGuard(kinds))) {
       if (hasWork) {
-        // No guard is possible here, so only check that this node still leads.
+        // For a possible write in autocommit mode, this check may also query the stored token.
         requireLeading(caller, !inTransaction && !kinds.equals(List.of(QUERY)));
       }
     } else if (kinds.contains(COMMIT) && (hasWork || transaction.hasWork())) {
@@ -207,6 +209,7 @@ final class ConnectionGuard {
     if (!inTransaction && !kinds.contains(BEGIN)) {
       return AUTOCOMMIT_WARNING;
     }
+    // An impossible guard counts as in place here, because it has a separate warning.
     boolean isGuardInPlace = transaction.isChecked();
     boolean hasUnguardedWork = false;
     for (StatementKind kind : kinds) {
@@ -250,9 +253,9 @@ final class ConnectionGuard {
   }
 
   /*
-   * Throws if any of the caller's leaderships has ended. An entry that was created from a bare
-   * token has no lease to check, so its token is compared with the database's instead, if
-   * mayQueryToken is set.
+   * Throws if any of the caller's leaderships has ended. An entry that was created from a token
+   * alone, without a Leadership, has no lease to check, so its token is compared with the
+   * database's instead, if mayQueryToken is set.
    */
   private void requireLeading(Caller caller, boolean mayQueryToken) throws SQLException {
     for (FenceEntry entry : caller.entries()) {
@@ -273,10 +276,10 @@ final class ConnectionGuard {
   }
 
   /**
-   * Hands out an object of the driver, for example for {@code COPY}. Unless a transaction is known
-   * to be under way, its guard waits for the next statement or the commit: a guard would begin a
-   * transaction, which would delay PostgreSQL's {@code LISTEN} notifications, and make {@code
-   * setReadOnly} fail.
+   * Hands out an object of the driver, for example for {@code COPY}. Only an enlisted transaction
+   * is guarded at once. Any other is guarded at its next statement or its commit, because a guard
+   * here could begin a transaction, which would delay PostgreSQL's {@code LISTEN} notifications,
+   * and make {@code setReadOnly} fail.
    */
   @Nullable Object exposeDriverObject(Call call) throws Throwable {
     isDriverExposed = true;
@@ -314,8 +317,8 @@ final class ConnectionGuard {
       return commitWork(call);
     } catch (SQLException | RuntimeException e) {
       if (!transactionBefore.equals(transaction)) {
-        // The transaction was rolled back. Enable autocommit anyway, since not every pool resets
-        // it.
+        // commitWork() has rolled back, which replaces the transaction object. Enable autocommit
+        // anyway, since not every pool resets it.
         Jdbc.restore(connection, true);
       }
       throw e;
@@ -390,7 +393,7 @@ final class ConnectionGuard {
     if (transaction.isRefused()) {
       discardWork();
     } else if (table != null) {
-      // Unlike release(), this lets a new leader find the transaction if it is still open.
+      // The transaction may still be open, so keep the MysqlMark by which a new leader finds it.
       transaction.abandon(table);
       transaction = new GuardedTransaction(connection);
     }
@@ -429,6 +432,7 @@ final class ConnectionGuard {
     }
   }
 
+  /* Runs a call. If the connection is lost, tells the caller whether it may have committed. */
   private @Nullable Object runReportingFailure(Call call, boolean mayCommit) throws Throwable {
     try {
       return call.run();

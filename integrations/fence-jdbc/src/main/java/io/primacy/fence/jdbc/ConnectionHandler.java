@@ -26,9 +26,10 @@ final class ConnectionHandler implements InvocationHandler {
   }
 
   private final Connection target;
-  // Supplies the leader's code that is using the connection, or null while other code uses it.
+  // Supplies the Caller on whose behalf statements run, or null if the current code is not fenced.
   private final Supplier<@Nullable Caller> currentCaller;
-  // True if a framework has wrapped a connection that the rest of the application uses too.
+  // True if a framework has wrapped a connection that the rest of the application uses too. This
+  // affects only owningConnection().
   private final boolean isSharedWithUnfencedCode;
   private ConnectionGuard connectionGuard;
   private boolean hasSearchedForInner;
@@ -100,9 +101,9 @@ final class ConnectionHandler implements InvocationHandler {
 
   /*
    * Implements getConnection() for a statement or the metadata, which normally returns the proxy.
-   * Some pools return the driver's connection there instead of their own. If unfenced code shares
-   * the connection, it may rely on casting that result, so the driver's connection is passed
-   * through.
+   * Some pools return the driver's connection there instead of their own, so the getter's result
+   * differs from target. If unfenced code shares the connection, it may rely on casting that
+   * result, so the driver's connection is passed through.
    */
   private @Nullable Object owningConnection(Object proxy, Class<?> type, Call getter)
       throws Throwable {
@@ -158,7 +159,7 @@ final class ConnectionHandler implements InvocationHandler {
         }
       }
       default -> {
-        // The only remaining method is unfenced().
+        // The only remaining method is unfenced(), which returns the underlying connection.
         return target;
       }
     }

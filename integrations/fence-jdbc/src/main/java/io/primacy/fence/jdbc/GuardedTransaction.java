@@ -145,12 +145,16 @@ final class GuardedTransaction {
     }
   }
 
-  /** Guards under one entry. Returns {@code NONE} if the guard is impossible but may be omitted. */
+  /**
+   * Guards under one entry. Returns {@code FULL} if the guard is in place, {@code READ_ONLY} if the
+   * database prevents writes instead, and {@code NONE} if the guard is impossible but optional.
+   */
   private Access guard(FenceEntry entry, @Nullable FenceTable table, boolean readOnly)
       throws SQLException, StaleTokenException {
     if (!guardAttempted.contains(entry)) {
       entry.requireLease();
     }
+    // PostgreSQL cannot guard a read-only transaction, so make the server reject its writes.
     if (isDeclaredReadOnly && table != null && table.forbidWrites(connection)) {
       return Access.READ_ONLY;
     }
@@ -159,10 +163,9 @@ final class GuardedTransaction {
     SQLException cause = null;
     if (table != null) {
       try {
-        // A failed guard can abort the transaction, so first check whether a guard is possible.
-        // Save that round trip when repeating a guard in MySQL, or if the transaction would fail
-        // without a guard anyway. After SET TRANSACTION, the check is needed to detect read-only
-        // mode.
+        // A failed guard can abort the transaction, so first ask whether a guard is possible if the
+        // transaction could continue without one: SQL may have made it read-only, or the guard is
+        // optional. A repeated guard in MySQL skips that round trip.
         boolean isRecheck = table.canLoseGuard() && guardAttempted.contains(entry);
         boolean mustCheckAccess = !isRecheck && (isModeSetInSql || !failsWithoutGuard);
         Access access = mustCheckAccess ? entry.access(table, connection) : Access.FULL;
@@ -199,13 +202,14 @@ final class GuardedTransaction {
         cause);
   }
 
-  /** Releases the guards after the transaction has ended. */
+  /** Removes the guards' {@link MysqlMark}s, if any, after the transaction has ended. */
   void release(FenceTable table) {
     guardAttempted.forEach(entry -> entry.release(table, connection));
   }
 
   /**
-   * Gives up the guards when the connection returns to the pool, perhaps still in a transaction.
+   * Like {@link #release}, but for a transaction that may still be open. Keeps the mark by which a
+   * new leader can find and kill the connection.
    */
   void abandon(FenceTable table) {
     guardAttempted.forEach(entry -> entry.abandon(table, connection));

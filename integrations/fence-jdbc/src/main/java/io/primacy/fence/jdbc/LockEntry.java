@@ -27,6 +27,7 @@ public final class LockEntry {
   private static final Logger LOG = System.getLogger(LockEntry.class.getName());
 
   private final HeldLock lock;
+  // The node's permission to write, shared by its locks. Its "election" is the node's row name.
   private final FenceEntry entry;
   private final ShutOuts shutOuts;
 
@@ -169,7 +170,8 @@ public final class LockEntry {
      */
     @Override
     public void close() {
-      // Give up the lock unless the transaction has certainly ended.
+      // Give up the lock unless the transaction has certainly ended, by a commit or a confirmed
+      // rollback. After inDoubt(), the database must also confirm that this transaction is over.
       if (!isCommitted && !(Jdbc.tryRollback(connection) && (!isInDoubt || isOver()))) {
         abandonInDoubt(pin);
       }
@@ -197,6 +199,7 @@ public final class LockEntry {
 
   /**
    * Fails if the database has lost the writes that keep the lock's former holders from committing.
+   * {@code guarded.run()} is the {@linkplain FenceTable#serverRunId id} that reveals a failover.
    */
   private void requireShutOuts(Connection connection, FenceTable.Transaction guarded)
       throws SQLException, StaleTokenException {
@@ -236,6 +239,7 @@ public final class LockEntry {
   }
 
   static StaleTokenException lockEndedException(HeldLock lock) {
+    // The database was not asked, so the rejected token also stands in for the highest one.
     FencingToken token = LockRows.tokenOf(lock.holder().generation());
     return new StaleTokenException(
         "The " + lock + " was released or lost. Lock its keys again before you write.",

@@ -28,10 +28,13 @@ import javax.sql.DataSource;
  */
 public final class LockFence {
 
-  /** How long entering may exceed the grace period before other threads stop waiting. */
+  /** How long {@link #enter} may exceed the grace period before other threads stop waiting. */
   private static final Duration SLOW_ENTRY_MARGIN = Duration.ofSeconds(2);
 
-  /** This node's entry in the fence, and the generation of locks that it is valid for. */
+  /**
+   * This node's permission to write, valid for one <em>generation</em>: the rising number under
+   * which a node holds all its locks (see {@link LockRows}).
+   */
   private record Own(long generation, FenceEntry entry) {}
 
   private final LockRows rows;
@@ -87,6 +90,8 @@ public final class LockFence {
       throw LockEntry.lockEndedException(lock);
     }
     Own cached = entries.get(LockRows.nodeRowName(holder.namespace(), holder.node()));
+    // No SQL is needed if this generation's token is stored, the database is not known to have lost
+    // it, and the former holders are already shut out.
     if (cached != null
         && cached.generation() == holder.generation()
         && !cached.entry().isLost()
@@ -102,8 +107,9 @@ public final class LockFence {
       shutOuts.shutOutFormerHolders(holder);
       return new LockEntry(lock, ownEntry(holder), shutOuts);
     } catch (StaleTokenException e) {
-      // The database rejects the generation under which this node holds its locks. Abandoning a pin
-      // gives up this lock, and makes the node continue with a higher generation.
+      // The database rejects this node's generation. A pin normally delays a lock's release during
+      // a transaction. This one is taken only for abandon(), which gives up the lock and makes the
+      // node continue with a higher generation.
       lock.pin().ifPresent(HeldLock.Pin::abandon);
       throw LockEntry.refusalException(lock, e);
     } finally {

@@ -39,6 +39,7 @@ final class MysqlGuard {
 
   private static final String GUARD_UNTIL_RELEASE = guardSql(UNTIL_RELEASE.takeSql(WAIT_SECONDS));
   private static final String GUARD_UNTIL_COMMIT = guardSql(UNTIL_COMMIT.takeSql(WAIT_SECONDS));
+  // Sets no work mark, and removes the UNTIL_COMMIT mark of an earlier guard.
   private static final String GUARD_WITHOUT_MARK = guardSql(UNTIL_COMMIT.releaseSql());
   private static final String CHECK = lockingQuerySql("null", EVER_GUARDED.isHeldSql());
 

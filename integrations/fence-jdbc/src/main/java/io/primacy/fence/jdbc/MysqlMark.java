@@ -15,28 +15,30 @@ import java.util.UUID;
 enum MysqlMark {
 
   /**
-   * The connection may hold the lock on the row. The mark's name contains the process that is in
-   * the row, even if the guard is refused. Earlier versions take and find only this mark, and never
-   * release it, so it does not prove that any work is under way.
+   * The connection may hold the lock on the row. Even a refused guard locks the row, so the name
+   * uses the stored {@code process}, which a new leader searches for, and not the guard's own.
+   * Earlier versions of Primacy know only this mark and, unlike this version, never release it, so
+   * it does not prove that any work is under way.
    */
   ROW(36, "."),
 
   /**
-   * The connection has been guarded at least once. That is all {@code commit} requires, because
-   * applications may guard once and commit in batches. This mark is never released, and is no
-   * reason to kill the connection.
+   * The connection has been guarded at least once. That is all {@link FenceEntry#commit} requires,
+   * because applications may guard once and commit in batches. This mark is never released, and is
+   * no reason to kill the connection.
    */
   EVER_GUARDED(36, "g."),
 
-  /** The connection is between {@code guard} and {@code commit}. */
+  /** The connection is between {@link FenceEntry#guard} and {@link FenceEntry#commit}. */
   UNTIL_COMMIT(MysqlMark.INHERITED_LENGTH, "c."),
 
-  /** The connection is between {@code guardUntilReleased} and {@code release}. */
+  /** The connection is between {@link FenceEntry#guardUntilReleased} and {@code release}. */
   UNTIL_RELEASE(MysqlMark.INHERITED_LENGTH, "r.");
 
   /**
-   * How many characters of the {@code process} column each leader inherits from its predecessor.
-   * The shared prefix lets a leader find the work of all earlier leaders, even if one of them died
+   * How many characters of the {@code process} column each leader inherits from its predecessor:
+   * the first half of the UUID, with its hyphens. Only the second half identifies the process. The
+   * shared prefix lets a leader find the work of all earlier leaders, even if one of them died
    * after writing its token, before it had ended its predecessor's work.
    */
   static final int INHERITED_LENGTH = 19;

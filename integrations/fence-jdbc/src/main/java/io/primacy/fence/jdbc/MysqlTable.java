@@ -47,6 +47,7 @@ final class MysqlTable implements FenceTable {
       Set.of(NO_SUCH_TABLE, PERMISSION_DENIED, 1044, 1049, 1100);
 
   private static final String USER = "substring_index(user(), '@', 1)";
+  /* Selects the quoted name of the current database, and the user that has logged in. */
   private static final String SCHEMA =
       "select concat('`', replace(database(), '`', '``'), '`'), " + USER;
 
@@ -86,6 +87,7 @@ final class MysqlTable implements FenceTable {
       if (!tableExists(session)) {
         session.run(script());
       }
+      // MySQL's schema has only one version.
       return 1;
     } catch (SQLException e) {
       throw e.getErrorCode() == PERMISSION_DENIED ? permissionDenied(e) : e;
@@ -152,8 +154,9 @@ final class MysqlTable implements FenceTable {
   }
 
   /*
-   * This locks another node's row, so it also marks the connection. That node can then kill the
-   * connection if it blocks a new token.
+   * A LockFence keeps one row per node, and calls this with a former holder's row name as the
+   * election. The read locks that row, so it also marks the connection, which that node can then
+   * kill if it blocks a new token.
    */
   @Override
   public Optional<Row> rowInGuardedTransaction(Connection connection, String election, Row ownRow)
@@ -162,8 +165,7 @@ final class MysqlTable implements FenceTable {
   }
 
   /*
-   * The server id survives a restart or a restore in place, so the run changes only with the
-   * server.
+   * Returns the server id, which changes in a failover, but not in a restart or a restore in place.
    */
   @Override
   public String serverRunId(Connection connection) throws SQLException {
@@ -192,8 +194,9 @@ final class MysqlTable implements FenceTable {
 
   @Override
   public Access access(Connection connection, String election, Row ownRow) throws SQLException {
+    // An application can use both kinds of database. A schema without backticks is PostgreSQL's.
     if (!ownRow.location().schema().startsWith("`")) {
-      return Access.NONE; // Without MySQL's quotes, the schema is PostgreSQL's.
+      return Access.NONE; // The leader has entered in another database.
     }
     try (PreparedStatement statement = connection.prepareStatement("select " + USER);
         ResultSet rows = statement.executeQuery()) {
@@ -201,6 +204,7 @@ final class MysqlTable implements FenceTable {
         return Access.NONE; // The next leader could not end this session, and so could not enter.
       }
     }
+    // Another URL may still lead to the leader's database, so look for the token there.
     return ownRow.location().hasUrlOf(connection)
         ? Access.FULL
         : Access.fromLastEntry(MysqlGuard.readRowWithLock(connection, election, ownRow), ownRow);
@@ -216,7 +220,7 @@ final class MysqlTable implements FenceTable {
     MysqlGuard.abandon(connection, ownRow);
   }
 
-  /* MySQL has no transaction ids that can be looked up afterwards. */
+  /* MySQL cannot look up a past transaction, so the result holds the connection's id instead. */
   @Override
   public Transaction guard(Connection connection, String election, Row ownRow)
       throws SQLException, StaleTokenException {
@@ -291,6 +295,7 @@ final class MysqlTable implements FenceTable {
         return write(session, election, ownRow);
       }
       String forcedEntryLock = MysqlMark.forcedEntryLockName(last.get().process());
+      // This lock only makes awaitForcedEntry() wait, so continue even if it is not granted.
       session.run("do get_lock(?, 0)", forcedEntryLock);
       try {
         return killHoldersAndWrite(session, election, ownRow, last.get(), terminatedIds);
@@ -306,8 +311,9 @@ final class MysqlTable implements FenceTable {
     Connection connection = session.connection();
     MysqlHolders holders = new MysqlHolders(session, last.process());
     List<Holder> working = holders.findWorking();
-    // First kill only the connections with guarded work in progress. Those that are merely
-    // suspected of locking the row may be back in their pool, doing unrelated work.
+    // If nothing has been killed yet, try killing only the connections with guarded work in
+    // progress. Those that are merely suspected of locking the row may be back in their pool, doing
+    // unrelated work.
     if (terminatedIds.isEmpty() && !working.isEmpty()) {
       requireNotStale(connection, election, ownRow);
       holders.kill(working, terminatedIds);
@@ -347,6 +353,7 @@ final class MysqlTable implements FenceTable {
           return;
         }
         long now = System.nanoTime();
+        // Kill once the grace period is over. After that, fail if another wait would end too late.
         if (!terminatedIds.isEmpty() && now + MIN_WAIT.toNanos() - deadline > 0) {
           throw connectionsStillOpenException(election, entered, working);
         }

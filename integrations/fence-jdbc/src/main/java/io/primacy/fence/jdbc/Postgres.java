@@ -24,9 +24,10 @@ final class Postgres {
   static final String LOCK_NOT_AVAILABLE = "55P03";
 
   /*
-   * All these settings end with the transaction. Connection.setTransactionIsolation would change
-   * the session instead, and behind PgBouncer, restoring the level could hit another client's
-   * session.
+   * The two case expressions disable transaction_timeout if the server has one, and raise a weaker
+   * synchronous_commit to 'on'. All these settings end with the transaction.
+   * Connection.setTransactionIsolation would change the session instead, and behind PgBouncer,
+   * restoring the level could hit another client's session.
    */
   private static final String SETTINGS =
       "set transaction isolation level read committed; set local lock_timeout = %s;"

@@ -41,6 +41,7 @@ final class PostgresOutcome {
           + SERVER_RUN
           + " = ?, false), current_setting('synchronous_standby_names') <> ''";
 
+  /* True if the transaction has ended, and the server run is still the same. */
   private static final String IS_OVER =
       "select txid_status(?) <> 'in progress' and " + SERVER_RUN + " = ?";
 

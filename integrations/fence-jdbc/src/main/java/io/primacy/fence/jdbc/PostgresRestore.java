@@ -20,10 +20,10 @@ final class PostgresRestore {
           + " and (a.attnum = any (i.indkey) or i.indexprs is not null))";
 
   /**
-   * Extends a filter on {@code primacy_fence}, so that it finds no row while a dump is loading. The
-   * dump can contain the token of a leader that is still running, whose transactions would
-   * otherwise pass. Comparing the table's OID would not detect a restore, because a dump gives the
-   * table the same OID on each new server.
+   * Extends a filter on {@code primacy_fence}, so that it finds no row while a dump is loading:
+   * until the key is created, the table's indexes have size 0. The dump can contain the token of a
+   * leader that is still running, whose transactions would otherwise pass. Comparing the table's
+   * OID would not detect a restore, because a dump gives the table the same OID on each new server.
    */
   static final String AND_NOT_RESTORING = " and pg_indexes_size(tableoid) > 0";
 

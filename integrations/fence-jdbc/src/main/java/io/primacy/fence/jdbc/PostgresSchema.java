@@ -42,8 +42,9 @@ final class PostgresSchema {
   private static final String SLOTS_SCRIPT = "primacy_fence_slots.sql";
 
   /*
-   * Skips published tables, because a new table in a publication would stop every subscriber that
-   * lacks it. Also skips a dump that is loading, which would fail to create its own trigger.
+   * True if the slots are missing, and this role owns the table and may create another. Skips
+   * published tables, because a new table in a publication would stop every subscriber that lacks
+   * it. Also skips a dump that is loading, which would fail to create its own trigger.
    */
   private static final String SHOULD_ADD_SLOTS =
       "select pg_has_role(relowner, 'usage') and has_schema_privilege(relnamespace, 'create')"

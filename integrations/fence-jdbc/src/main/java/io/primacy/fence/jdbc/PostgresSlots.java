@@ -59,6 +59,7 @@ final class PostgresSlots {
           + " and s.relnamespace = f.relnamespace and t.tgrelid = f.oid"
           + " and t.tgname = 'primacy_fence_revoke_slots' and t.tgenabled = 'A')";
 
+  /* True if the slots are installed, and this role may read, create and lock them. */
   private static final String USABLE =
       "select bool_and(has_table_privilege(to_regclass('primacy_fence_slot')::oid, needed)) and "
           + INSTALLED

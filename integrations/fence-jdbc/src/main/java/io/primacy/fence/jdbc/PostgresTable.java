@@ -24,8 +24,10 @@ import java.util.UUID;
  *
  * <p>The {@link AdvisoryLock} is taken before the lock on the row, so that a stream of transactions
  * cannot starve a new leader. A transaction takes both locks either at its beginning, or at its end
- * in one round trip with its commit. If it can, it locks one of the {@link PostgresSlots} instead
- * of the row.
+ * in one round trip with its commit. If it can, it locks a {@linkplain PostgresSlots slot} instead
+ * of the row. A slot is a row of a second table that stands in for the election's row. It has only
+ * one holder, so PostgreSQL need not write a <em>MultiXact</em>, its list of the transactions that
+ * share a row lock.
  *
  * <p>Statements named {@code TRY_} never wait for the advisory lock. Those named {@code IN_ORDER}
  * queue for it behind a new leader that is entering.
@@ -48,6 +50,7 @@ final class PostgresTable implements FenceTable {
   private static final String SELECT_ROW =
       "select token, node, process from primacy_fence where election = ?" + AND_NOT_RESTORING;
 
+  /* Selects the table's schema, and the user that has logged in. */
   private static final String SCHEMA =
       "select relnamespace::regnamespace::text, session_user from pg_class"
           + " where oid = 'primacy_fence'::regclass";
@@ -63,8 +66,9 @@ final class PostgresTable implements FenceTable {
           + " or pg_has_role(leader.oid, 'pg_signal_backend', 'usage'))))";
 
   /*
-   * Selects whether the transaction is read-only, and whether it may be guarded. Reads only the
-   * catalog, so that it cannot fail.
+   * Selects whether the transaction is read-only, and whether it may be guarded: the leader can
+   * terminate this session, and the current role can read and lock the fence's tables. Reads only
+   * the catalog, so that it cannot fail.
    */
   private static final String ACCESS =
       "select current_setting('transaction_read_only') = 'on', "
@@ -84,19 +88,25 @@ final class PostgresTable implements FenceTable {
           + " = 1 from primacy_fence f where election = ? and token = ? and process = ?"
           + AND_NOT_RESTORING;
 
-  /* Selects the stored entry and the transaction's identity. %s takes an optional extra column. */
+  /*
+   * Selects the stored entry, the transaction's id, and the server run (the period between two
+   * restarts or crashes) in which that id is unique. %s takes an optional extra column.
+   */
   private static final String GUARD =
       "select token, node, process, txid_current(), "
           + SERVER_RUN
           + "%s from primacy_fence f where election = ?"
           + AND_NOT_RESTORING;
 
-  /* Finds no row if the advisory lock is not free. */
+  /* Takes the advisory lock and locks the row. Finds no row if the advisory lock is not free. */
   private static final String TRY_GUARD =
       GUARD.formatted("") + " and " + AdvisoryLock.TRY_SHARE + " for share";
 
-  /* Finds no row if it has locked nothing. The offset keeps PostgreSQL from evaluating the outer
-  filter, and so from taking locks, for the rows of other elections. */
+  /*
+   * Like TRY_GUARD, but locks a slot if it can, and otherwise the row. Finds no row if it has
+   * locked neither. The offset keeps PostgreSQL from evaluating the outer filter, and so from
+   * taking locks, for the rows of other elections.
+   */
   private static final String TRY_GUARD_WITH_SLOT =
       "select token, node, process, txid_current(), "
           + SERVER_RUN
@@ -115,10 +125,11 @@ final class PostgresTable implements FenceTable {
       GUARD.formatted(", " + AdvisoryLock.SHARE) + " for share";
 
   /*
-   * Checks the token and commits. If no row holds this leader's token, the query divides by zero.
-   * That aborts the transaction, so that it cannot commit. PostgreSQL evaluates the filter before
-   * it locks the row, and again if the row changed while it waited for the lock. The result is 1
-   * with the advisory lock, 0 without it.
+   * Checks the token and commits, in the form "select 1 / n; commit". If no row holds this leader's
+   * entry, n is 0, and the division by zero aborts the transaction. Otherwise n is 1 with the
+   * advisory lock and 2 without it, so the integer division yields 1 or 0. The first %s is
+   * SLOT_FIRST or empty, and the second takes the advisory lock. PostgreSQL evaluates the filter
+   * before it locks the row, and again if the row changed while it waited for the lock.
    */
   private static final String COMMIT =
       "select 1 / coalesce(%s(select case when %s then 1 else 2 end from primacy_fence f"
@@ -154,6 +165,7 @@ final class PostgresTable implements FenceTable {
   private static final String LOCK =
       "select " + AdvisoryLock.TAKE_EXCLUSIVE + " from primacy_fence f where election = ?";
 
+  /* Takes a second advisory lock during a forced entry. AWAIT_FORCE waits for its release. */
   private static final String ANNOUNCE_FORCE =
       "select " + AdvisoryLock.ANNOUNCE_FORCE + " from primacy_fence f where election = ?";
 
@@ -164,23 +176,24 @@ final class PostgresTable implements FenceTable {
 
   private static final String STATEMENT_TIMEOUT = "select set_config('statement_timeout', ?, true)";
 
+  /* Stores a higher token, or the same token again for the same process. */
   private static final String ENTER =
       "update primacy_fence set token = ?, node = ?, process = ?, since = clock_timestamp()"
           + " where election = ? and (token < ? or token = ? and process = ?)";
 
   /*
    * Takes a key-share lock, which never waits for a leader's transaction. If others have locked the
-   * row too, its system column xmax then names a MultiXact, PostgreSQL's list of the transactions
-   * that hold the row.
+   * row too, its system column xmax then names a MultiXact that lists all holders.
    */
   private static final String JOIN_HOLDERS =
       "select 1 from primacy_fence where election = ? and token < ? for key share";
 
   /*
-   * Terminates the sessions that hold the row lock or the advisory lock. Without other holders,
-   * xmax is an id of this transaction, not a MultiXact. With autosave, the driver puts each request
-   * into a savepoint, which has an id of its own. pg_locks shows that id only until the savepoint
-   * is released, so both statements are one request.
+   * Terminates the sessions that hold the row lock (the members of the MultiXact in xmax) or the
+   * advisory lock. If nobody else holds the row, xmax is this transaction's own id, which the case
+   * expression finds in pg_locks and skips. JOIN_HOLDERS must be sent in the same request for that
+   * to work: the driver's autosave option wraps each request in a savepoint with its own id, which
+   * disappears from pg_locks when the savepoint is released.
    */
   private static final String TERMINATE_HOLDERS =
       JOIN_HOLDERS
@@ -269,6 +282,7 @@ final class PostgresTable implements FenceTable {
         return Access.NONE;
       }
     }
+    // Another URL may still lead to the leader's database, so look for the token there.
     return location.hasUrlOf(connection)
         ? Access.FULL
         : Access.fromLastEntry(row(connection, election, location), ownRow);
@@ -330,7 +344,7 @@ final class PostgresTable implements FenceTable {
     return false;
   }
 
-  /* Checks and commits in one round trip. */
+  /* Checks and commits in one round trip, or throws. Returns whether it got the advisory lock. */
   @Override
   public boolean commit(
       Connection connection, String election, Row ownRow, boolean queueBehindNewLeader)
@@ -517,6 +531,7 @@ final class PostgresTable implements FenceTable {
     run(connection, STATEMENT_TIMEOUT, "0");
   }
 
+  /* Tries to take the advisory lock. Returns true if only the fence's transactions prevent that. */
   private static boolean isLockWorthWaiting(Connection connection, String election)
       throws SQLException {
     try (PreparedStatement statement = prepare(connection, TRY_LOCK, election);

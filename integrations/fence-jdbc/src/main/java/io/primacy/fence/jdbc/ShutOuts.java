@@ -52,7 +52,7 @@ final class ShutOuts {
     }
     for (Map.Entry<String, Long> requirement : requiredShutOuts(holder).entrySet()) {
       if (findCached(requirement).isEmpty()) {
-        // Read the run before writing, so that a failover in between causes a recheck.
+        // Read the server run id before writing, so that a failover in between causes a recheck.
         String serverRunId = rows.serverRunId();
         if (isNamespaceRow(requirement, holder)) {
           rows.shutOutAllNodes(holder, requirement.getValue());
