@@ -266,10 +266,10 @@ class KitTest {
   }
 
   @Test
-  void aChapterThatTheVendorReplacedFailsTheRun() {
-    String message = containerFailures(run(Shadowing.class, "READ-*"));
+  void aChapterStillRunsIfTheVendorsNestedClassHasItsName() throws Exception {
+    assertThat(containerFailures(run(Shadowing.class, "READ-*"))).isEmpty();
 
-    assertThat(message).contains("No verdict for READ-1, READ-2, READ-3, READ-4, READ-5, READ-6.");
+    assertThat(Files.readString(reports.resolve("simulated.md"))).contains(": 6 passed, 0 failed,");
   }
 
   @ParameterizedTest
