@@ -3,9 +3,9 @@
  *
  * <p>Start at {@code Operator}.
  *
- * <p>This package is internal. It may depend on the packages {@code loop}, {@code record}, {@code
- * safety}, {@code store}, {@code session}, {@code election}, {@code locks}, {@code shards}, {@code
- * move} and {@code recovery}.
+ * <p>This package is internal. May use {@code loop}, {@code record}, {@code safety}, {@code store},
+ * {@code session}, {@code election}, {@code locks}, {@code shards}, {@code move} and {@code
+ * recovery}.
  */
 @NullMarked
 package io.primacy.election.core.admin;

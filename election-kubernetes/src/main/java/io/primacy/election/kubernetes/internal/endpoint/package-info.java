@@ -1,8 +1,8 @@
 /**
  * Points a Service at the leader's pod. No election depends on it.
  *
- * <p>Start at {@code LeaderEndpoint}, which carries out the decisions of {@code EndpointRules}.
- * This package may depend on {@code leases}, {@code client} and {@code config}.
+ * <p>Start at {@code LeaderEndpoint}, which carries out the decisions of {@code EndpointRules}. May
+ * use {@code leases}, {@code client} and {@code config}.
  */
 @NullMarked
 package io.primacy.election.kubernetes.internal.endpoint;

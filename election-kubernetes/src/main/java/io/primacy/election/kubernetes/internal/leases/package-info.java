@@ -3,8 +3,8 @@
  * etcd was restored. A Lease object is only a container here: the lease of a node's session is
  * renewed in {@code core.session}.
  *
- * <p>Start at {@code LeaseRecords}, or at {@code KubernetesRecovery} for restores. This package may
- * depend on {@code client} and {@code config}.
+ * <p>Start at {@code LeaseRecords}, or at {@code KubernetesRecovery} for restores. May use {@code
+ * client} and {@code config}.
  */
 @NullMarked
 package io.primacy.election.kubernetes.internal.leases;
