@@ -1,0 +1,77 @@
+package io.primacy.fence.jdbc;
+
+import com.mchange.v2.c3p0.ComboPooledDataSource;
+import com.zaxxer.hikari.HikariDataSource;
+import io.agroal.api.AgroalDataSource;
+import io.agroal.api.configuration.supplier.AgroalDataSourceConfigurationSupplier;
+import java.sql.SQLException;
+import java.time.Duration;
+import javax.sql.DataSource;
+import org.apache.commons.dbcp2.BasicDataSource;
+
+/** The common connection pools. Each gets a single connection, so that its loss shows at once. */
+enum Pool {
+  HIKARI,
+  C3P0,
+  AGROAL,
+  DBCP,
+  TOMCAT;
+
+  private static final int TIMEOUT_MILLIS = 30_000;
+
+  record Open(DataSource source, AutoCloseable closer) implements AutoCloseable {
+    @Override
+    public void close() throws Exception {
+      closer.close();
+    }
+  }
+
+  Open open(String url) throws SQLException {
+    return switch (this) {
+      case HIKARI -> {
+        HikariDataSource pool = new HikariDataSource();
+        pool.setJdbcUrl(url);
+        pool.setMaximumPoolSize(1);
+        yield new Open(pool, pool);
+      }
+      case C3P0 -> {
+        ComboPooledDataSource pool = new ComboPooledDataSource();
+        pool.setJdbcUrl(url);
+        pool.setInitialPoolSize(1);
+        pool.setMinPoolSize(1);
+        pool.setMaxPoolSize(1);
+        pool.setCheckoutTimeout(TIMEOUT_MILLIS);
+        yield new Open(pool, pool::close);
+      }
+      case AGROAL -> {
+        var settings = new AgroalDataSourceConfigurationSupplier();
+        settings
+            .connectionPoolConfiguration()
+            .maxSize(1)
+            .acquisitionTimeout(Duration.ofMillis(TIMEOUT_MILLIS))
+            .connectionFactoryConfiguration()
+            .jdbcUrl(url);
+        AgroalDataSource pool = AgroalDataSource.from(settings);
+        yield new Open(pool, pool);
+      }
+      case DBCP -> {
+        BasicDataSource pool = new BasicDataSource();
+        pool.setUrl(url);
+        pool.setMaxTotal(1);
+        pool.setMaxWait(Duration.ofMillis(TIMEOUT_MILLIS));
+        yield new Open(pool, pool);
+      }
+      case TOMCAT -> {
+        var pool = new org.apache.tomcat.jdbc.pool.DataSource();
+        pool.setUrl(url);
+        pool.setInitialSize(1);
+        pool.setMinIdle(1);
+        pool.setMaxIdle(1);
+        pool.setMaxActive(1);
+        pool.setDefaultAutoCommit(true);
+        pool.setJdbcInterceptors("ConnectionState"); // Otherwise, it resets nothing.
+        yield new Open(pool, pool::close);
+      }
+    };
+  }
+}
