@@ -43,6 +43,14 @@ final class RecoveryMessages {
         + describeStep(store, rules, next, renewing);
   }
 
+  static String describeRival(String rivalsName, String ownName) {
+    return ("The recovery cannot finish, because a node keeps restarting it. That node takes the server for '%s', and this"
+            + " command takes it for '%s'. In a MySQL group, this means that only one of their accounts may read"
+            + " performance_schema.replication_group_members. Run the command with the account of the nodes, or stop the"
+            + " nodes first.")
+        .formatted(rivalsName, ownName);
+  }
+
   private static String describeStep(
       String store, RecoveryRules rules, Decision next, Collection<String> renewing) {
     if (next instanceof Decision.Blocked blocked) {

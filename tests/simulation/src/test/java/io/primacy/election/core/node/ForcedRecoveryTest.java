@@ -3,6 +3,7 @@ package io.primacy.election.core.node;
 import static io.primacy.election.core.node.RecoveryCluster.ELECTION;
 import static io.primacy.election.core.node.RecoveryCluster.LEASE;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.primacy.election.Actor;
 import io.primacy.election.core.node.RecoveryCluster.Instance;
@@ -13,6 +14,7 @@ import io.primacy.election.core.record.RecoveryProgress;
 import io.primacy.election.core.record.UnreadableRecordException;
 import io.primacy.election.core.safety.RecoverySafety;
 import io.primacy.election.spi.StoreRecovery.Policy;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -110,6 +112,24 @@ class ForcedRecoveryTest {
     assertThat(first.past).anyMatch(data -> data.progress().isPresent());
     assertThat(first.data().progress()).isEmpty();
     assertThat(first.data().records()).isEmpty();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void theCommandGivesUpIfANodeKeepsRestartingTheRecoveryUnderAnotherName(boolean force) {
+    cluster.policy = Policy.MANUAL;
+    startLeader();
+    cluster.servers.promote(first.data());
+    first.isReadOnly = true;
+    Instance command = cluster.command(Set.of());
+    command.backend.serverAlias = Optional.of("group 7");
+
+    CompletableFuture<Void> accepted =
+        command.node.operations().accept(ANN, force).toCompletableFuture();
+    stepUntil(accepted::isDone);
+
+    assertThatThrownBy(accepted::join)
+        .hasMessageContainingAll("group 7", cluster.newest().name, "account of the nodes");
   }
 
   private void startLeader() {
