@@ -27,7 +27,7 @@ record MysqlDialect(
 
   @Override
   public HistorySql history(MysqlConnection database) {
-    return new MysqlHistorySql(database, durability);
+    return new MysqlHistorySql(database, durability, context.clientOnly());
   }
 
   @Override

@@ -10,6 +10,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assumptions.assumeFalse;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.primacy.election.Candidacy;
@@ -28,6 +29,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Servers that replicate each commit before they confirm it. */
@@ -37,6 +39,7 @@ final class GroupTest {
   private static final String SEVERAL = "group_replication_single_primary_mode = OFF";
   private static final String CONTENT =
       "SELECT CONCAT_WS(' ', COUNT(*), SUM(origin), SUM(writes), MAX(history)) FROM primacy_record, primacy_server";
+  private static final String OWNER = "SELECT history FROM primacy_server";
   private static final String STATUS =
       "SELECT variable_value FROM information_schema.global_status WHERE variable_name = ";
 
@@ -110,12 +113,18 @@ final class GroupTest {
     }
   }
 
-  @Test
+  @ParameterizedTest
+  @ValueSource(strings = {"history", "''", "'" + MysqlRecoverySql.RECOVERY_MARK + "'"})
   @Tag("service")
-  void aMemberOutsideItsGaleraClusterGetsNoWriteUntilItIsAccepted() throws Exception {
+  void aMemberOutsideItsGaleraClusterGetsNoWriteUntilItIsAccepted(String owner) throws Exception {
     assumeTrue(MysqlServer.hasGalera(), ".ci/database-servers unpacks Galera");
     try (MysqlServer server = MysqlServer.startGalera()) {
-      assertUntouchedUntilAccepted(server, "SET GLOBAL wsrep_on = OFF");
+      assertUntouchedUntilAccepted(
+          server,
+          "SET GLOBAL read_only = ON",
+          "SET GLOBAL wsrep_on = OFF",
+          "UPDATE primacy_server SET history = " + owner,
+          "SET GLOBAL read_only = OFF");
     }
   }
 
@@ -146,6 +155,109 @@ final class GroupTest {
             .contains("runs outside its cluster", "CREATE TABLE");
       }
       assertThat(sql(server.url(), "SHOW TABLES LIKE 'primacy%'")).isEmpty();
+    }
+  }
+
+  @Test
+  @Tag("service")
+  void aPlainServerWithALeftoverClusterAddressRecoversByItself() throws Exception {
+    assumeFalse(MysqlServer.isMysql(), "MySQL has no Galera");
+    try (MysqlServer server =
+        MysqlServer.start("--wsrep-on=OFF", "--wsrep-cluster-address=gcomm://127.0.0.1:1")) {
+      assertRecoversAfterASwitchover(server);
+    }
+  }
+
+  @Test
+  @Tag("service")
+  void aServerOfADissolvedGroupRecoversByItself() throws Exception {
+    assumeTrue(MysqlServer.isMysql(), "MariaDB has no Group Replication");
+    try (MysqlServer server = member(addresses(), 0)) {
+      assertUntouchedUntilAccepted(server, "STOP GROUP_REPLICATION", "SET GLOBAL read_only = OFF");
+      assertRecoversAfterASwitchover(server);
+    }
+  }
+
+  private static void assertRecoversAfterASwitchover(MysqlServer server) throws Exception {
+    try (Elections node =
+        Elections.open(Nodes.config("n1", Nodes.url(server), "recovery", "always"))) {
+      LeaderElection election = node.election("ledger");
+      election.campaign(Candidacy.plain());
+      long token = awaitTokenAbove(0, election);
+      sql(server.url(), "UPDATE primacy_server SET history = 'server 99'");
+      awaitTokenAbove(token, election);
+    }
+  }
+
+  /* Older nodes without the grant would refuse tables that belong to the group. */
+  @Test
+  @Tag("service")
+  void aCommandWithTheGrantOnTheMembersLeavesTheTablesToNodesWithoutIt() throws Exception {
+    assumeTrue(MysqlServer.isMysql(), "MariaDB has no Group Replication");
+    try (MysqlServer server = memberWithAccounts();
+        Elections node = Elections.open(Nodes.config("n1", Nodes.url(server), "user", "plain"))) {
+      LeaderElection election = node.election("ledger");
+      election.campaign(Candidacy.plain());
+      awaitTokenAbove(0, election);
+      String owner = sql(server.url(), OWNER);
+
+      try (ElectionBackend command = Nodes.openBesideNode("operator", Nodes.url(server))) {
+        committed(write(command, "other", 0, "1"));
+      }
+
+      assertThat(sql(server.url(), OWNER)).isEqualTo(owner).startsWith("server ");
+    }
+  }
+
+  @Test
+  @Tag("service")
+  void anAccountWithoutTheGrantOnTheMembersUsesTheTablesOfItsGroup() throws Exception {
+    assumeTrue(MysqlServer.isMysql(), "MariaDB has no Group Replication");
+    try (MysqlServer server = memberWithAccounts();
+        ElectionBackend granted = Nodes.open("n1", Nodes.url(server))) {
+      long version = committed(write(granted, "ledger", 0, "1"));
+      try (ElectionBackend plain = Nodes.open("n2", Nodes.url(server), "user", "plain")) {
+        committed(write(plain, "ledger", version, "2"));
+      }
+      assertThat(sql(server.url(), OWNER)).isEqualTo("group " + GROUP);
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"plain, primacy, server", "primacy, plain, group"})
+  @Tag("service")
+  void acceptEndsAlthoughOnlyOneSideHasTheGrantOnTheMembers(
+      String nodeUser, String operatorUser, String ownerKind) throws Exception {
+    assumeTrue(MysqlServer.isMysql(), "MariaDB has no Group Replication");
+    try (MysqlServer server = memberWithAccounts();
+        Elections node =
+            Elections.open(
+                Nodes.config("n1", Nodes.url(server), "user", nodeUser, "recovery", "manual"))) {
+      LeaderElection election = node.election("ledger");
+      election.campaign(Candidacy.plain());
+      long token = awaitTokenAbove(0, election);
+      sql(server.url(), "UPDATE primacy_server SET history = 'server 99'");
+      await("the recovery")
+          .until(() -> sql(server.url(), OWNER).equals(MysqlRecoverySql.RECOVERY_MARK));
+
+      Nodes.accept(Nodes.url(server), "user", operatorUser);
+
+      assertThat(sql(server.url(), OWNER)).startsWith(ownerKind);
+      awaitTokenAbove(token, election);
+    }
+  }
+
+  /* The account "primacy" may list the members of the group, and "plain" may not. */
+  private static MysqlServer memberWithAccounts() throws Exception {
+    MysqlServer server = member(addresses(), 0);
+    try {
+      await("the primary").until(() -> sql(server.url(), "SELECT @@read_only").equals("0"));
+      sql(server.administratorUrl(), "CREATE USER plain");
+      sql(server.administratorUrl(), "GRANT ALL ON app.* TO plain");
+      return server;
+    } catch (Exception | AssertionError e) {
+      server.close();
+      throw e;
     }
   }
 
