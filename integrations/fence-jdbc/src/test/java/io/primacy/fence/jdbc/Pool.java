@@ -4,6 +4,7 @@ import com.mchange.v2.c3p0.ComboPooledDataSource;
 import com.zaxxer.hikari.HikariDataSource;
 import io.agroal.api.AgroalDataSource;
 import io.agroal.api.configuration.supplier.AgroalDataSourceConfigurationSupplier;
+import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
 import javax.sql.DataSource;
@@ -24,6 +25,23 @@ enum Pool {
     public void close() throws Exception {
       closer.close();
     }
+  }
+
+  /** Wraps each connection as a pool might that cannot unwrap. */
+  static DataSource hidingTheDriver(DataSource source) {
+    return Forwarding.proxy(
+        DataSource.class,
+        (pool, getConnection, none) -> {
+          Connection real = source.getConnection();
+          return Forwarding.proxy(
+              Connection.class,
+              (proxy, method, arguments) -> {
+                if (method.getName().equals("unwrap") || method.getName().equals("isWrapperFor")) {
+                  throw new SQLException("This pool does not unwrap.");
+                }
+                return Forwarding.call(real, method, arguments);
+              });
+        });
   }
 
   Open open(String url) throws SQLException {
