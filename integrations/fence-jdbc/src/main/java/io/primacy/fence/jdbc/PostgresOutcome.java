@@ -1,5 +1,7 @@
 package io.primacy.fence.jdbc;
 
+import static io.primacy.fence.jdbc.Sql.oneLine;
+
 import io.primacy.fence.jdbc.FenceTable.Outcome;
 import io.primacy.fence.jdbc.FenceTable.Transaction;
 import java.sql.Connection;
@@ -31,19 +33,19 @@ final class PostgresOutcome {
   private static final String WARNING = "01000";
   private static final String RESOLUTION_UNKNOWN = "08007";
 
-  /*
-   * Selects (1) the transaction's status, (2) whether the server run is the same, and (3) whether
-   * there is a synchronous standby. After a crash, the server can reuse a lost transaction's id, so
-   * "committed" counts only within the same run.
-   */
   private static final String STATUS =
-      "select txid_status(?), coalesce("
-          + SERVER_RUN
-          + " = ?, false), current_setting('synchronous_standby_names') <> ''";
+      oneLine(
+          """
+          select txid_status(?) as status,
+            -- After a crash, the server can reuse a lost transaction's id.
+            coalesce(%s = ?, false) as is_same_run,
+            current_setting('synchronous_standby_names') <> '' as has_standby
+          """,
+          SERVER_RUN);
 
   /* True if the transaction has ended, and the server run is still the same. */
   private static final String IS_OVER =
-      "select txid_status(?) <> 'in progress' and " + SERVER_RUN + " = ?";
+      oneLine("select txid_status(?) <> 'in progress' and %s = ?", SERVER_RUN);
 
   /*
    * Only a transaction that has written to the WAL waits for the standby. This row lock writes to
@@ -51,7 +53,7 @@ final class PostgresOutcome {
    * leader that enters.
    */
   private static final String WRITE_TO_WAL =
-      "select " + SERVER_RUN + " = ? from primacy_fence where election = ? for key share";
+      oneLine("select %s = ? from primacy_fence where election = ? for key share", SERVER_RUN);
 
   private PostgresOutcome() {}
 
@@ -84,11 +86,11 @@ final class PostgresOutcome {
     try (PreparedStatement statement =
             Postgres.prepare(connection, STATUS, transaction.id(), transaction.run());
         ResultSet rows = statement.executeQuery()) {
-      String status = rows.next() ? String.valueOf(rows.getString(1)) : "";
-      if (!status.equals("committed") || !rows.getBoolean(2)) {
+      String status = rows.next() ? String.valueOf(rows.getString("status")) : "";
+      if (!status.equals("committed") || !rows.getBoolean("is_same_run")) {
         return status.equals("aborted") ? Outcome.ABORTED : Outcome.UNKNOWN;
       }
-      hasStandby = rows.getBoolean(3);
+      hasStandby = rows.getBoolean("has_standby");
     }
     return !hasStandby || isReplicated(connection, transaction, election, location)
         ? Outcome.COMMITTED

@@ -41,20 +41,19 @@ final class PostgresSchema {
   /* This script is not in SCRIPTS, because every schema version works with and without slots. */
   private static final String SLOTS_SCRIPT = "primacy_fence_slots.sql";
 
-  /*
-   * True if the slots are missing, and this role owns the table and may create another. Skips
-   * published tables, because a new table in a publication would stop every subscriber that lacks
-   * it. Also skips a dump that is loading, which would fail to create its own trigger.
-   */
   private static final String SHOULD_ADD_SLOTS =
-      "select pg_has_role(relowner, 'usage') and has_schema_privilege(relnamespace, 'create')"
-          + " and not exists (select from pg_publication_tables"
-          + " where tablename = relname and quote_ident(schemaname) = relnamespace::regnamespace::text)"
-          + " and "
-          + PostgresRestore.HAS_KEY
-          + " and not "
-          + PostgresSlots.INSTALLED
-          + " from pg_class where oid = to_regclass('primacy_fence')";
+      Sql.oneLine(
+          """
+          select pg_has_role(relowner, 'usage') and has_schema_privilege(relnamespace, 'create')
+            -- A new table in a publication would stop every subscriber that lacks it.
+            and not exists (
+              select from pg_publication_tables
+              where tablename = relname and quote_ident(schemaname) = relnamespace::regnamespace::text)
+            and %s -- A dump that is loading would fail to create its own trigger.
+            and not %s -- The slots are missing.
+          from pg_class where oid = to_regclass('primacy_fence')
+          """,
+          PostgresRestore.HAS_KEY, PostgresSlots.INSTALLED);
 
   /*
    * No new leader can store its token while the script waits for its lock or holds it, even if this
