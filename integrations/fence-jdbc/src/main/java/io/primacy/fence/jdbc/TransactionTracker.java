@@ -102,7 +102,7 @@ final class TransactionTracker {
     } else if (isStateStale || (state == OPEN && !isInTransaction())) {
       state = refreshMysqlState();
     }
-    if (state.hasTransaction() && !isInTransaction()) {
+    if (state == OPEN && !isInTransaction()) {
       isBegunInSql = true;
       current.recordUnseenBeginning();
     }
