@@ -63,6 +63,16 @@ class RightsTest {
     leadAndReplace();
   }
 
+  /* PostgreSQL lets a role end its own sessions, but not those of the logins that belong to it. */
+  @Test
+  void aLoginThatSetsAnotherRoleCanEndItsSuspendedTransactions() throws Exception {
+    owner.run("grant select, insert, update on primacy_fence, primacy_fence_slot to application");
+    owner.run("create role rotated login noinherit in role application");
+    owner.run("alter role rotated set role = application");
+    application = Ledger.as(server, "rotated");
+    leadAndReplace();
+  }
+
   private void migrate() throws SQLException {
     try (Connection connection = application.open()) {
       assertEquals(1, JdbcFence.migrate(connection));
