@@ -29,7 +29,7 @@ final class TransactionTracker {
     void run() throws SQLException;
   }
 
-  private Connection connection; // Changes only within bypassingPool().
+  private Connection connection; // Changes only within runUnnoticedByPool().
   private GuardedTransaction current = new GuardedTransaction();
   // Whether SQL has opened a transaction while the driver is in autocommit mode.
   private boolean isBegunInSql;
@@ -78,9 +78,16 @@ final class TransactionTracker {
     return isDriverExposed || mayHaveEndedSilently;
   }
 
-  /** Returns false if {@link #askServer} would find no open transaction. Sends nothing. */
-  boolean mayBeOpenOnServer() {
-    return isStateStale || peekAtServer() == OPEN;
+  /**
+   * Returns whether a pool might commit something on {@code close} that no guard protects. This
+   * sends nothing and waits for nothing, because the connection may be lost, or busy on another
+   * thread.
+   */
+  boolean mayPoolCommitUnguarded() throws SQLException {
+    return (!current.isChecked() || mayHaveEndedUnseen())
+        && (isStateStale || peekAtServer() == OPEN)
+        && !ServerState.driverOf(connection).equals(connection)
+        && !connection.isClosed();
   }
 
   private ServerState peekAtServer() {
@@ -98,6 +105,11 @@ final class TransactionTracker {
       if (state == IDLE) {
         isBegunInSql = false;
         current.forgetGuards();
+      }
+    } else if (state == IDLE && current.hasUnseenBeginning()) {
+      state = refreshMysqlState();
+      if (state == IDLE) {
+        end(); // It has ended as it began, for example in a procedure.
       }
     } else if (isStateStale || (state == OPEN && !isInTransaction())) {
       state = refreshMysqlState();
@@ -211,10 +223,16 @@ final class TransactionTracker {
     }
   }
 
-  /** Runs a task whose statements go directly to the driver, so that the pool does not see them. */
-  void bypassingPool(Task task) throws SQLException {
+  /**
+   * Runs a task without changing what the pool does on {@code close}. HikariCP commits an open
+   * transaction then, unless it has seen a statement, so the task may have to bypass the pool.
+   */
+  void runUnnoticedByPool(Task task) throws SQLException {
     Connection pooled = connection;
-    connection = ServerState.driverOf(pooled);
+    // Otherwise, the pool has seen statements already, and should notice a lost connection.
+    if (!current.wasGuardAttempted()) {
+      connection = ServerState.driverOf(pooled);
+    }
     try {
       task.run();
     } finally {

@@ -20,9 +20,13 @@ enum Pool {
 
   private static final int TIMEOUT_MILLIS = 30_000;
 
-  record Open(DataSource source, AutoCloseable closer) implements AutoCloseable {
+  interface Closer {
+    void close() throws SQLException;
+  }
+
+  record Open(DataSource source, Closer closer) implements AutoCloseable {
     @Override
-    public void close() throws Exception {
+    public void close() throws SQLException {
       closer.close();
     }
   }
@@ -50,7 +54,7 @@ enum Pool {
         HikariDataSource pool = new HikariDataSource();
         pool.setJdbcUrl(url);
         pool.setMaximumPoolSize(1);
-        yield new Open(pool, pool);
+        yield new Open(pool, pool::close);
       }
       case C3P0 -> {
         ComboPooledDataSource pool = new ComboPooledDataSource();
@@ -70,14 +74,14 @@ enum Pool {
             .connectionFactoryConfiguration()
             .jdbcUrl(url);
         AgroalDataSource pool = AgroalDataSource.from(settings);
-        yield new Open(pool, pool);
+        yield new Open(pool, pool::close);
       }
       case DBCP -> {
         BasicDataSource pool = new BasicDataSource();
         pool.setUrl(url);
         pool.setMaxTotal(1);
         pool.setMaxWait(Duration.ofMillis(TIMEOUT_MILLIS));
-        yield new Open(pool, pool);
+        yield new Open(pool, pool::close);
       }
       case TOMCAT -> {
         var pool = new org.apache.tomcat.jdbc.pool.DataSource();
