@@ -386,8 +386,9 @@ final class ReplicatedRecords {
       return path.replaceFirst("/", VIRTUAL_PATH_MARKER);
     }
 
+    /** Looks only at the kind, because a user's name can begin with "authors." too. */
     static boolean isVirtualPath(String path) {
-      return path.contains(VIRTUAL_PATH_MARKER);
+      return path.startsWith(VIRTUAL_PATH_MARKER, path.indexOf('/'));
     }
 
     /** Notes the author of those lines that a record did not have before. */

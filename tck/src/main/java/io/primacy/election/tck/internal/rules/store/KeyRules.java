@@ -56,6 +56,22 @@ public class KeyRules {
           "null",
           "0123456789ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz");
 
+  /**
+   * Names that a user can give to a node, an election or a shard, and that resemble what stores
+   * keep beside the records. Kinds are not tried, because users do not choose them.
+   */
+  private static final List<String> INTERNAL_LOOKING_NAMES =
+      List.of(
+          "authors.0",
+          "authors.elections",
+          "cluster-id",
+          "listing.of.records",
+          "storage.usage",
+          "voters.report",
+          "primacy",
+          "sessions",
+          "zookeeper");
+
   private static final int MAX_NAME_LENGTH = 120;
 
   @Rule("KEY-1")
@@ -122,6 +138,7 @@ public class KeyRules {
       keys.add(new RecordKey("tck", name));
       keys.add(new RecordKey(name, "tck"));
     }
+    INTERNAL_LOOKING_NAMES.forEach(name -> keys.add(new RecordKey("tck", name)));
     requireUsable(cluster, cluster.namespace(), keys);
 
     // Escaping makes a name longer, so a store might truncate it. These kinds, names and namespaces
