@@ -389,7 +389,7 @@ final class RaftGroup {
     List<Protocol> protocols = new ArrayList<>(stack.protocols(raft, election, address));
     // Position 1 is directly above the transport.
     protocols.add(1, new ClusterFilter(applier.records()::origin, foreignVoters, election.getId()));
-    JChannel channel = new JChannel(stackCustomizer.apply(protocols));
+    JChannel channel = new VoterChannel(stackCustomizer.apply(protocols));
     try {
       channel.name(stack.self().id());
       channel.setDiscardOwnMessages(true);

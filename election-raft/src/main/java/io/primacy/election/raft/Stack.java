@@ -28,6 +28,7 @@ import org.jgroups.protocols.FD_ALL3;
 import org.jgroups.protocols.MERGE3;
 import org.jgroups.protocols.TCP;
 import org.jgroups.protocols.TCPPING;
+import org.jgroups.protocols.TP;
 import org.jgroups.protocols.UNICAST3;
 import org.jgroups.protocols.pbcast.GMS;
 import org.jgroups.protocols.pbcast.NAKACK2;
@@ -64,7 +65,8 @@ record Stack(
     // Either stack gets a protocol that withdraws false suspicions of failure.
     return Suspicions.addTo(
         configFile.isPresent()
-            ? StackFile.read(configFile.get()).protocols(raft, election)
+            ? StackFile.read(configFile.get())
+                .protocols(raft, election, new TransportAddress(address, self.port()))
             : defaultProtocols(raft, election, address));
   }
 
@@ -178,7 +180,7 @@ record Stack(
     }
 
     /** Creates the protocols, from the bottom to the top. */
-    List<Protocol> protocols(RAFT raft, BaseElection election) {
+    List<Protocol> protocols(RAFT raft, BaseElection election, TransportAddress address) {
       List<ProtocolConfiguration> others = new ArrayList<>(configs);
       others.removeIf(
           config ->
@@ -193,9 +195,13 @@ record Stack(
           configs.get(indexOf(GMS_NAME)).getProperties().containsKey("membership_change_policy");
       try {
         others.forEach(ProtocolConfiguration::substituteVariables);
+        address.complete(others.get(0).getProperties());
+        // This is a copy, because JGroups removes the attributes that it has read.
+        Map<String, String> transport = Map.copyOf(others.get(0).getProperties());
         List<Protocol> created =
             new ArrayList<>(
                 Configurator.createProtocolsAndInitializeAttrs(others, new ProtocolStack()));
+        address.restore((TP) created.get(0), transport);
         // read() has checked that these three come in this order, so inserting them one by one puts
         // each at its position in the file.
         created.add(indexOf(NO_DUPES_NAME), new NoDuplicates());

@@ -8,6 +8,8 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.primacy.election.raft.Stack.StackFile;
 import io.primacy.election.spi.BackendException;
+import io.primacy.election.spi.embedded.OwnAddress;
+import java.net.InetAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.stream.Collectors;
@@ -83,7 +85,11 @@ final class StackFileTest {
         GOOD.replace("${port}", "7800")
             .replace("${hosts}", "127.0.0.1[7800]")
             .replace("<pbcast.GMS", "<pbcast.GMS " + attribute);
-    return StackFile.read(write(stack).toString()).protocols(new RAFT(), new ELECTION2()).stream()
+    InetAddress loopback = InetAddress.getLoopbackAddress();
+    TransportAddress address = new TransportAddress(new OwnAddress(loopback, loopback), 7800);
+    return StackFile.read(write(stack).toString())
+        .protocols(new RAFT(), new ELECTION2(), address)
+        .stream()
         .filter(GMS.class::isInstance)
         .map(GMS.class::cast)
         .findAny()

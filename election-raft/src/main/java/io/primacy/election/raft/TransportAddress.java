@@ -1,0 +1,81 @@
+package io.primacy.election.raft;
+
+import io.primacy.election.spi.embedded.OwnAddress;
+import java.net.Inet6Address;
+import java.net.InetAddress;
+import java.util.HashMap;
+import java.util.Map;
+import org.jgroups.Global;
+import org.jgroups.protocols.BasicTCP;
+import org.jgroups.protocols.TP;
+import org.jgroups.stack.Configurator;
+import org.jgroups.util.StackType;
+import org.jgroups.util.Util;
+
+/**
+ * Completes the address of the transport in an operator's stack file from the voter's settings.
+ *
+ * <p>JGroups would fill the gaps from system properties, which are meant for the application's own
+ * channel. A property counts here only if it repeats the voter's settings, so that voters can share
+ * one file and each name its own address with properties.
+ *
+ * @param port the port in this voter's entry of the members
+ */
+record TransportAddress(OwnAddress address, int port) {
+
+  /** Sets the attributes from which JGroups is about to create the transport. */
+  void complete(Map<String, String> attributes) {
+    if (!attributes.containsKey("bind_addr") && !address.listening().equals(address.advertised())) {
+      attributes.putIfAbsent("external_addr", address.advertised().getHostAddress());
+    }
+    if (!attributes.containsKey("bind_addr") || names(Global.BIND_ADDR, address.listening())) {
+      attributes.put("bind_addr", address.listening().getHostAddress());
+    }
+    if (names(Global.EXTERNAL_ADDR, address.advertised())) {
+      attributes.put("external_addr", address.advertised().getHostAddress());
+    }
+    if (!attributes.containsKey("bind_port") || namesPort(Global.BIND_PORT)) {
+      attributes.put("bind_port", Integer.toString(port));
+    }
+    if (namesPort(Global.EXTERNAL_PORT)) {
+      attributes.put("external_port", Integer.toString(port));
+    }
+  }
+
+  /**
+   * Undoes what JGroups has taken from system properties nevertheless. It prefers the property to
+   * the attribute {@code bind_addr}, and the other attributes have no value that means "none".
+   */
+  void restore(TP transport, Map<String, String> attributes) throws Exception {
+    Configurator.resolveAndAssignField(
+        transport,
+        Util.getField(TP.class, "bind_addr"),
+        new HashMap<>(attributes),
+        Util.getIpStackType());
+    if (!attributes.containsKey("external_addr")) {
+      transport.setExternalAddr(null);
+    }
+    if (!attributes.containsKey("external_port")) {
+      transport.setExternalPort(0);
+    }
+    if (transport instanceof BasicTCP tcp
+        && !attributes.containsKey("client_bind_addr")
+        && !address.listening().equals(tcp.getClientBindAddr())) {
+      tcp.setClientBindAddr(null);
+    }
+  }
+
+  private boolean namesPort(String property) {
+    return Integer.toString(port).equals(System.getProperty(property));
+  }
+
+  private static boolean names(String property, InetAddress expected) {
+    String value = System.getProperty(property);
+    StackType version = expected instanceof Inet6Address ? StackType.IPv6 : StackType.IPv4;
+    try {
+      return value != null && expected.equals(Util.getAddress(value, version));
+    } catch (Exception e) {
+      return false; // It is the application's own channel that has to report an unusable value.
+    }
+  }
+}

@@ -1,0 +1,132 @@
+package io.primacy.election.raft;
+
+import static io.primacy.testing.Await.await;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.primacy.election.tck.wire.FreePorts;
+import io.primacy.testing.NeedsLinux;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Properties;
+import org.jgroups.Global;
+import org.jgroups.JChannel;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The application has a JGroups channel of its own, and configures it with system properties. */
+@NeedsLinux("uses loopback addresses other than 127.0.0.1")
+final class HostPropertiesTest {
+
+  private static final String STACK =
+      """
+      <config xmlns="urn:org:jgroups">
+        <TCP %s port_range="0"/>
+        <TCPPING initial_hosts="127.0.0.1[%d]" port_range="0"/>
+        <MERGE3/>
+        <FD_ALL3/>
+        <pbcast.NAKACK2 use_mcast_xmit="false"/>
+        <UNICAST3/>
+        <raft.NO_DUPES/>
+        <pbcast.GMS join_timeout="50" print_local_addr="false"/>
+        <raft.ELECTION2/>
+        <raft.RAFT/>
+      </config>
+      """;
+
+  private final Properties before = (Properties) System.getProperties().clone();
+
+  @TempDir Path directory;
+  private TestVoters voters;
+  private int port;
+
+  @BeforeEach
+  void configureTheOtherChannel() throws IOException {
+    voters = TestVoters.of("n1").with("failure-timeout", "200ms");
+    port = voters.port("n1");
+    System.setProperty(Global.BIND_ADDR, "127.0.0.2");
+    System.setProperty(Global.BIND_PORT, Integer.toString(FreePorts.one()));
+    System.setProperty(Global.EXTERNAL_ADDR, "127.0.0.4");
+    System.setProperty(Global.EXTERNAL_PORT, "9");
+    System.setProperty(Global.TCP_CLIENT_BIND_ADDR, "127.0.0.5");
+  }
+
+  @AfterEach
+  void restore() {
+    voters.close();
+    System.setProperties(before);
+  }
+
+  @Test
+  void aVoterListensAtItsMemberAddress() {
+    assertAddresses("127.0.0.1", "127.0.0.1");
+  }
+
+  @Test
+  void aPropertyThatJgroupsCannotReadDoesNotStopTheVoter() {
+    System.setProperty(Global.BIND_PORT, "none");
+
+    assertAddresses("127.0.0.1", "127.0.0.1");
+  }
+
+  @Test
+  void aVoterBehindNatAdvertisesItsMemberAddress() {
+    voters.with("bind", "127.0.0.3");
+
+    assertAddresses("127.0.0.3", "127.0.0.1");
+  }
+
+  @Test
+  void aStackFileKeepsItsAddress() throws IOException {
+    useStack("bind_addr='127.0.0.3' bind_port='" + port + "'");
+
+    assertAddresses("127.0.0.3", "127.0.0.3");
+  }
+
+  @Test
+  void aStackFileWithoutAnAddressGetsThatOfTheSettings() throws IOException {
+    useStack("");
+    voters.with("bind", "127.0.0.3");
+
+    assertAddresses("127.0.0.3", "127.0.0.1");
+  }
+
+  @Test
+  void aStackFileCanAskForAProperty() throws IOException {
+    useStack("bind_addr='${jgroups.bind_addr}' external_addr='${jgroups.external_addr}'");
+
+    assertAddresses("127.0.0.2", "127.0.0.4");
+  }
+
+  @Test
+  void propertiesThatRepeatTheSettingsOverrideASharedStackFile() throws IOException {
+    useStack("bind_addr='127.0.0.6' bind_port='9'");
+    voters.with("bind", "127.0.0.3");
+    System.setProperty(Global.BIND_ADDR, "127.0.0.3");
+    System.setProperty(Global.BIND_PORT, Integer.toString(port));
+    System.setProperty(Global.EXTERNAL_ADDR, "127.0.0.1");
+
+    assertAddresses("127.0.0.3", "127.0.0.1");
+  }
+
+  private void useStack(String attributes) throws IOException {
+    String stack = STACK.formatted(attributes.replace('\'', '"'), port);
+    Path file = Files.writeString(directory.resolve("stack.xml"), stack);
+    voters.with("config-file", file.toString());
+  }
+
+  private void assertAddresses(String listening, String advertised) {
+    voters.start("n1");
+    JChannel channel =
+        await().until(() -> voters.channel("n1"), found -> found != null && found.isConnected());
+    ParallelTcp transport = (ParallelTcp) channel.getProtocolStack().getTransport();
+
+    assertThat(transport.getBindAddress().getHostAddress()).isEqualTo(listening);
+    assertThat(transport.getBindPort()).isEqualTo(port);
+    assertThat(transport.localPhysicalAddress()).hasToString(advertised + ":" + port);
+    assertThat(transport.getClientBindAddr()).isNull();
+    assertThat(transport.getDiagnosticsHandler().isEnabled()).isFalse();
+  }
+}
