@@ -124,7 +124,7 @@ final class TlsTest {
 
   @Test
   void theRoleInACertificateLimitsWhatItsOwnerCanDo() throws Exception {
-    certificates.selfSigned("voter", "CN=n1,OU=primacy-voter,O=Bank");
+    certificates.selfSigned("voter", "CN=n1,OU=loans+OU=primacy-voter,O=Bank");
     certificates.selfSigned("writer", "CN=backup,OU=primacy-writer,O=Bank");
     certificates.selfSigned("reader", "CN=dashboard,OU=primacy-reader,O=Bank");
     certificates.selfSigned("unknown", "CN=x,OU=primacy-king,O=Bank");
