@@ -154,7 +154,7 @@ final class ClientListener implements AutoCloseable {
    * certificate names no role, or the connection has ended.
    */
   private ClientConnection openConnection(Socket socket, Socket plainSocket) throws IOException {
-    Share share = registerClient(socket.getInetAddress());
+    Wire.Memory share = registerClient(socket.getInetAddress());
     try {
       return new ClientConnection(
           socket,
@@ -173,8 +173,9 @@ final class ClientListener implements AutoCloseable {
     client.close();
   }
 
-  private synchronized Share registerClient(InetAddress address) throws IOException {
-    Usage perAddress = usage.computeIfAbsent(address, key -> new Usage());
+  /** Counts a client until its memory is {@linkplain Wire.Memory#releaseAll released}. */
+  synchronized Wire.Memory registerClient(InetAddress address) throws IOException {
+    Usage perAddress = usage.getOrDefault(address, new Usage());
     if (total.clients >= MAX_CLIENTS || perAddress.clients >= MAX_CLIENTS / 2) {
       throw new IOException(
           "there are "
@@ -183,6 +184,7 @@ final class ClientListener implements AutoCloseable {
               + perAddress.clients
               + " of them from this address");
     }
+    usage.put(address, perAddress);
     total.clients++;
     perAddress.clients++;
     return new Share(address, perAddress);

@@ -347,15 +347,18 @@ final class RaftGroup {
       try {
         Joined current = join(inbox);
         if (!logged.isEmpty()) {
-          LOG.log(Level.INFO, "The voter " + stack.self().id() + " has joined the others");
+          logIfPossible(Level.INFO, "The voter " + stack.self().id() + " has joined the others");
         }
         logged.clear();
         if (failed) {
           inbox.leaveSignal.countDown(); // The log has failed while joining.
         }
         inbox.leaveSignal.await();
-        leave(current);
-        awaitEnd(current.raft());
+        try {
+          leave(current);
+        } finally {
+          awaitEnd(current.raft());
+        }
       } catch (InterruptedException e) {
         // Closing; the loop ends.
       } catch (LinkageError e) {
@@ -365,7 +368,7 @@ final class RaftGroup {
           unavailableReason = describeJoinFailure(e);
         }
         if (!isClosed() && logged.add(e.getClass())) {
-          LOG.log(
+          logIfPossible(
               Level.WARNING,
               "The voter " + stack.self().id() + ": " + unavailableReason + "; trying again");
         }
@@ -373,6 +376,18 @@ final class RaftGroup {
       }
     }
     leave(joined);
+  }
+
+  /*
+   * Tolerates a logger that throws, as it may while memory is short. Otherwise the joining thread
+   * would end, or open a second channel beside one that has joined.
+   */
+  private static void logIfPossible(Level level, String message) {
+    try {
+      LOG.log(level, message);
+    } catch (RuntimeException | Error e) {
+      // There is nowhere to report this. Calls that fail still name the voter's state.
+    }
   }
 
   private Joined join(Inbox inbox) throws Exception {
