@@ -364,7 +364,7 @@ final class NamespaceAccess {
     } else if (code == Code.NONODE || code == Code.BADVERSION) {
       response.complete(resultIfChanged);
     } else {
-      response.completeExceptionally(KeeperException.create(code, path));
+      response.completeExceptionally(ZookeeperErrors.exception(code, path));
     }
   }
 

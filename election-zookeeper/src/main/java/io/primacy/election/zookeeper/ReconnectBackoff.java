@@ -55,8 +55,9 @@ final class ReconnectBackoff {
   }
 
   /**
-   * Records that the ZooKeeper session has expired. An expiry shows that the servers are reachable,
-   * so the new session needs no backoff.
+   * Records that the ZooKeeper session has expired. If a server reported that, the servers are
+   * reachable, so the new session tries each of them at once. Curator and ZooKeeper's client also
+   * expire a session by themselves during an outage, so the length of the next delay is kept.
    */
   synchronized void onSessionExpired() {
     serversTried = 0;

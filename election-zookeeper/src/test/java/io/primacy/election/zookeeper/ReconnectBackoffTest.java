@@ -70,6 +70,17 @@ final class ReconnectBackoffTest {
     }
   }
 
+  @Test
+  void aSessionThatTheClientExpiresDuringAnOutageCostsOnlyOneMoreRound() {
+    for (int i = 0; i < 30; i++) {
+      pauseMillis(3);
+    }
+    backoff.onSessionExpired();
+
+    assertEquals(0, pauseMillis(3) + pauseMillis(3) + pauseMillis(3));
+    assertBetween(3_200, 4_000, pauseMillis(3));
+  }
+
   /* Lets the pause pass. */
   private long pauseMillis(int servers) {
     Duration pause = backoff.beginAttempt(servers, now);
