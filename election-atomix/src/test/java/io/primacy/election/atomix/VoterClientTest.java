@@ -55,6 +55,24 @@ final class VoterClientTest {
     assertThat(asked).filteredOn(id -> !id.equals("n1")).hasSizeBetween(14, 19).contains("n2", "w");
   }
 
+  @Test
+  void callsThatHaveTimedOutLeaveRoomForNewOnes() {
+    refusing = true;
+    RecordMap records = start("n9");
+    List<CompletableFuture<?>> abandoned = new ArrayList<>();
+    for (int i = 0; i < 10_000; i++) {
+      abandoned.add(records.read("x"));
+    }
+    time.advance(Duration.ofMillis(1));
+    abandoned.forEach(call -> call.cancel(false));
+    time.advance(Duration.ofMillis(1));
+
+    CompletableFuture<?> next = records.read("x");
+    time.advance(Duration.ofMillis(1));
+
+    assertThat(next).isNotDone();
+  }
+
   private List<String> refusalsDuring(Duration duration) {
     refusedBy.clear();
     time.advance(duration);
