@@ -95,6 +95,7 @@ final class NettyTransport {
   private final Map<InetAddress, Integer> connectionCounts = new ConcurrentHashMap<>();
   private final Map<Address, String> tlsProblems =
       new ConcurrentHashMap<>(); // TLS problems, by peer.
+  private final Set<Channel> incoming = ConcurrentHashMap.newKeySet();
   private final RefusalLog refusals = new RefusalLog();
   private final AtomicLong lastRequestId = new AtomicLong();
   private final AtomicReference<@Nullable Channel> serverChannel = new AtomicReference<>();
@@ -245,13 +246,26 @@ final class NettyTransport {
    * Closes all connections. Completes when the port is free. Can be called before {@link #listen}.
    */
   CompletableFuture<Void> close() {
+    CompletableFuture<Void> free = freePort();
+    workerGroup.shutdownGracefully(0, 1, TimeUnit.SECONDS);
+    lookups.shutdownNow();
+    return free;
+  }
+
+  /**
+   * Frees the port for good, and then closes the incoming connections, so that their peers connect
+   * to the port's next owner.
+   */
+  CompletableFuture<Void> stopListening() {
+    return freePort().thenRun(() -> incoming.forEach(Channel::close));
+  }
+
+  private CompletableFuture<Void> freePort() {
     CompletableFuture<Void> free = new CompletableFuture<>();
     // The JDK frees the port when the loop ends, not when the channel is closed.
     acceptorGroup
         .shutdownGracefully(0, 1, TimeUnit.SECONDS)
         .addListener(ended -> free.complete(null));
-    workerGroup.shutdownGracefully(0, 1, TimeUnit.SECONDS);
-    lookups.shutdownNow();
     return free;
   }
 
@@ -401,6 +415,8 @@ final class NettyTransport {
   }
 
   private void accept(SocketChannel channel) {
+    incoming.add(channel);
+    channel.closeFuture().addListener(closed -> incoming.remove(channel));
     InetAddress from = channel.remoteAddress().getAddress();
     channel
         .closeFuture()

@@ -111,6 +111,11 @@ final class Network implements AutoCloseable {
     }
   }
 
+  /** Frees the port when a request with this subject arrives. Outgoing connections still work. */
+  void stopListeningOnRequest(String subject) {
+    connections.receive(subject, content -> connections.stopListening().thenApply(free -> content));
+  }
+
   StaticMembership membership() {
     return membership;
   }
