@@ -9,6 +9,6 @@ class KitSampleTest {
 
   @TestFactory
   List<DynamicTest> theBasicRulesHold() {
-    return KitSample.run(AtomixTckTest.class);
+    return KitSample.run(KitWithoutFaults.class);
   }
 }
