@@ -9,6 +9,8 @@ import io.primacy.election.spi.embedded.VoterSettings;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.nio.file.Path;
@@ -18,7 +20,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Stream;
 import org.jgroups.Address;
+import org.jgroups.Global;
 import org.jgroups.PhysicalAddress;
 import org.jgroups.View;
 import org.jgroups.conf.ClassConfigurator;
@@ -51,6 +55,7 @@ import org.jgroups.util.Responses;
 record Stack(
     VoterAddress self, List<VoterAddress> members, Duration failureTimeout, Settings settings) {
 
+  private static final Logger LOG = System.getLogger(Stack.class.getName());
   private static final int RESEND_MILLIS = 100;
 
   /**
@@ -68,6 +73,29 @@ record Stack(
             ? StackFile.read(configFile.get())
                 .protocols(raft, election, new TransportAddress(address, self.port()))
             : defaultProtocols(raft, election, address));
+  }
+
+  /** Names the properties with which an operator may be trying to set this voter's address. */
+  void logHostProperties() {
+    List<String> found =
+        Stream.of(
+                Global.BIND_ADDR,
+                Global.BIND_PORT,
+                Global.EXTERNAL_ADDR,
+                Global.EXTERNAL_PORT,
+                Global.TCP_CLIENT_BIND_ADDR)
+            .filter(name -> System.getProperty(name) != null)
+            .toList();
+    if (!found.isEmpty()) {
+      LOG.log(
+          Level.INFO,
+          "The voter "
+              + self
+              + " takes its address from its settings, not from the system properties "
+              + found
+              + ". Behind NAT, put the public address into primacy.election.raft.members, and the"
+              + " private one into primacy.election.raft.bind.");
+    }
   }
 
   /** Returns the names of all voters. */
@@ -195,9 +223,7 @@ record Stack(
           configs.get(indexOf(GMS_NAME)).getProperties().containsKey("membership_change_policy");
       try {
         others.forEach(ProtocolConfiguration::substituteVariables);
-        address.complete(others.get(0).getProperties());
-        // This is a copy, because JGroups removes the attributes that it has read.
-        Map<String, String> transport = Map.copyOf(others.get(0).getProperties());
+        Map<String, String> transport = address.complete(others.get(0).getProperties());
         List<Protocol> created =
             new ArrayList<>(
                 Configurator.createProtocolsAndInitializeAttrs(others, new ProtocolStack()));

@@ -23,13 +23,14 @@ import org.jgroups.util.Util;
  */
 record TransportAddress(OwnAddress address, int port) {
 
-  /** Sets the attributes from which JGroups is about to create the transport. */
-  void complete(Map<String, String> attributes) {
+  /**
+   * Sets the attributes from which JGroups is about to create the transport.
+   *
+   * @return the attributes to pass to {@link #restore}
+   */
+  Map<String, String> complete(Map<String, String> attributes) {
     if (!attributes.containsKey("bind_addr") && !address.listening().equals(address.advertised())) {
       attributes.putIfAbsent("external_addr", address.advertised().getHostAddress());
-    }
-    if (!attributes.containsKey("bind_addr") || names(Global.BIND_ADDR, address.listening())) {
-      attributes.put("bind_addr", address.listening().getHostAddress());
     }
     if (names(Global.EXTERNAL_ADDR, address.advertised())) {
       attributes.put("external_addr", address.advertised().getHostAddress());
@@ -40,11 +41,20 @@ record TransportAddress(OwnAddress address, int port) {
     if (namesPort(Global.EXTERNAL_PORT)) {
       attributes.put("external_port", Integer.toString(port));
     }
+    Map<String, String> wanted = new HashMap<>(attributes);
+    if (!attributes.containsKey("bind_addr") || names(Global.BIND_ADDR, address.listening())) {
+      wanted.put("bind_addr", address.listening().getHostAddress());
+      // JGroups rejects the wildcard address while it creates the protocols, so it gets a stand-in.
+      attributes.put(
+          "bind_addr", address.listening() instanceof Inet6Address ? "::1" : "127.0.0.1");
+    }
+    return wanted;
   }
 
   /**
-   * Undoes what JGroups has taken from system properties nevertheless. It prefers the property to
-   * the attribute {@code bind_addr}, and the other attributes have no value that means "none".
+   * Sets the real address, and undoes what JGroups has taken from system properties nevertheless.
+   * It prefers the property to the attribute {@code bind_addr}, and the other attributes have no
+   * value that means "none".
    */
   void restore(TP transport, Map<String, String> attributes) throws Exception {
     Configurator.resolveAndAssignField(

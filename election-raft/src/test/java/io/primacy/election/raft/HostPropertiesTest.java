@@ -3,14 +3,22 @@ package io.primacy.election.raft;
 import static io.primacy.testing.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.primacy.election.raft.Stack.StackFile;
+import io.primacy.election.spi.embedded.OwnAddress;
 import io.primacy.election.tck.wire.FreePorts;
+import io.primacy.testing.LogCapture;
 import io.primacy.testing.NeedsLinux;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Properties;
+import java.util.logging.Level;
 import org.jgroups.Global;
 import org.jgroups.JChannel;
+import org.jgroups.protocols.TP;
+import org.jgroups.protocols.raft.ELECTION2;
+import org.jgroups.protocols.raft.RAFT;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -61,7 +69,11 @@ final class HostPropertiesTest {
 
   @Test
   void aVoterListensAtItsMemberAddress() {
-    assertAddresses("127.0.0.1", "127.0.0.1");
+    try (LogCapture log = LogCapture.of(Level.INFO, Stack.class)) {
+      assertAddresses("127.0.0.1", "127.0.0.1");
+
+      assertThat(log.messages()).singleElement().asString().contains(Global.EXTERNAL_ADDR, "NAT");
+    }
   }
 
   @Test
@@ -109,6 +121,24 @@ final class HostPropertiesTest {
     System.setProperty(Global.EXTERNAL_ADDR, "127.0.0.1");
 
     assertAddresses("127.0.0.3", "127.0.0.1");
+  }
+
+  /* Only creates the protocols, so that nothing listens beyond this machine. */
+  @Test
+  void aStackFileWithoutAnAddressCanListenAtTheWildcard() throws IOException {
+    System.clearProperty(Global.BIND_ADDR);
+    useStack("");
+    OwnAddress own =
+        new OwnAddress(InetAddress.getByName("0.0.0.0"), InetAddress.getLoopbackAddress());
+
+    TP transport =
+        (TP)
+            StackFile.read(directory.resolve("stack.xml").toString())
+                .protocols(new RAFT(), new ELECTION2(), new TransportAddress(own, port))
+                .get(0);
+
+    assertThat(transport.getBindAddress()).isEqualTo(own.listening());
+    assertThat(transport.getExternalAddr()).isEqualTo(own.advertised());
   }
 
   private void useStack(String attributes) throws IOException {
