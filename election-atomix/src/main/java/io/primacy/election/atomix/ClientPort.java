@@ -17,6 +17,7 @@ import java.net.ServerSocket;
 import java.net.UnknownHostException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -34,7 +35,8 @@ final class ClientPort {
 
   private static final Logger LOG = System.getLogger(ClientPort.class.getName());
   private static final String RELEASE_SUBJECT = "primacy-release-port";
-  private static final Duration RELEASE_TIMEOUT = Duration.ofSeconds(10);
+  private static final Duration RELEASE_TIMEOUT = Duration.ofSeconds(4);
+  private static final int MAX_RELEASE_REQUESTS = 3;
 
   private final BackendContext context;
   private final Settings settings;
@@ -72,13 +74,31 @@ final class ClientPort {
     }
   }
 
+  /* Asks more than once, because another command can take the port as soon as it is free. */
   private Network claim(VoterAddress configured) {
-    try {
-      return openAt(configured);
-    } catch (BackendException taken) {
-      askToRelease(configured);
-      return openAt(configured);
+    for (int requests = 0; ; requests++) {
+      try {
+        return openAt(configured);
+      } catch (BackendException taken) {
+        if (requests == MAX_RELEASE_REQUESTS) {
+          throw cannotListen(configured, taken);
+        }
+        askToRelease(configured);
+      }
     }
+  }
+
+  private BackendException cannotListen(VoterAddress configured, BackendException failure) {
+    return new BackendException(
+        "This process cannot listen at "
+            + bindHost(configured)
+            + ":"
+            + configured.port()
+            + ": "
+            + Objects.requireNonNullElse(failure.getCause(), failure).getMessage()
+            + ". Stop what uses that port, such as another node or a suspended command; otherwise"
+            + " correct primacy.election.atomix.address or bind.",
+        failure);
   }
 
   private Network openAtFreePort() {
