@@ -13,6 +13,8 @@ import java.util.Map;
 /** The files that this process has open. Needs Linux. */
 public final class OpenFiles {
 
+  private static final int O_DSYNC = 0x1000;
+
   private OpenFiles() {}
 
   /** Returns the open files in a directory and its subdirectories, once for each descriptor. */
@@ -31,6 +33,15 @@ public final class OpenFiles {
       }
     }
     return lines;
+  }
+
+  /** Returns for each descriptor of a file whether the kernel syncs every write. */
+  public static List<Boolean> syncsEachWrite(Path file) throws IOException {
+    return details(file).stream()
+        .filter(line -> line.startsWith("flags:"))
+        .map(line -> Integer.parseInt(line.substring("flags:".length()).strip(), 8))
+        .map(flags -> (flags & O_DSYNC) != 0)
+        .toList();
   }
 
   /* Returns the files by the numbers of their descriptors. */

@@ -18,7 +18,8 @@ import java.util.Optional;
  *
  * <p>On POSIX systems, a process loses its lock when it closes any channel of that file. So a
  * channel that finds the file locked by this process stays open as a spare, which the next attempt
- * uses. A list of the held locks would not do, because another class loader has its own.
+ * uses. A list of the held locks would not do, because another class loader has its own. If that
+ * class loader is unloaded, though, the JDK closes its spare, and the lock is lost.
  */
 final class DirectoryLock implements AutoCloseable {
 

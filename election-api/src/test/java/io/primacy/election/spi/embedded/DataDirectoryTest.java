@@ -1,14 +1,19 @@
 package io.primacy.election.spi.embedded;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.primacy.testing.LogCapture;
+import io.primacy.testing.NeedsLinux;
+import io.primacy.testing.Syncs;
+import java.io.SyncFailedException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.logging.Level;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -83,6 +88,19 @@ final class DataDirectoryTest {
     for (String name : FILES) {
       assertEquals("rw-------", permissions(path.resolve(name)), name);
     }
+  }
+
+  @Test
+  @NeedsLinux("/dev/null accepts every write, but no sync")
+  void theContentOfAReplacedFileIsSynced() {
+    assertThatThrownBy(() -> DataDirectory.writeAndSync(Path.of("/dev/null"), new byte[1]))
+        .isInstanceOf(SyncFailedException.class);
+  }
+
+  @Test
+  @Tag("slow")
+  void theDirectoryOfAReplacedFileIsSynced() throws Exception {
+    assertThat(Syncs.during(() -> DataDirectory.replace(path, "term", new byte[1]))).contains(path);
   }
 
   private void openWithLog() throws Exception {
