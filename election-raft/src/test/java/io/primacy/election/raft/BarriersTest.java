@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.primacy.election.raft.PendingWrites.Barriers;
 import io.primacy.election.spi.Environment;
 import io.primacy.election.spi.EventLoop;
+import io.primacy.election.tck.sim.VirtualTime;
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -34,6 +36,19 @@ final class BarriersTest {
 
     barriers.onNewLeader();
     assertThat(sentIn(3)).isEqualTo(3);
+  }
+
+  @Test
+  void onlyABarrierThatIsSentAfterALeaderChangeWentThroughTheNewLeader() {
+    VirtualTime clock = VirtualTime.seeded(1);
+    Barriers sender = new Barriers(1, command -> {}, clock.newLoop("sending"));
+    sender.send();
+    clock.advance(Duration.ofMillis(5));
+
+    sender.onNewLeader();
+
+    assertThat(sender.wasSentToCurrentLeader(1)).isFalse();
+    assertThat(sender.wasSentToCurrentLeader(2)).isTrue();
   }
 
   private long sentIn(int rounds) {

@@ -9,9 +9,11 @@ import io.primacy.election.raft.Command.RequestId;
 import io.primacy.testing.OwnThread;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.jgroups.Address;
+import org.jgroups.EmptyMessage;
 import org.jgroups.Message;
 import org.jgroups.ObjectMessage;
 import org.jgroups.protocols.raft.AppendEntriesRequest;
@@ -21,6 +23,7 @@ import org.jgroups.protocols.raft.LogEntry;
 import org.jgroups.protocols.raft.election.LeaderElected;
 import org.jgroups.protocols.raft.election.VoteRequest;
 import org.jgroups.protocols.raft.election.VoteResponse;
+import org.jgroups.util.MessageBatch;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -116,6 +119,31 @@ final class DeposedLeaderTest {
           .until(() -> voter.raft.leader() == null);
     }
     vote.join();
+  }
+
+  @Test
+  void neitherItsOwnAnswerNorABroadcastConfirmsTheTerm() {
+    reportTerm(leader, TERM);
+
+    reportTerm(voter.self, TERM);
+    voter.election.up(
+        new EmptyMessage(null)
+            .src(third)
+            .putHeader(voter.election.getId(), new LeaderElected(null).currTerm(TERM)));
+
+    assertFalse(acknowledgesEntry(1));
+  }
+
+  @Test
+  void aBatchOfAnUnconfirmedLeaderIsDroppedToo() {
+    Message message =
+        new ObjectMessage(voter.self, Logs.entries(TERM))
+            .src(leader)
+            .putHeader(voter.raft.getId(), new AppendEntriesRequest(leader, TERM, 0, 0, TERM, 1));
+
+    voter.election.up(new MessageBatch(List.of(message)));
+
+    assertThat(voter.log.lastAppended()).isZero();
   }
 
   private void reportTerm(Address from, long term) {

@@ -2,8 +2,11 @@ package io.primacy.election.raft;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.List;
 import java.util.Optional;
 import org.jgroups.EmptyMessage;
+import org.jgroups.Message;
+import org.jgroups.stack.Protocol;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -23,6 +26,8 @@ final class LogOriginTest {
           a voter that missed the upgrade         |    | 6 | A7 | 9 | false    | true
           before the upgrade                      |    | 6 |    | 9 | false    | true
           another cluster                         | A1 | 5 | B1 | 9 | true     | false
+          only the ids are committed              | A1 | 1 | B1 | 1 | true     | false
+          nothing but its id, and an empty leader | A1 | 1 |    | 0 | false    | false
           another cluster is being founded        | A1 | 5 | B1 | 0 | false    | false
           an empty leader                         | A1 | 5 |    | 0 | false    | false
           an old log and a new cluster            |    | 1 | B1 | 9 | true     | false
@@ -44,6 +49,25 @@ final class LogOriginTest {
     assertThat(voter.conflictsWith(leader)).as(situation).isEqualTo(conflict);
     assertThat(leader.conflictsWith(voter)).as(situation).isEqualTo(conflict);
     assertThat(voter.mayFollow(leader)).as(situation).isEqualTo(follows);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"A1, true", "B1, false"})
+  void onlyMessagesOfTheSameClusterReachRaft(String sendersId, boolean passes) {
+    LogOrigin local = origin("A1", 5);
+    ClusterFilter filter =
+        new ClusterFilter(
+            () -> local, new ForeignVoters("a", List.of("a", "b", "c"), () -> local), (short) 1);
+    filter.setUpProtocol(
+        new Protocol() {
+          @Override
+          public Object up(Message message) {
+            return message;
+          }
+        });
+    Message message = origin(sendersId, 9).addTo(new EmptyMessage().src(LoneVoter.address("b")));
+
+    assertThat(filter.up(message)).isSameAs(passes ? message : null);
   }
 
   private static LogOrigin origin(String id, long committed) {

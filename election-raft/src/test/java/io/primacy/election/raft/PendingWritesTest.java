@@ -112,7 +112,8 @@ final class PendingWritesTest {
     writes.onSnapshotInstalled(new ReplicatedRecords(Formats.NEWEST));
     writes.resendLost(1);
 
-    CompletionException unknown = assertThrows(CompletionException.class, answer::join);
+    CompletionException unknown =
+        assertThrows(CompletionException.class, () -> answer.getNow(null));
     assertEquals(BackendException.class, unknown.getCause().getClass());
     assertEquals(List.of(FIRST, barrier(1)), received);
   }
@@ -125,6 +126,7 @@ final class PendingWritesTest {
 
     writes.onSnapshotInstalled(new ReplicatedRecords(Formats.NEWEST));
 
+    assertThat(first).isDone();
     assertThat(assertThrows(CompletionException.class, first::join).getCause())
         .isSameAs(assertThrows(CompletionException.class, second::join).getCause());
   }
