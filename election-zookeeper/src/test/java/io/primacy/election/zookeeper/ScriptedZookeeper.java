@@ -11,11 +11,14 @@ import org.apache.zookeeper.AddWatchMode;
 import org.apache.zookeeper.AsyncCallback.DataCallback;
 import org.apache.zookeeper.AsyncCallback.MultiCallback;
 import org.apache.zookeeper.AsyncCallback.StatCallback;
+import org.apache.zookeeper.AsyncCallback.StringCallback;
 import org.apache.zookeeper.AsyncCallback.VoidCallback;
+import org.apache.zookeeper.CreateMode;
 import org.apache.zookeeper.KeeperException.Code;
 import org.apache.zookeeper.Op;
 import org.apache.zookeeper.Watcher;
 import org.apache.zookeeper.ZooKeeper;
+import org.apache.zookeeper.data.ACL;
 import org.apache.zookeeper.data.Stat;
 
 /** A client whose answers the test supplies, in the order of the requests. */
@@ -23,6 +26,8 @@ final class ScriptedZookeeper extends ZooKeeper {
 
   private final ArrayDeque<String> requests = new ArrayDeque<>();
   private final ArrayDeque<IntConsumer> answers = new ArrayDeque<>();
+
+  private final Stat stat = new Stat();
 
   ScriptedZookeeper() throws IOException {
     super("127.0.0.1:1", 10_000, event -> {});
@@ -32,6 +37,12 @@ final class ScriptedZookeeper extends ZooKeeper {
     assertEquals(Optional.of(request), next());
     requests.remove();
     answers.remove().accept(code.intValue());
+  }
+
+  /** Answers a request with a znode that this transaction has written. */
+  void answerWithVersion(String request, long zxid) {
+    stat.setMzxid(zxid);
+    answer(request, Code.OK);
   }
 
   /** The first request without an answer. */
@@ -55,7 +66,7 @@ final class ScriptedZookeeper extends ZooKeeper {
 
   @Override
   public void getData(String path, boolean watch, DataCallback callback, Object context) {
-    add("getData", rc -> callback.processResult(rc, path, context, new byte[0], new Stat()));
+    add("getData", rc -> callback.processResult(rc, path, context, new byte[0], stat));
   }
 
   @Override
@@ -66,7 +77,23 @@ final class ScriptedZookeeper extends ZooKeeper {
 
   @Override
   public void exists(String path, Watcher watcher, StatCallback callback, Object context) {
-    add("exists " + path, rc -> callback.processResult(rc, path, context, new Stat()));
+    add("exists " + path, rc -> callback.processResult(rc, path, context, stat));
+  }
+
+  @Override
+  public void create(
+      String path,
+      byte[] data,
+      List<ACL> acl,
+      CreateMode mode,
+      StringCallback callback,
+      Object context) {
+    add("create", rc -> callback.processResult(rc, path, context, path));
+  }
+
+  @Override
+  public void delete(String path, int version, VoidCallback callback, Object context) {
+    add("delete", rc -> callback.processResult(rc, path, context));
   }
 
   private void add(String request, IntConsumer answer) {
