@@ -34,7 +34,8 @@ final class FirstCommit {
             });
   }
 
-  private static void advance(RaftContext raft) {
+  /** Takes the next step for a leader. Must be called on the Raft thread. */
+  static void advance(RaftContext raft) {
     long lastIndex = raft.getLogWriter().getLastIndex();
     if (raft.getCommitIndex() >= lastIndex) {
       // By itself, Atomix would not apply the entry that this class appended.

@@ -6,7 +6,6 @@ import io.primacy.election.spi.BackendException;
 import io.primacy.election.spi.EventLoop;
 import io.primacy.election.spi.ReconnectPause;
 import io.primacy.election.spi.embedded.DataDirectory;
-import java.io.File;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.io.UncheckedIOException;
@@ -352,14 +351,18 @@ final class Readmission {
     void write(String content) throws IOException {
       String text = String.format(Locale.ROOT, "%-" + SIZE + "s", content + checksum(content));
       byte[] bytes = text.getBytes(StandardCharsets.ISO_8859_1);
-      File file = directory.resolve(NAME).toFile();
-      if (file.length() != SIZE) {
+      if (directory.resolve(NAME).toFile().length() != SIZE) {
         DataDirectory.replace(directory, NAME, bytes);
         return;
       }
-      try (RandomAccessFile out = new RandomAccessFile(file, "rwd")) {
+      try (RandomAccessFile out = openSynced()) {
         out.write(bytes);
       }
+    }
+
+    /** Opens the file so that each write is synced. */
+    RandomAccessFile openSynced() throws IOException {
+      return new RandomAccessFile(directory.resolve(NAME).toFile(), "rwd");
     }
 
     private static String checksum(String text) {

@@ -8,14 +8,18 @@ import io.atomix.core.map.AtomicMapEvent;
 import io.atomix.core.map.impl.MapEntryUpdateResult;
 import io.atomix.primitive.event.EventType;
 import io.atomix.primitive.event.PrimitiveEvent;
+import io.atomix.protocols.raft.ReadConsistency;
 import io.atomix.protocols.raft.protocol.CommandResponse;
+import io.atomix.protocols.raft.protocol.OpenSessionRequest;
 import io.atomix.protocols.raft.protocol.OpenSessionResponse;
 import io.atomix.protocols.raft.protocol.PublishRequest;
+import io.atomix.protocols.raft.protocol.QueryRequest;
 import io.atomix.protocols.raft.protocol.QueryResponse;
 import io.atomix.protocols.raft.protocol.RaftClientProtocol;
 import io.atomix.protocols.raft.protocol.RaftResponse.Status;
 import io.atomix.utils.time.Versioned;
 import io.primacy.election.spi.ElectionBackend.StoredRecord;
+import io.primacy.election.spi.ElectionBackend.WriteOutcome;
 import io.primacy.election.spi.EventLoop;
 import io.primacy.election.spi.Registration;
 import io.primacy.election.tck.sim.VirtualTime;
@@ -23,6 +27,7 @@ import java.io.IOException;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
@@ -31,7 +36,7 @@ import java.util.function.Consumer;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** An event answers a read only if this client cannot know of anything newer. */
+/** An event or an answer is used only if this client cannot know of anything newer. */
 final class ReadFromEventTest {
 
   private static final Duration MINUTE = Duration.ofMinutes(1);
@@ -40,6 +45,7 @@ final class ReadFromEventTest {
   private final EventLoop loop = time.newLoop("client");
   private final Deque<CompletableFuture<QueryResponse>> queries = new ArrayDeque<>();
   private final Deque<CompletableFuture<CommandResponse>> commands = new ArrayDeque<>();
+  private final List<Object> requests = new ArrayList<>();
   private long session = 1;
   private Consumer<PublishRequest> events;
   private RecordMap records;
@@ -174,6 +180,51 @@ final class ReadFromEventTest {
     assertThat(queries).hasSize(1);
   }
 
+  @Test
+  void aQueryDemandsTheHighestIndexOfAnyEventOrAnswer() {
+    records.read("x");
+    answerQuery(11);
+    records.write("y", 0, value(12));
+    commit(12);
+    records.read("x");
+    answerQuery(13);
+    records.read("x");
+    runLoop();
+
+    assertThat(sent(QueryRequest.class))
+        .extracting(QueryRequest::index)
+        .containsExactly(10L, 12L, 13L);
+    assertThat(sent(OpenSessionRequest.class))
+        .extracting(OpenSessionRequest::readConsistency)
+        .containsExactly(ReadConsistency.LINEARIZABLE);
+  }
+
+  @Test
+  void aConflictThatAnEventHasOvertakenIsUnknown() {
+    var write = records.write("x", 0, value(0));
+    assertReadsWithoutQuery(10);
+
+    answerCommand(MapEntryUpdateResult.Status.PRECONDITION_FAILED, 9);
+
+    assertThat(write).isCompletedWithValueMatching(WriteOutcome.Unknown.class::isInstance);
+  }
+
+  /* If the voters have applied it, a second attempt would report a false conflict. */
+  @Test
+  void aWriteWithoutAnAnswerIsNotSentAgain() {
+    replaceSession(20);
+
+    assertThat(commands).as("only the one that asks for events").hasSize(1);
+  }
+
+  @Test
+  void aWriteWhoseCallHasEndedIsNotSent() {
+    records.write("x", 10, value(11)).cancel(false);
+    runLoop();
+
+    assertThat(commands).isEmpty();
+  }
+
   private void assertReadsWithoutQuery(long version) {
     int before = queries.size();
     var read = records.readAfterHint("x");
@@ -217,11 +268,17 @@ final class ReadFromEventTest {
     runLoop();
   }
 
+  private <T> List<T> sent(Class<T> type) {
+    return requests.stream().filter(type::isInstance).map(type::cast).toList();
+  }
+
   private void commit(long index) {
+    answerCommand(MapEntryUpdateResult.Status.OK, index);
+  }
+
+  private void answerCommand(MapEntryUpdateResult.Status status, long index) {
     runLoop();
-    byte[] result =
-        KnownTypes.MAP.encode(
-            new MapEntryUpdateResult<>(MapEntryUpdateResult.Status.OK, index, "x", null));
+    byte[] result = KnownTypes.MAP.encode(new MapEntryUpdateResult<>(status, index, "x", null));
     commands
         .remove()
         .complete(
@@ -265,19 +322,21 @@ final class ReadFromEventTest {
         Proxy.newProxyInstance(
             getClass().getClassLoader(),
             new Class<?>[] {RaftClientProtocol.class},
-            (proxy, method, arguments) ->
-                switch (method.getName()) {
-                  case "openSession" ->
-                      completedFuture(
-                          new OpenSessionResponse(Status.OK, null, session, MINUTE.toMillis()));
-                  case "query" -> held(queries);
-                  case "command" -> held(commands);
-                  case "registerPublishListener" -> {
-                    events = (Consumer<PublishRequest>) arguments[1];
-                    yield null;
-                  }
-                  default -> new CompletableFuture<>();
-                });
+            (proxy, method, arguments) -> {
+              requests.addAll(List.of(arguments));
+              return switch (method.getName()) {
+                case "openSession" ->
+                    completedFuture(
+                        new OpenSessionResponse(Status.OK, null, session, MINUTE.toMillis()));
+                case "query" -> held(queries);
+                case "command" -> held(commands);
+                case "registerPublishListener" -> {
+                  events = (Consumer<PublishRequest>) arguments[1];
+                  yield null;
+                }
+                default -> new CompletableFuture<>();
+              };
+            });
   }
 
   private static <T> CompletableFuture<T> held(Deque<CompletableFuture<T>> requests) {

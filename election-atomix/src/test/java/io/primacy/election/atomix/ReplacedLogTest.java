@@ -15,8 +15,10 @@ import io.atomix.protocols.raft.storage.snapshot.SnapshotWriter;
 import io.atomix.utils.time.WallClockTimestamp;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
+import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.Arrays;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -215,6 +217,27 @@ final class ReplacedLogTest {
     bytesToQueue(SNAPSHOT);
 
     await("the entry is applied").until(() -> voters.raft("n1").getLastApplied() == SNAPSHOT);
+  }
+
+  @Test
+  void aLogThatLacksOneEntryAfterItsSnapshotIsRefused() {
+    writer().reset(SNAPSHOT + 2);
+    append();
+    voters.stop("n1");
+
+    assertThatThrownBy(() -> voters.start("n1")).hasMessageContaining("no snapshot leads up to");
+  }
+
+  @Test
+  void aLogThatLacksTheEndOfAnEarlierSegmentIsRefused() throws IOException {
+    voters.stop("n1");
+    try (FileChannel first =
+        FileChannel.open(
+            log.resolve("election-1.log"), StandardOpenOption.READ, StandardOpenOption.WRITE)) {
+      Segments.erase(first, Segments.positionOf(first, 3), first.size());
+    }
+
+    assertThatThrownBy(() -> voters.start("n1")).hasMessageContaining("entry 3 is missing");
   }
 
   /* Commits as a follower does, and measures what it allocates to queue the entries. */

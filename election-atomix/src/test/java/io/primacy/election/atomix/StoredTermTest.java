@@ -6,6 +6,10 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.primacy.election.atomix.Readmission.TermFile;
 import io.primacy.election.spi.BackendException;
+import io.primacy.testing.NeedsLinux;
+import io.primacy.testing.OpenFiles;
+import java.io.IOException;
+import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
@@ -71,6 +75,15 @@ final class StoredTermTest {
       voters.start("n1");
       voters.awaitLeader();
       assertThat(voters.raft("n1").getTerm()).isGreaterThanOrEqualTo(term);
+    }
+  }
+
+  @Test
+  @NeedsLinux("/proc")
+  void eachWriteOfTheTermIsSynced() throws IOException {
+    RandomAccessFile file = new TermFile(path).openSynced();
+    try (file) {
+      assertThat(OpenFiles.syncsEachWrite(path.resolve(TermFile.NAME))).containsExactly(true);
     }
   }
 }

@@ -46,4 +46,31 @@ final class VoteGuardTest {
     voteGuard.release(5, A);
     assertFalse(voteGuard.tryReserve(5, A));
   }
+
+  @Test
+  void nothingFromAnEarlierTermChangesTheVote() {
+    assertTrue(voteGuard.tryReserve(7, A));
+
+    assertFalse(voteGuard.tryReserve(6, A));
+    voteGuard.release(6, A);
+    voteGuard.recordLeader(6, B);
+
+    assertFalse(voteGuard.tryReserve(7, B));
+  }
+
+  @Test
+  void aLeaderDoesNotTakeAVoteThatWasCast() {
+    assertTrue(voteGuard.tryReserve(5, A));
+
+    voteGuard.recordLeader(5, B);
+
+    assertFalse(voteGuard.tryReserve(5, B));
+  }
+
+  @Test
+  void aForbiddenTermStaysForbidden() {
+    voteGuard.forbidTermsUpTo(2);
+
+    assertFalse(voteGuard.tryReserve(3, A));
+  }
 }
