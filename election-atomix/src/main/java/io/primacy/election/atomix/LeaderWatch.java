@@ -272,7 +272,7 @@ final class LeaderWatch {
         && stillFollows
         && raft.getRaftRole() instanceof FollowerRole follower
         && raft.getState() == RaftContext.State.READY
-        && readmission.mayVote(raft)
+        && readmission.tryEnableVoting(raft)
         && stagger.tryAcquire(System.nanoTime(), raft.getElectionTimeout())) {
       electionsStarted.incrementAndGet();
       LOG.log(

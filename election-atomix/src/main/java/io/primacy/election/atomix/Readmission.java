@@ -1,10 +1,8 @@
 package io.primacy.election.atomix;
 
-import io.atomix.cluster.MemberId;
 import io.atomix.protocols.raft.impl.RaftContext;
 import io.primacy.election.spi.BackendException;
 import io.primacy.election.spi.EventLoop;
-import io.primacy.election.spi.ReconnectPause;
 import io.primacy.election.spi.embedded.DataDirectory;
 import java.io.IOException;
 import java.io.RandomAccessFile;
@@ -15,23 +13,19 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.HashMap;
-import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Pattern;
 import java.util.zip.CRC32C;
 
 /**
  * Lets a voter with an empty directory take part again. Such a voter is new, or has lost the
- * entries that it acknowledged and its votes; it cannot know which. Therefore it asks every other
- * voter for its term and its last entry. It votes when it has all these entries, and only in later
- * terms. A voter that still has its data directory does not ask.
+ * entries that it acknowledged and its votes; it cannot know which. If it voted at once, it could
+ * elect a leader that lacks those entries, or vote twice in one term. So it first goes through the
+ * {@link Stage stages}, and the {@link TermFile} lets it continue in the same stage after a
+ * restart.
  *
  * <p>Its process does not use the store until then, although the other voters could serve it
  * earlier, because operators stop the next voter as soon as this one appears to work.
@@ -42,24 +36,37 @@ final class Readmission {
   static final String SUBJECT = "primacy-how-far";
   private static final Duration CATCH_UP_POLL = Duration.ofMillis(25);
 
+  /** The stages of a readmission, in their order. A voter with an intact log starts in the last. */
+  private enum Stage {
+    /**
+     * The voter is inactive, and asks every other voter for its term and its last entry. The term
+     * file is empty.
+     */
+    ASKING,
+    /**
+     * The voter receives entries from the leader, but does not vote. The term file names the
+     * highest term and index that the others have reported.
+     */
+    CATCHING_UP,
+    /** The voter has all those entries, and votes in later terms. The index in the file is 0. */
+    VOTING
+  }
+
   private final Network network;
   private final TermFile file;
   private final VoteGuard voteGuard;
   private final EventLoop loop;
-
+  private final PositionSurvey survey;
   private final CompletableFuture<Void> usable = new CompletableFuture<>();
 
-  // Only the loop changes the next four fields.
-  private final Map<MemberId, LogPosition> answers = new ConcurrentHashMap<>();
-  private final Map<MemberId, CompletableFuture<?>> lastQueries = new HashMap<>();
-  private final ReconnectPause backoff = new ReconnectPause(Duration.ofMillis(100));
-  private int earlyQueriesLeft; // How many more times queryEarly may skip the current backoff.
-
-  private volatile boolean awaitingPositions;
   private volatile boolean closed;
-  // The log index that this voter must reach before it votes; 0 once it has caught up.
+  private volatile boolean awaitingPositions;
+
+  /** The highest term in the term file. Guarded by this. */
+  private long storedTerm;
+
+  /** The index that the log must reach before this voter votes, or 0. Changed under the lock. */
   private volatile long requiredIndex;
-  private long storedTerm; // Guarded by this. The highest stored term.
 
   /** The term and the last entry of a voter. */
   record LogPosition(long term, long index) {
@@ -84,36 +91,38 @@ final class Readmission {
     this.file = file;
     this.voteGuard = voteGuard;
     this.loop = loop;
+    this.survey = new PositionSurvey(network, loop);
+  }
+
+  private Stage stage() {
+    if (awaitingPositions) {
+      return Stage.ASKING;
+    }
+    return requiredIndex > 0 ? Stage.CATCHING_UP : Stage.VOTING;
   }
 
   /** Starts to answer the other voters. Runs {@code takePart} when this voter may take part. */
   void begin(RaftContext raft, Runnable takePart) {
-    Runnable admit =
-        () -> {
-          // Set the term before any request arrives, so that this voter cannot give a deposed
-          // leader a majority.
-          raft.getThreadContext().execute(() -> raft.setTerm(storedTerm()));
-          takePart.run();
-          awaitEntries(raft);
-        };
     network
         .messenger()
         .subscribe(
             SUBJECT,
             bytes -> bytes,
             question -> {
-              loop.execute(() -> queryEarly(admit));
+              loop.execute(survey::onOtherVoterStarted);
               return localPosition(raft);
             },
             Readmission::bytes);
-    // An earlier release deletes the file after catching up. An empty file marks a new directory.
-    String storedPosition = file.read().orElse("0 0");
-    if (storedPosition.isEmpty()) {
-      awaitingPositions = true;
-      loop.execute(() -> queryPeriodically(admit));
+    Optional<LogPosition> stored = file.position();
+    if (stored.isPresent()) {
+      requireCatchUp(stored.get().max(new LogPosition(raft.getTerm(), 0)));
+      admit(raft, takePart);
     } else {
-      requireCatchUp(LogPosition.parse(storedPosition).max(new LogPosition(raft.getTerm(), 0)));
-      admit.run();
+      awaitingPositions = true;
+      loop.execute(
+          () ->
+              survey.start(
+                  this::onMajorityAnswered, highest -> onAllAnswered(highest, raft, takePart)));
     }
   }
 
@@ -122,9 +131,112 @@ final class Readmission {
     return usable;
   }
 
+  /** Returns whether this voter still waits for other voters' log positions, and so is inactive. */
+  boolean isAwaitingPositions() {
+    return stage() == Stage.ASKING;
+  }
+
+  /** Describes why this voter does not vote yet, as a sentence; empty if it may vote. */
+  String notVotingReason() {
+    return switch (stage()) {
+      case ASKING ->
+          "this voter's directory is new, so it waits until each of the others reports its last"
+              + " log entry; missing: "
+              + survey.missing();
+      case CATCHING_UP -> VoterSurvey.Report.REFILLING;
+      case VOTING -> "";
+    };
+  }
+
+  void close() {
+    closed = true;
+    survey.stop();
+    network.messenger().unsubscribe(SUBJECT);
+  }
+
+  // ---- From ASKING to CATCHING_UP
+
+  /*
+   * If three of four other voters answer and the last is down, this voter cannot vote until that one
+   * returns. The store works without it, though, so its process need not wait.
+   */
+  private void onMajorityAnswered() {
+    if (usable.complete(null)) {
+      LOG.log(
+          Level.WARNING, "This process uses the store, but does not vote: " + notVotingReason());
+    }
+  }
+
+  private void onAllAnswered(LogPosition highest, RaftContext raft, Runnable takePart) {
+    // This comes first. If the file cannot be written, the survey goes on and calls again.
+    requireCatchUp(highest);
+    survey.stop();
+    awaitingPositions = false;
+    admit(raft, takePart);
+  }
+
+  private synchronized void requireCatchUp(LogPosition position) {
+    voteGuard.forbidTermsUpTo(position.term());
+    requiredIndex = position.index();
+    store(position);
+    storedTerm = position.term();
+    if (requiredIndex > 0) {
+      LOG.log(
+          Level.WARNING,
+          "This voter''s directory was empty while the others had records; it votes when it has"
+              + " caught up with entry {0}",
+          Long.toString(requiredIndex));
+    }
+  }
+
+  private void admit(RaftContext raft, Runnable takePart) {
+    // Set the term before any request arrives, so that this voter cannot give a deposed leader a
+    // majority.
+    raft.getThreadContext().execute(() -> raft.setTerm(storedTerm()));
+    takePart.run();
+    awaitEntries(raft);
+  }
+
+  // ---- From CATCHING_UP to VOTING
+
+  /* Polls until the log has caught up. Checks on the Raft thread, which writes the log. */
+  private void awaitEntries(RaftContext raft) {
+    if (stage() == Stage.VOTING) {
+      usable.complete(null);
+    } else if (!closed) {
+      CompletableFuture.supplyAsync(() -> tryEnableVoting(raft), raft.getThreadContext())
+          .whenComplete((may, error) -> loop.schedule(CATCH_UP_POLL, () -> awaitEntries(raft)));
+    }
+  }
+
+  /**
+   * Ends the catching up if the log has reached the required entry, and returns whether this voter
+   * may vote. Elections call this too, so that a voter whose last entry has only just arrived does
+   * not refuse its vote until the next poll. Can block on the disk.
+   */
+  boolean tryEnableVoting(RaftContext raft) {
+    if (stage() == Stage.CATCHING_UP && raft.getLogWriter().getLastIndex() >= requiredIndex) {
+      // The entries must be on disk before the term file says that this voter has caught up.
+      raft.getLogWriter().flush();
+      markCaughtUp();
+    }
+    return stage() == Stage.VOTING;
+  }
+
+  private synchronized void markCaughtUp() {
+    store(new LogPosition(storedTerm, 0));
+    requiredIndex = 0;
+  }
+
+  // ---- The stored term
+
   /**
    * Stores a term before this voter uses it. After a restart, the voter votes only in later terms
    * and follows no leader of an earlier one.
+   *
+   * <p>This must not be called while the voter is still asking, because a file with a term and no
+   * index says that the voter has caught up. {@link SafeMessages} rejects the requests that would
+   * lead here.
    */
   synchronized void storeTerm(long term) throws IOException {
     if (term > storedTerm) {
@@ -137,144 +249,15 @@ final class Readmission {
     return storedTerm;
   }
 
-  /** Returns whether this voter still waits for other voters' log positions, and so is inactive. */
-  boolean isAwaitingPositions() {
-    return awaitingPositions;
-  }
-
-  /** Returns whether this voter has all entries that it may have acknowledged. */
-  boolean mayVote(RaftContext raft) {
-    if (awaitingPositions) {
-      return false;
-    }
-    if (requiredIndex > 0 && raft.getLogWriter().getLastIndex() >= requiredIndex) {
-      // The entries must be on disk before the term file says that this voter has caught up.
-      raft.getLogWriter().flush();
-      markCaughtUp();
-    }
-    return requiredIndex == 0;
-  }
-
-  private synchronized void markCaughtUp() {
-    try {
-      file.write(new LogPosition(storedTerm, 0).toString());
-      requiredIndex = 0;
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
-  }
-
-  /** Describes why this voter does not vote yet, as a sentence; empty if it may vote. */
-  String notVotingReason() {
-    if (awaitingPositions) {
-      return "this voter's directory is new, so it waits until each of the others reports its last"
-          + " log entry; missing: "
-          + missing();
-    }
-    return requiredIndex > 0 ? VoterSurvey.Report.REFILLING : "";
-  }
-
-  void close() {
-    closed = true;
-    network.messenger().unsubscribe(SUBJECT);
-  }
-
-  private List<MemberId> missing() {
-    Set<MemberId> answered = Map.copyOf(answers).keySet();
-    return network.membership().otherVoters().stream()
-        .filter(id -> !answered.contains(id))
-        .toList();
-  }
-
-  private void queryPeriodically(Runnable admit) {
-    if (closed || !awaitingPositions) {
-      return;
-    }
-    Duration delay = backoff.begin(System.nanoTime(), false); // A new voter has no lease.
-    loop.schedule(delay, () -> queryPeriodically(admit));
-    int others = network.membership().otherVoters().size();
-    earlyQueriesLeft = others;
-    // If the voters that answered are a majority (three of five), the store works without this one.
-    if (answers.size() > (others + 1) / 2 && usable.complete(null)) {
-      LOG.log(
-          Level.WARNING, "This process uses the store, but does not vote: " + notVotingReason());
-    }
-    missing().forEach(other -> lastQueries.put(other, queryPosition(other, admit)));
-    admitIfAllAnswered(admit);
-  }
-
-  /*
-   * A query from another voter means that it has just started, so there is no need to wait out the
-   * backoff. A pending query must end first, or two new voters would use up their early queries on
-   * each other.
-   */
-  private void queryEarly(Runnable admit) {
-    if (awaitingPositions && earlyQueriesLeft > 0) {
-      earlyQueriesLeft--;
-      lastQueries.replaceAll(
-          (other, last) -> last.thenCompose(ended -> queryPosition(other, admit)));
-    }
-  }
-
-  /*
-   * Requests a voter's log position. Completes normally and on the loop, with or without an answer.
-   */
-  private CompletableFuture<?> queryPosition(MemberId other, Runnable admit) {
-    if (closed || answers.containsKey(other)) {
-      return CompletableFuture.completedFuture(null);
-    }
-    CompletableFuture<Void> ended = new CompletableFuture<>();
-    network
-        .ask(other, SUBJECT, new byte[0])
-        .thenApply(bytes -> LogPosition.parse(new String(bytes, StandardCharsets.UTF_8)))
-        .whenComplete(
-            (position, error) ->
-                loop.execute(
-                    () -> {
-                      if (error == null) {
-                        answers.put(other, position);
-                        admitIfAllAnswered(admit);
-                      }
-                      ended.complete(null);
-                    }));
-    return ended;
-  }
-
-  private void admitIfAllAnswered(Runnable admit) {
-    if (!closed && awaitingPositions && missing().isEmpty()) {
-      requireCatchUp(answers.values().stream().reduce(new LogPosition(0, 0), LogPosition::max));
-      awaitingPositions = false;
-      admit.run();
-    }
-  }
-
-  /* Polls until the log has caught up. Checks on the Raft thread, which writes the log. */
-  private void awaitEntries(RaftContext raft) {
-    if (requiredIndex == 0) {
-      usable.complete(null);
-    } else if (!closed) {
-      CompletableFuture.supplyAsync(() -> mayVote(raft), raft.getThreadContext())
-          .whenComplete((may, error) -> loop.schedule(CATCH_UP_POLL, () -> awaitEntries(raft)));
-    }
-  }
-
-  private synchronized void requireCatchUp(LogPosition position) {
-    voteGuard.forbidTermsUpTo(position.term());
-    requiredIndex = position.index();
+  private void store(LogPosition position) {
     try {
       file.write(position.toString());
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
-    storedTerm = position.term();
-    if (requiredIndex > 0) {
-      LOG.log(
-          Level.WARNING,
-          "This voter''s directory was empty while the others had records; it votes when it has"
-              + " caught up with entry {0}",
-          Long.toString(requiredIndex));
-    }
   }
+
+  // ---- Answering the other voters
 
   private static CompletableFuture<LogPosition> localPosition(RaftContext raft) {
     return CompletableFuture.supplyAsync(
@@ -333,6 +316,13 @@ final class Readmission {
       } catch (IOException e) {
         throw new BackendException("The file " + file + " cannot be read: " + e, e);
       }
+    }
+
+    /** Returns the term and the required index, or empty if the directory is new. */
+    Optional<LogPosition> position() {
+      // An earlier release deletes the file once it has caught up, so no file means no requirement.
+      String content = read().orElse("0 0");
+      return content.isEmpty() ? Optional.empty() : Optional.of(LogPosition.parse(content));
     }
 
     /** Returns the highest term that this voter has used; empty if only Atomix has stored it. */
