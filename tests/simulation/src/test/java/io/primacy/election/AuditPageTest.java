@@ -7,6 +7,7 @@ import java.lang.reflect.Method;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Locale;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -16,6 +17,7 @@ class AuditPageTest {
 
   private static final Path PAGE = Path.of("../../docs/internals/audit.md");
   private static final Path MODEL = Path.of("../../docs/model/election.pml");
+  private static final String ROW_OF_STORE = "\\| (?:Raft|Atomix|ZooKeeper)[ ,].*";
   private static final List<String> PACKAGES =
       List.of(
           "",
@@ -33,20 +35,53 @@ class AuditPageTest {
 
   @Test
   void everyClassExists() throws IOException {
-    assertThat(find("`([A-Z][a-z]\\w*)`", PAGE))
+    assertThat(find("`([A-Z][a-z]\\w*)`", electionPart()))
         .isNotEmpty()
         .allMatch(name -> classes(name).count() == 1);
   }
 
   @Test
   void everyMethodAndTestExists() throws IOException {
-    assertThat(find("`([A-Z]\\w*\\.\\w+)`", PAGE)).isNotEmpty().allMatch(AuditPageTest::exists);
+    assertThat(find("`([A-Z]\\w*\\.\\w+)`", electionPart()))
+        .isNotEmpty()
+        .allMatch(AuditPageTest::exists);
   }
 
   @Test
   void thePageNamesExactlyTheChecksOfTheModel() throws IOException {
     String macro = "\\b(NO_[A-Z_]+)";
-    assertThat(find(macro, PAGE)).isNotEmpty().hasSameElementsAs(find(macro, MODEL));
+    assertThat(find(macro, electionPart()))
+        .isNotEmpty()
+        .hasSameElementsAs(find(macro, Files.readString(MODEL)));
+  }
+
+  /* The stores are not on this module's class path, so this reads their sources. */
+  @Test
+  void everyMethodAndTestOfTheStoresExists() throws IOException {
+    List<String> rows = find("(?m)^(" + ROW_OF_STORE + ")", Files.readString(PAGE));
+
+    assertThat(rows).isNotEmpty();
+    for (String row : rows) {
+      String store = row.split("\\|", -1)[1].strip().toLowerCase(Locale.ROOT);
+      for (String name : find("`([\\w.]+)`", row)) {
+        String[] parts = name.split("\\.", 2);
+        assertThat(source(store, parts[0])).content().contains(" " + parts[parts.length - 1]);
+      }
+    }
+  }
+
+  private static Path source(String store, String type) {
+    boolean isShared = store.contains(",");
+    return Path.of(
+        "../../election-" + (isShared ? "api" : store),
+        type.endsWith("Test") ? "src/test/java" : "src/main/java",
+        "io/primacy/election",
+        isShared ? "spi/embedded" : store,
+        type + ".java");
+  }
+
+  private static String electionPart() throws IOException {
+    return Files.readString(PAGE).replaceAll("(?m)^" + ROW_OF_STORE, "");
   }
 
   private static boolean exists(String qualified) {
@@ -67,11 +102,7 @@ class AuditPageTest {
                     Class.forName(module, "io.primacy.election." + each + simpleName)));
   }
 
-  private static List<String> find(String regex, Path file) throws IOException {
-    return Pattern.compile(regex)
-        .matcher(Files.readString(file))
-        .results()
-        .map(found -> found.group(1))
-        .toList();
+  private static List<String> find(String regex, String text) {
+    return Pattern.compile(regex).matcher(text).results().map(found -> found.group(1)).toList();
   }
 }
