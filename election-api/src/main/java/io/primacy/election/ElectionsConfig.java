@@ -366,7 +366,7 @@ public final class ElectionsConfig {
       List<Problem> problems =
           Timing.isValidLease(requireNonNull(longest, "longest"))
               ? Timing.shortestLeaseProblems(shortest, longest)
-              : List.of(ConfigReader.restateForLongestLease(Timing.invalidLease(longest)));
+              : List.of(TimingReader.restateForLongestLease(Timing.invalidLease(longest)));
       if (!problems.isEmpty()) {
         throw ConfigurationException.of(problems);
       }
