@@ -24,6 +24,6 @@ class ProcessGroupTest {
   }
 
   private static boolean isAbandoned(String group, List<String> neighbours) {
-    return ProcessGroup.isAbandoned(Path.of("/sys/fs/cgroup", group), "primacy-n1-", neighbours);
+    return ControlGroup.isAbandoned(Path.of("/sys/fs/cgroup", group), "primacy-n1-", neighbours);
   }
 }
