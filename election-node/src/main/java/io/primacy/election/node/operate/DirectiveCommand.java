@@ -64,7 +64,7 @@ abstract class DirectiveCommand implements Callable<Integer> {
    */
   final boolean warnIfNeverSeen(
       OperatorSession operator, Optional<String> node, List<ElectionView> views) {
-    warning = operator.neverSeenMessage(node, views);
+    warning = operator.catalog().neverSeenMessage(node, views);
     warning.ifPresent(
         message ->
             options.warn(message + " Check the name, unless it has simply not been started yet."));

@@ -47,8 +47,8 @@ public final class DirectiveCommands {
 
     private List<String> names(OperatorSession operator) {
       return election == null
-          ? operator.electionNames()
-          : List.of(operator.requireElectionOrNew(election));
+          ? operator.catalog().electionNames()
+          : List.of(operator.catalog().requireElectionOrNew(election));
     }
 
     private OperatorSession open(CommandOptions options) {
@@ -106,7 +106,7 @@ public final class DirectiveCommands {
       List<String> elections = selection.names(operator);
       List<ElectionView> views = readElections(operator, elections);
       Optional<String> targetNode =
-          Optional.ofNullable(node).map(name -> operator.requireNodeOrNew(name, views));
+          Optional.ofNullable(node).map(name -> operator.catalog().requireNodeOrNew(name, views));
       if (warnIfNeverSeen(operator, targetNode, views) && targetNode.isPresent()) {
         warnIfNeverSeen(operator, Optional.empty(), views);
       }
@@ -191,7 +191,7 @@ public final class DirectiveCommands {
       List<String> elections = selection.names(operator);
       List<ElectionView> views = readElections(operator, elections);
       Optional<String> targetNode =
-          Optional.ofNullable(node).map(name -> operator.requireNodeOrNew(name, views));
+          Optional.ofNullable(node).map(name -> operator.catalog().requireNodeOrNew(name, views));
       if (warnIfNeverSeen(operator, targetNode, views) && targetNode.isPresent()) {
         warnIfNeverSeen(operator, Optional.empty(), views);
       }
@@ -260,7 +260,7 @@ public final class DirectiveCommands {
 
     @Override
     void execute(OperatorSession operator) {
-      ElectionView view = operator.view(operator.requireElection(election));
+      ElectionView view = operator.view(operator.catalog().requireElection(election));
       if (node == null) {
         warnIfNeverSeen(operator, Optional.empty(), List.of(view));
         Optional<String> preferred =
@@ -270,7 +270,7 @@ public final class DirectiveCommands {
                 .flatMap(Directive::node);
         clear(operator, List.of(election), Directive.Kind.PREFER, preferred);
       } else {
-        String nodeName = operator.requireNode(node, List.of(view));
+        String nodeName = operator.catalog().requireNode(node, List.of(view));
         warnIfNeverSeen(operator, Optional.of(nodeName), List.of(view));
         set(
             operator,
@@ -317,9 +317,9 @@ public final class DirectiveCommands {
 
     @Override
     void execute(OperatorSession operator) {
-      List<String> elections = List.of(operator.requireElection(election));
+      List<String> elections = List.of(operator.catalog().requireElection(election));
       List<ElectionView> views = operator.views(elections);
-      String nodeName = operator.requireNode(node, views);
+      String nodeName = operator.catalog().requireNode(node, views);
       warnIfNeverSeen(operator, Optional.of(nodeName), views);
       if (priority == null) {
         clear(operator, elections, Directive.Kind.PRIORITY, Optional.of(nodeName));
@@ -347,10 +347,15 @@ public final class DirectiveCommands {
 
     @Override
     void execute(OperatorSession operator) {
-      List<ElectionView> views = readElections(operator, operator.electionNames());
-      String nodeName = operator.requireNodeOrNew(operator.nodeOrConfigured(node), views);
+      List<ElectionView> views = readElections(operator, operator.catalog().electionNames());
+      String nodeName =
+          operator.catalog().requireNodeOrNew(operator.catalog().nodeOrConfigured(node), views);
       warnIfNeverSeen(operator, Optional.of(nodeName), views);
-      clear(operator, operator.electionNames(), Directive.Kind.DRAIN, Optional.of(nodeName));
+      clear(
+          operator,
+          operator.catalog().electionNames(),
+          Directive.Kind.DRAIN,
+          Optional.of(nodeName));
       new UnlistedGroups(operator).stillDrainedWarning(nodeName).ifPresent(options::warn);
     }
   }

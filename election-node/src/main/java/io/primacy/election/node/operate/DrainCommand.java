@@ -54,9 +54,10 @@ public final class DrainCommand extends DirectiveCommand {
 
   @Override
   void execute(OperatorSession operator) {
-    List<ElectionView> views = readElections(operator, operator.electionNames());
+    List<ElectionView> views = readElections(operator, operator.catalog().electionNames());
     List<String> elections = views.stream().map(ElectionView::election).toList();
-    String name = operator.requireNodeOrNew(operator.nodeOrConfigured(node), views);
+    String name =
+        operator.catalog().requireNodeOrNew(operator.catalog().nodeOrConfigured(node), views);
     boolean seen = warnIfNeverSeen(operator, Optional.of(name), views);
     new UnlistedGroups(operator).notDrainedWarning(name).ifPresent(options::warn);
     Actor actor = actor();

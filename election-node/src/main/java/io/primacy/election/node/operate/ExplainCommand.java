@@ -38,7 +38,7 @@ public final class ExplainCommand implements Callable<Integer> {
   @Override
   public Integer call() {
     try (OperatorSession operator = options.open()) {
-      SuccessionPreview preview = operator.preview(operator.requireElection(election));
+      SuccessionPreview preview = operator.preview(operator.catalog().requireElection(election));
       List<String> sentences = new Explanation(preview, operator.config().timing()).sentences();
       var object = Json.object().put("election", election);
       sentences.forEach(object.putArray("sentences")::add);

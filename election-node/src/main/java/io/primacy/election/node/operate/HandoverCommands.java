@@ -58,8 +58,8 @@ public final class HandoverCommands {
     public Integer call() throws InterruptedException {
       waiter.check(options);
       try (OperatorSession operator = options.open()) {
-        ElectionView view = operator.view(operator.requireElection(election));
-        String targetNode = operator.requireNode(target, List.of(view));
+        ElectionView view = operator.view(operator.catalog().requireElection(election));
+        String targetNode = operator.catalog().requireNode(target, List.of(view));
         Actor actor = confirmation.actor(options);
         String leader = leaderName(view);
         if (leader.equals(targetNode)) {
@@ -135,7 +135,7 @@ public final class HandoverCommands {
             "--cool-down " + coolDown + ": write 0 to " + MAX_COOL_DOWN_SECONDS + " seconds.");
       }
       try (OperatorSession operator = options.open()) {
-        ElectionView view = operator.view(operator.requireElection(election));
+        ElectionView view = operator.view(operator.catalog().requireElection(election));
         Actor actor = confirmation.actor(options);
         if (view.leader().isEmpty()) {
           return print(options, operator, election, HandoverOutcome.NOT_LEADER, Optional.empty());

@@ -41,7 +41,7 @@ public final class HistoryCommand implements Callable<Integer> {
   @Override
   public Integer call() {
     try (OperatorSession operator = options.open()) {
-      String name = operator.requireElection(election);
+      String name = operator.catalog().requireElection(election);
       ElectionDetails details =
           operator.await(
               "read " + name, operator.withRetries(() -> operator.administration().details(name)));

@@ -42,7 +42,8 @@ final class LockSets {
     } catch (IllegalArgumentException e) {
       throw CommandException.refused(String.valueOf(e.getMessage()));
     }
-    Optional<List<String>> known = view.keys().isEmpty() ? operator.lockSets() : Optional.empty();
+    Optional<List<String>> known =
+        view.keys().isEmpty() ? operator.catalog().lockSets() : Optional.empty();
     if (known.isPresent() && !known.get().contains(set)) {
       throw CommandException.refused(
           "The set of locks '%s' has never been used in namespace '%s'.%s"

@@ -62,6 +62,7 @@ public final class LocksCommand implements Callable<Integer> {
     String namespace = operator.config().namespace();
     List<String> sets =
         operator
+            .catalog()
             .lockSets()
             .orElseThrow(
                 () ->

@@ -64,8 +64,8 @@ public final class RecoveryCommands {
     public Integer call() {
       try (OperatorSession operator = options.namespaces().openWithElectionsOrLocks()) {
         Clock clock = Clock.systemUTC();
-        List<ElectionView> views = operator.views(operator.electionNames());
-        String nodeName = operator.requireSeenNode(node, views);
+        List<ElectionView> views = operator.views(operator.catalog().electionNames());
+        String nodeName = operator.catalog().requireSeenNode(node, views);
         // Take the incarnation from the elections too, because after a forged write the recorded
         // leader may have no session in the store.
         long leaderIncarnation =
@@ -250,7 +250,8 @@ public final class RecoveryCommands {
           // Accept any election that exists: each shard has one, which no configuration lists.
           String name = CommandException.requireValid("election", String.valueOf(election));
           ElectionView view = operator.current(name);
-          throw notDamaged("Election " + (view.exists() ? name : operator.requireElection(name)));
+          throw notDamaged(
+              "Election " + (view.exists() ? name : operator.catalog().requireElection(name)));
         }
         if (!operator.session(CommandException.requireValid("node", session)).exists()) {
           throw CommandException.refused(

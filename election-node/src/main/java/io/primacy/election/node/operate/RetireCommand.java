@@ -44,7 +44,7 @@ public final class RetireCommand implements Callable<Integer> {
             "Election '"
                 + election
                 + "' has never been seen in this namespace."
-                + Texts.suggestion(election, operator.storedElections()));
+                + Texts.suggestion(election, operator.catalog().storedElections()));
       }
       Set<String> alive = new TreeSet<>(found.livingCandidates());
       found

@@ -65,8 +65,8 @@ public final class ServeCommand implements Callable<Integer> {
     }
     HttpConfig http = new HttpConfig(bind, port, hostNames);
     try (OperatorSession operator = options.namespaces().openSingle()) {
-      if (operator.electionNames().isEmpty()) {
-        options.warn(operator.noElectionsMessage());
+      if (operator.catalog().electionNames().isEmpty()) {
+        options.warn(operator.catalog().noElectionsMessage());
       }
       Registration server = open(http, operator);
       try {
@@ -109,7 +109,7 @@ public final class ServeCommand implements Callable<Integer> {
   private synchronized CompletionStage<List<String>> cachedElectionNames(OperatorSession operator) {
     long now = System.nanoTime();
     if (cachedNames == null || now - listedAt >= LIST_INTERVAL.toNanos()) {
-      cachedNames = operator.listAgain();
+      cachedNames = operator.catalog().listAgain();
       listedAt = now;
     }
     return cachedNames;

@@ -74,8 +74,8 @@ public final class WatchCommand implements Callable<Integer> {
     try (OperatorSession operator = options.open()) {
       List<String> names =
           elections.isEmpty()
-              ? operator.electionNames()
-              : elections.stream().map(operator::requireElection).toList();
+              ? operator.catalog().electionNames()
+              : elections.stream().map(operator.catalog()::requireElection).toList();
       operator.views(names); // Fails if the store does not answer.
       names.forEach(name -> observe(operator, name));
       operator.capTimeout(operator.config().timing().lease());
@@ -104,7 +104,10 @@ public final class WatchCommand implements Callable<Integer> {
       if (elections.isEmpty() && now - nextListing >= 0) {
         nextListing = now + LIST_INTERVAL.toNanos();
         // If this fails, the next check fails too and reports it.
-        operator.listAgain().thenAccept(names -> names.forEach(name -> observe(operator, name)));
+        operator
+            .catalog()
+            .listAgain()
+            .thenAccept(names -> names.forEach(name -> observe(operator, name)));
       }
       ElectionView change =
           changes.poll(Math.min(deadline - now, nextPoll - now), TimeUnit.NANOSECONDS);

@@ -388,7 +388,7 @@ class UrlCommandsTest {
               new HttpConfig("127.0.0.1", http),
               operator.elections(),
               List.of(),
-              operator::listAgain));
+              operator.catalog()::listAgain));
       HttpClient client = HttpClient.newHttpClient();
       HttpRequest request =
           HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + http + "/cluster")).build();
