@@ -6,7 +6,8 @@
  * <ol>
  *   <li>{@code LeaderJobs} takes the task from Spring at startup.
  *   <li>{@code JobRunner} checks each job several times a second while this instance leads.
- *   <li>{@code JobRules} decides whether a run is due, made up late or skipped.
+ *   <li>{@code JobRules} decides whether a run is due, made up late or skipped, with an {@code
+ *       IntervalEvaluation} or a {@code CronEvaluation}.
  *   <li>{@code Job} records the start in the store and calls the method, on a thread of the
  *       application's scheduler.
  *   <li>{@code methods.JobCall} follows that run until it ends.
