@@ -22,6 +22,27 @@ import java.util.function.BiPredicate;
  */
 public record ShardPlan(String group, Map<String, String> owners, Set<String> nodes) {
 
+  /**
+   * Returns whether an election is one of a group's shards. Its name alone does not tell: {@code
+   * orders.cleanup} can be an ordinary election beside the group {@code orders}.
+   *
+   * @param shards the names of the group's shards, such as {@code 7} for {@code orders.7}
+   */
+  public static boolean isShard(String election, String group, Set<String> shards) {
+    return isNamedLikeShard(election, group)
+        && shards.contains(election.substring(group.length() + 1));
+  }
+
+  /** Returns whether an election's name has the form GROUP.SHARD, so that it may be a shard. */
+  public static boolean isNamedLikeShard(String election, String group) {
+    return election.startsWith(group + ".");
+  }
+
+  /** Returns whether an election is one of the planned shards. */
+  public boolean contains(String election) {
+    return isShard(election, group, owners.keySet());
+  }
+
   /** Returns the names of the shards' elections. */
   public List<String> elections() {
     return owners.keySet().stream().map(this::election).toList();

@@ -89,7 +89,9 @@ final class Catalog {
    * not list.
    */
   List<String> storedElections() {
-    return contents().map(found -> found.elections(namespace)).orElseGet(this::registeredElections);
+    return contents()
+        .map(found -> operator.limitedReads().await(withoutShards(found)))
+        .orElseGet(this::registeredElections);
   }
 
   /**
@@ -144,11 +146,12 @@ final class Catalog {
     }
     return list()
         .thenCompose(
-            listed ->
-                listed
-                    .<CompletionStage<List<String>>>map(
-                        found -> CompletableFuture.completedFuture(found.elections(namespace)))
-                    .orElseGet(operator.operations()::elections));
+            listed -> listed.map(this::withoutShards).orElseGet(operator.operations()::elections));
+  }
+
+  private CompletionStage<List<String>> withoutShards(StoreContents found) {
+    return new ShardFilter(operator.administration(), operator.limitedReads())
+        .elections(found, namespace);
   }
 
   /**
@@ -203,7 +206,9 @@ final class Catalog {
     }
     boolean isListed = !commandConfig.elections().isEmpty();
     boolean mayBeShard =
-        !isListed || electionNames().stream().anyMatch(group -> election.startsWith(group + "."));
+        !isListed
+            || electionNames().stream()
+                .anyMatch(group -> ShardPlan.isNamedLikeShard(election, group));
     if (mayBeShard && operator.current(election).exists()) {
       return election; // It may be a shard's election, which is not listed.
     }
@@ -222,7 +227,7 @@ final class Catalog {
   private boolean isInUnlistedGroup(String election) {
     try {
       return unlistedPlans().values().stream()
-          .anyMatch(plan -> plan.group().equals(election) || plan.elections().contains(election));
+          .anyMatch(plan -> plan.group().equals(election) || plan.contains(election));
     } catch (CommandException e) {
       return false; // A mistyped name is reported as such even while the store is down.
     }

@@ -41,7 +41,8 @@ final class CronNamespace {
   }
 
   private static boolean containsAny(StoreContents store, String namespace, List<String> names) {
-    return Stream.concat(store.elections(namespace).stream(), store.nodes(namespace).stream())
+    return Stream.concat(
+            store.electionsAndShards(namespace).stream(), store.nodes(namespace).stream())
         .anyMatch(names::contains);
   }
 }

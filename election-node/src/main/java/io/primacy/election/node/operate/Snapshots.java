@@ -38,7 +38,7 @@ final class Snapshots {
     <T> T await(CompletionStage<T> reads);
   }
 
-  private static final int MAX_CONCURRENT_READS = 256;
+  static final int MAX_CONCURRENT_READS = 256;
 
   private final Store store;
   private final SnapshotReader reader;

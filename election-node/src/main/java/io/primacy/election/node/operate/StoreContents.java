@@ -2,6 +2,7 @@ package io.primacy.election.node.operate;
 
 import io.primacy.election.Names;
 import io.primacy.election.internal.RecordKinds;
+import io.primacy.election.internal.ShardPlan;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.List;
@@ -46,15 +47,23 @@ final class StoreContents {
   }
 
   /**
-   * Returns the elections of a namespace, without those of single shards, in alphabetical order.
+   * Returns all elections of a namespace, including those of single shards, in alphabetical order.
    */
-  List<String> elections(String namespace) {
+  List<String> electionsAndShards(String namespace) {
+    return List.copyOf(names(namespace, RecordKinds.ELECTIONS));
+  }
+
+  /**
+   * Returns the elections whose names show that they are no shards, in alphabetical order. This is
+   * enough to suggest a name. {@link ShardFilter} decides about the others.
+   */
+  List<String> obviousElections(String namespace) {
     Set<String> groups = names(namespace, RecordKinds.PLANS);
     return names(namespace, RecordKinds.ELECTIONS).stream()
         .filter(
             name ->
                 groups.contains(name)
-                    || groups.stream().noneMatch(group -> name.startsWith(group + ".")))
+                    || groups.stream().noneMatch(group -> ShardPlan.isNamedLikeShard(name, group)))
         .toList();
   }
 

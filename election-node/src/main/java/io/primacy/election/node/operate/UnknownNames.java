@@ -61,7 +61,7 @@ record UnknownNames(
   private String describeUnusedElection(String name, Optional<StoreContents> store) {
     List<String> knownNames =
         store.stream()
-            .flatMap(found -> found.elections(namespace).stream())
+            .flatMap(found -> found.obviousElections(namespace).stream())
             .filter(other -> !other.equals(name))
             .toList();
     return namespace(store)

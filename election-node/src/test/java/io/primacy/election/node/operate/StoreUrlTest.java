@@ -160,7 +160,7 @@ class StoreUrlTest {
                 "a/sessions/n1",
                 "b/elections/x",
                 "other"));
-    assertEquals(List.of("flows", "v1.2"), contents.elections("a"));
+    assertEquals(List.of("flows", "v1.2"), contents.obviousElections("a"));
     assertEquals(List.of("a", "b"), contents.namespacesWithElections());
     assertEquals(List.of("a"), contents.namespacesWithNodes());
   }

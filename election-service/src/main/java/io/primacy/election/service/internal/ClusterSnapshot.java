@@ -6,10 +6,10 @@ import io.primacy.election.Interruptions;
 import io.primacy.election.NodeView;
 import io.primacy.election.ShardGroupView;
 import io.primacy.election.VoterGroup;
+import io.primacy.election.internal.ShardPlan;
 import io.primacy.election.internal.WorkState;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -21,6 +21,7 @@ import java.util.TreeMap;
  * at the same moment, so they cannot contradict each other. {@link SnapshotReader} reads it.
  *
  * @param groups the shard groups among these elections, unless they are retired
+ * @param plans the plans that were read, including those of retired groups
  * @param troubledShards the shards of these groups whose work has failed, or is slow to start
  * @param pausedShards the shards with a pause directive, which may have expired
  */
@@ -28,13 +29,14 @@ public record ClusterSnapshot(
     List<ElectionSnapshot> elections,
     Map<String, NodeView> sessions,
     List<ShardGroupView> groups,
+    List<ShardPlan> plans,
     List<ElectionSnapshot> troubledShards,
     List<ElectionSnapshot> pausedShards,
     List<VoterGroup> voters,
     List<DamagedRecordException> damaged,
     Instant readAt) {
 
-  /** Creates a snapshot without troubled or paused shards. */
+  /** Creates a snapshot without plans, and without troubled or paused shards. */
   public ClusterSnapshot(
       List<ElectionSnapshot> elections,
       Map<String, NodeView> sessions,
@@ -42,12 +44,20 @@ public record ClusterSnapshot(
       List<VoterGroup> voters,
       List<DamagedRecordException> damaged,
       Instant readAt) {
-    this(elections, sessions, groups, List.of(), List.of(), voters, damaged, readAt);
+    this(elections, sessions, groups, List.of(), List.of(), List.of(), voters, damaged, readAt);
   }
 
   public ClusterSnapshot withVoters(List<VoterGroup> voterGroups) {
     return new ClusterSnapshot(
-        elections, sessions, groups, troubledShards, pausedShards, voterGroups, damaged, readAt);
+        elections,
+        sessions,
+        groups,
+        plans,
+        troubledShards,
+        pausedShards,
+        voterGroups,
+        damaged,
+        readAt);
   }
 
   public List<ElectionView> views() {
@@ -70,19 +80,12 @@ public record ClusterSnapshot(
   }
 
   private List<ElectionSnapshot> shardsOf(ShardGroupView group, List<ElectionSnapshot> shards) {
-    return shards.stream().filter(shard -> groupOf(shard).equals(group.group())).toList();
+    return shards.stream().filter(shard -> isShardOf(group.group(), shard.name())).toList();
   }
 
-  /*
-   * Returns the group whose name is the longest prefix of the shard's. Names can contain dots, so
-   * several groups can match.
-   */
-  private String groupOf(ElectionSnapshot shard) {
-    return groups.stream()
-        .map(ShardGroupView::group)
-        .filter(group -> shard.name().startsWith(group + "."))
-        .max(Comparator.comparingInt(String::length))
-        .orElse("");
+  /** Returns whether the plan of a group contains an election as a shard. */
+  public boolean isShardOf(String group, String election) {
+    return plans.stream().anyMatch(plan -> plan.group().equals(group) && plan.contains(election));
   }
 
   /**

@@ -137,6 +137,7 @@ public final class SnapshotReader {
           electionSnapshots,
           sessions,
           groups,
+          List.copyOf(plans.values()),
           troubled,
           paused,
           List.of(),
@@ -236,8 +237,19 @@ public final class SnapshotReader {
     return nodes;
   }
 
-  /** Reads records in batches. A damaged record is reported, and does not fail the other reads. */
   private <T> CompletionStage<Void> read(
+      String description,
+      Collection<String> names,
+      Function<String, CompletionStage<T>> read,
+      BiConsumer<String, T> found,
+      Consumer<DamagedRecordException> damaged) {
+    return readInBatches(calls, readsAtOnce, description, names, read, found, damaged);
+  }
+
+  /** Reads records in batches. A damaged record is reported, and does not fail the other reads. */
+  public static <T> CompletionStage<Void> readInBatches(
+      Calls calls,
+      int readsAtOnce,
       String description,
       Collection<String> names,
       Function<String, CompletionStage<T>> read,

@@ -65,10 +65,12 @@ class ElectionListTest extends ManualNodeFixture {
   void theShardsOfAGroupAreNotListed() {
     node.shards(ShardGroup.numbered("flows", 3), shard -> idle);
     node.election("flows-archive").campaign(Candidacy.plain(), nobody);
+    node.election("flows.cleanup").campaign(Candidacy.plain(), nobody);
+    node.election("flows.3").campaign(Candidacy.plain(), nobody);
     pass(30_000);
     aMinute();
     assertThat(node.election("flows.0").leadership()).isPresent();
-    assertEquals(List.of("flows", "flows-archive"), listed());
+    assertEquals(List.of("flows", "flows-archive", "flows.3", "flows.cleanup"), listed());
   }
 
   @Test
