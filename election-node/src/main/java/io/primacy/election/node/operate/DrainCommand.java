@@ -3,6 +3,8 @@ package io.primacy.election.node.operate;
 import io.primacy.election.Actor;
 import io.primacy.election.Directives.Directive;
 import io.primacy.election.ElectionView;
+import io.primacy.election.NodeView;
+import io.primacy.election.Timing;
 import io.primacy.election.internal.WorkFailure;
 import io.primacy.election.node.console.CommandException;
 import io.primacy.election.node.console.ExitCode;
@@ -30,6 +32,8 @@ public final class DrainCommand extends DirectiveCommand {
 
   /** The interval is long, because each poll reads the records of all shards. */
   private static final Duration SHARD_POLL_INTERVAL = Duration.ofSeconds(1);
+
+  private static final Duration LEADER_POLL_INTERVAL = Duration.ofMillis(250);
 
   @Parameters(
       arity = "0..1",
@@ -81,6 +85,7 @@ public final class DrainCommand extends DirectiveCommand {
     set(operator, elections, Directive.drain(name, actor, now));
     awaitHandovers(operator, previews, name);
     requireLeaders(operator, withoutSuccessor, name);
+    awaitLiveLeaders(operator, previews, name);
     if (startTimeout > 0) {
       previews.forEach(preview -> awaitWork(operator, preview, name));
       // Check the shards last, so that the elections have been checked even for a script that
@@ -118,16 +123,85 @@ public final class DrainCommand extends DirectiveCommand {
             .filter(election -> operator.current(election).leader().isEmpty())
             .toList();
     if (!withoutLeader.isEmpty()) {
-      throw new CommandException(
-          ExitCode.NO,
-          name
-              + " is drained, and no node leads "
-              + String.join(", ", withoutLeader)
-              + ". "
-              + explainMissingSuccessors(operator, withoutLeader, name)
-              + "Start another node, or let it lead again with 'primacy undrain "
-              + name
-              + " --reason no-successor'.");
+      throw noLeader(operator, withoutLeader, name);
+    }
+  }
+
+  /**
+   * Waits until each election that the drain may have affected has a live leader. The preview
+   * promises nothing: nodes can stop during the prompt, or while the old leader drains.
+   */
+  private static void awaitLiveLeaders(
+      OperatorSession operator, List<SuccessionPreview> previews, String name) {
+    List<String> pending =
+        previews.stream()
+            .filter(
+                before -> mayBeAffected(before, operator.current(before.view().election()), name))
+            .map(before -> before.view().election())
+            .toList();
+    long startNanos = System.nanoTime();
+    while (!pending.isEmpty()) {
+      Duration waited = Duration.ofNanos(System.nanoTime() - startNanos);
+      List<SuccessionPreview> leaderless =
+          operator.previews(pending).stream()
+              .filter(now -> now.election().needsLeader() && !now.hasLivingLeader())
+              .toList();
+      pending = leaderless.stream().map(now -> now.view().election()).toList();
+      if (leaderless.stream()
+          .anyMatch(now -> !expectsLeader(now, name, waited, operator.config().timing()))) {
+        throw noLeader(operator, pending, name);
+      }
+      if (!pending.isEmpty()) {
+        pause(LEADER_POLL_INTERVAL, name);
+      }
+    }
+  }
+
+  /**
+   * Returns whether the leader has changed, or the drained node was about to replace a dead one.
+   */
+  private static boolean mayBeAffected(SuccessionPreview before, ElectionView now, String drained) {
+    ElectionView view = before.view();
+    return !view.leader().equals(now.leader())
+        || !view.token().equals(now.token())
+        || (!before.hasLivingLeader()
+            && view.candidate(drained).filter(view::mayLead).filter(before::isAlive).isPresent());
+  }
+
+  /** Returns whether a node can still be expected to take over an election without a leader. */
+  private static boolean expectsLeader(
+      SuccessionPreview now, String drained, Duration waited, Timing timing) {
+    // The nodes may have a longer lease than this command.
+    Duration longestLease =
+        now.sessions().values().stream()
+            .map(NodeView::lease)
+            .max(Duration::compareTo)
+            .orElse(Duration.ZERO);
+    return !now.takeoverOrder(drained).isEmpty()
+        && now.pauseAffecting(drained).isEmpty()
+        && waited.compareTo(timing.worstCaseFailover(0).plus(longestLease)) < 0;
+  }
+
+  private static CommandException noLeader(
+      OperatorSession operator, List<String> elections, String name) {
+    return new CommandException(
+        ExitCode.NO,
+        name
+            + " is drained, and no node leads "
+            + String.join(", ", elections)
+            + ". "
+            + explainMissingSuccessors(operator, elections, name)
+            + "Start another node, or let it lead again with 'primacy undrain "
+            + name
+            + " --reason no-successor'.");
+  }
+
+  private static void pause(Duration length, String drained) {
+    try {
+      Thread.sleep(length.toMillis());
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new CommandException(ExitCode.NO, "The wait was interrupted." + undrainAdvice(drained));
     }
   }
 
@@ -162,13 +236,7 @@ public final class DrainCommand extends DirectiveCommand {
         return;
       }
       wasDone = pending.isEmpty();
-      try {
-        Thread.sleep(SHARD_POLL_INTERVAL.toMillis());
-      } catch (InterruptedException e) {
-        Thread.currentThread().interrupt();
-        throw new CommandException(
-            ExitCode.NO, "The wait was interrupted." + undrainAdvice(drain.node()));
-      }
+      pause(SHARD_POLL_INTERVAL, drain.node());
     }
   }
 

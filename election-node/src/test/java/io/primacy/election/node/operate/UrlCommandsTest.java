@@ -11,6 +11,8 @@ import io.primacy.election.Elections;
 import io.primacy.election.ElectionsConfig;
 import io.primacy.election.EndReason;
 import io.primacy.election.HeldLock;
+import io.primacy.election.LeaderElection;
+import io.primacy.election.Leadership;
 import io.primacy.election.OwnedShard;
 import io.primacy.election.ShardGroup;
 import io.primacy.election.ShardWorker;
@@ -28,6 +30,7 @@ import io.primacy.election.spi.ElectionBackend;
 import io.primacy.election.spi.ElectionBackend.RecordKey;
 import io.primacy.election.spi.Environment;
 import io.primacy.election.tck.wire.FreePorts;
+import io.primacy.testing.OwnThread;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.PipedReader;
@@ -210,6 +213,70 @@ class UrlCommandsTest {
     expect(0, "n2 stays drained in customers", "undrain", "n2", "--reason", "t", "-c", file);
     expect(0, "is retired", "retire", "customers", "--reason", "t", "-c", file);
     assertThat(expect(0, "led by n1", "status", "-c", file)).doesNotContain("Warning");
+  }
+
+  @Test
+  void anElectionThatIsNamedLikeAShardIsShownCheckedAndDrained() throws Exception {
+    openVoter();
+    Elections n1 = campaign("bank", "n1", "orders.cleanup");
+    n1.election("orders.cleanup").awaitLeadership(LIMIT);
+    runShards(bank("worker"), "orders");
+
+    assertThat(expect(0, "orders.cleanup led by n1", "status")).doesNotContain("orders.0 ");
+    expect(1, "orders.cleanup: would have no leader", "stop-check", "n1");
+
+    Elections n2 = campaign("bank", "n2", "orders.cleanup");
+    expect(0, "n1 leads no election", "drain", "n1", "--reason", "t", "--yes");
+    assertThat(n1.election("orders.cleanup").leadership()).isEmpty();
+    n2.election("orders.cleanup").awaitLeadership(LIMIT);
+  }
+
+  @Test
+  void aRemovedShardIsNoElectionWithoutALeader() throws Exception {
+    openVoter();
+    // This leaves the same record as a shard that is no longer in its group.
+    try (Elections former = campaign("bank", "n1", "orders.removed")) {
+      former.election("orders.removed").awaitLeadership(LIMIT);
+    }
+    runShards(bank("worker"), "orders");
+
+    assertThat(expect(0, "shards of orders", "status")).doesNotContain("orders.removed");
+  }
+
+  @Test
+  void aShardIsFoundAmongSeveralNamespaces() throws Exception {
+    openVoter();
+    runShards(bank("worker"), "orders");
+    campaign("shop", "n1", "ledger").election("ledger").awaitLeadership(LIMIT);
+
+    expect(0, "orders.1 led by worker", "status", "orders.1");
+    expect(2, "never been seen", "status", "orders.9");
+  }
+
+  @Test
+  void aDrainFailsIfTheSuccessorStopsMeanwhile() throws Exception {
+    openVoter();
+    CompletableFuture<Elections> standby = new CompletableFuture<>();
+    CompletableFuture<Boolean> draining = new CompletableFuture<>();
+    CompletableFuture<Void> standbyClosed =
+        draining.thenRunAsync(() -> standby.join().close(), OwnThread::start);
+    LeaderElection leader = bank("n1").election("ledger");
+    leader.campaign(
+        Candidacy.plain(),
+        new Contender() {
+          @Override
+          public void granted(Leadership leadership) {}
+
+          @Override
+          public void revoked(Leadership leadership, EndReason reason) {
+            draining.complete(true);
+            standbyClosed.join();
+          }
+        });
+    leader.awaitLeadership(LIMIT);
+    standby.complete(campaign("bank", "n2", "ledger"));
+
+    expect(1, "n1 is drained, and no node leads ledger", "drain", "n1", "--reason", "t", "--yes");
   }
 
   private static Shards runShards(Elections node, String group) {
