@@ -39,7 +39,8 @@ public interface Component {
    * this call, the reason is instead {@link EndReason#LEASE_EXPIRED}.
    *
    * @throws Exception if stopping fails. The exception is logged, and the component counts as
-   *     stopped
+   *     stopped, even with {@link LifecycleSettings.WhenStuck#HALT}. Any work that it has left
+   *     running can then overlap with the next leader's
    */
   void stop(Activation activation, EndReason reason) throws Exception;
 }

@@ -372,7 +372,11 @@ final class ComponentRunner implements LeaderWork {
 
   private void warn(Component component, Activation activation, Throwable thrown) {
     try {
-      String message = component.name() + " threw an exception while stopping in " + activation;
+      String message =
+          component.name()
+              + " threw an exception while stopping in "
+              + activation
+              + ". It counts as stopped, but its work may still be running";
       log.write(() -> LOG.log(Level.WARNING, message, thrown));
     } catch (OutOfMemoryError e) {
       // Drop the warning. Throwing would cause a retry, which could stop the component twice.

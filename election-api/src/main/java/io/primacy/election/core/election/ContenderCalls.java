@@ -18,6 +18,8 @@ import org.jspecify.annotations.Nullable;
 final class ContenderCalls {
 
   private static final String OUT_OF_MEMORY_ERROR = "java.lang.OutOfMemoryError";
+  private static final String MAY_STILL_RUN =
+      ". It counts as stopped, but its work may still be running";
 
   private final Executor threads;
   private final Serial serial;
@@ -102,7 +104,7 @@ final class ContenderCalls {
       recordStartError(leadership, e);
       if (!(leadership.contender() instanceof ReportingContender reporting
           && reporting.hasLogged(e))) {
-        logFailure("granted", leadership, e);
+        logFailure("granted", leadership, "", e);
       } else if (e instanceof InterruptedException) {
         Thread.currentThread().interrupt();
       }
@@ -127,16 +129,17 @@ final class ContenderCalls {
     try {
       leadership.contender().revoked(leadership, reason);
     } catch (Exception | Error e) {
-      logFailure("revoked", leadership, e);
+      logFailure("revoked", leadership, MAY_STILL_RUN, e);
     }
   }
 
-  private void logFailure(String method, HeldLeadership leadership, Throwable thrown) {
+  private void logFailure(
+      String method, HeldLeadership leadership, String consequence, Throwable thrown) {
     if (thrown instanceof InterruptedException) {
       Thread.currentThread().interrupt();
     }
     try {
-      String warning = "The contender threw from " + method + " of " + leadership;
+      String warning = "The contender threw from " + method + " of " + leadership + consequence;
       log.write(() -> Serial.warn(warning, thrown));
     } catch (OutOfMemoryError e) {
       Serial.warn("The contender threw", thrown);
