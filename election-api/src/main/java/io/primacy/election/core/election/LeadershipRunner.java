@@ -13,6 +13,8 @@ import io.primacy.election.spi.Registration;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
+import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -57,8 +59,11 @@ public final class LeadershipRunner {
   /** An unfinished leadership whose call was still pending a whole lease after its end. */
   private @Nullable HeldLeadership overdue;
 
-  /** The last leadership that ended before its work had stopped. */
-  private @Nullable HeldLeadership endedWithWorkLeft;
+  /**
+   * The leaderships that ended before their work had stopped. The latest is not enough: the
+   * application can campaign with another contender while a component of the former one is stuck.
+   */
+  private List<HeldLeadership> endedWithWorkLeft = List.of();
 
   private @Nullable Timer overdueTimer;
 
@@ -93,7 +98,7 @@ public final class LeadershipRunner {
   }
 
   boolean mayStillWork() {
-    return held != null || (endedWithWorkLeft != null && hasWorkLeft(endedWithWorkLeft));
+    return held != null || endedWithWorkLeft.stream().anyMatch(LeadershipRunner::hasWorkLeft);
   }
 
   private static boolean hasWorkLeft(HeldLeadership leadership) {
@@ -239,7 +244,10 @@ public final class LeadershipRunner {
     cancelSlowStart();
     scheduleOverdueCheck(leadership);
     if (hasWorkLeft(leadership)) {
-      endedWithWorkLeft = leadership;
+      endedWithWorkLeft =
+          Stream.concat(endedWithWorkLeft.stream(), Stream.of(leadership))
+              .filter(LeadershipRunner::hasWorkLeft)
+              .toList();
     }
     held = null;
     isStopping = false;

@@ -1,0 +1,125 @@
+package io.primacy.election.core.node;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.primacy.election.Candidacy;
+import io.primacy.election.ElectionsConfig;
+import io.primacy.election.EndReason;
+import io.primacy.election.LeaderElection;
+import io.primacy.election.Leadership;
+import io.primacy.election.Timing;
+import io.primacy.election.internal.ReportingContender;
+import io.primacy.election.internal.StoppedVoters;
+import io.primacy.election.spi.ElectionBackend;
+import io.primacy.election.spi.EmbeddedBackend;
+import io.primacy.election.tck.sim.TestProvider;
+import java.lang.reflect.Proxy;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A voter lets its next process skip the wait for its lease only if all its work has stopped. */
+class EndedRunPremisesTest extends ManualNodeFixture {
+
+  @TempDir Path directory;
+
+  /** Returns from its calls, but may leave a component running. */
+  private static final class Service implements ReportingContender {
+
+    boolean isStuck;
+
+    @Override
+    public void granted(Leadership leadership) {}
+
+    @Override
+    public void revoked(Leadership leadership, EndReason reason) {}
+
+    @Override
+    public boolean hasStuckWork() {
+      return isStuck;
+    }
+  }
+
+  @Test
+  void anOlderStuckComponentPreventsTheNote() {
+    Node voter = openVoter();
+    leadAndGetStuck(voter);
+    leadAndGetStuck(voter).isStuck = false;
+
+    closeWithoutStore(voter);
+
+    assertThat(directory).isEmptyDirectory();
+  }
+
+  @Test
+  void theNoteIsWrittenOnceAllWorkHasStopped() {
+    Node voter = openVoter();
+    Service first = leadAndGetStuck(voter);
+    leadAndGetStuck(voter).isStuck = false;
+    first.isStuck = false;
+
+    closeWithoutStore(voter);
+
+    assertThat(directory.resolve("ended-run")).hasContent("voter " + voter.runId());
+  }
+
+  @Test
+  void aSessionThatWasClosedNeedsNoNote() {
+    Node voter = openVoter();
+    leadAndGetStuck(voter).isStuck = false;
+
+    close(voter);
+
+    assertThat(directory).isEmptyDirectory();
+  }
+
+  private Service leadAndGetStuck(Node voter) {
+    Service service = new Service();
+    LeaderElection election = voter.election("ledger");
+    election.campaign(Candidacy.plain(), service);
+    pass(1_000);
+    assertThat(election.leadership()).isPresent();
+    service.isStuck = true;
+    election.withdraw();
+    pass(1_000);
+    assertThat(election.leadership()).isEmpty();
+    return service;
+  }
+
+  private void closeWithoutStore(Node voter) {
+    store.silent = true;
+    close(voter);
+  }
+
+  private void close(Node voter) {
+    var closed = voter.closeAsync().toCompletableFuture();
+    pass(60_000);
+    assertThat(closed).isDone();
+  }
+
+  private Node openVoter() {
+    ElectionBackend voter =
+        (ElectionBackend)
+            Proxy.newProxyInstance(
+                getClass().getClassLoader(),
+                new Class<?>[] {EmbeddedBackend.class, StoppedVoters.class},
+                (proxy, method, arguments) ->
+                    switch (method.getName()) {
+                      case "isVoter" -> true;
+                      case "haveTooManyStopped" -> CompletableFuture.completedFuture(false);
+                      case "voterDirectory" -> Optional.of(directory);
+                      default -> method.invoke(store, arguments);
+                    });
+    return Node.open(
+        ElectionsConfig.builder()
+            .node("voter")
+            // The call timeout also limits the real time that writing the file may take.
+            .timing(Timing.ofLease(Duration.ofMinutes(1)))
+            .provider(new TestProvider(voter))
+            .build(),
+        loop.environment(threadsThatStay));
+  }
+}
