@@ -132,13 +132,7 @@ final class ControlGroup extends ProcessGroup {
   @Override
   List<ProcessHandle> members() {
     Set<ProcessHandle> found = new LinkedHashSet<>();
-    try (Stream<Path> files = Files.walk(directory)) { // The program may have created subgroups.
-      for (Path members : files.filter(file -> file.endsWith("cgroup.procs")).toList()) {
-        forEach(members, found::add);
-      }
-    } catch (IOException | UncheckedIOException e) {
-      LOG.log(Level.WARNING, "Cannot list the processes in " + directory, e);
-    }
+    forEachMember(directory, found::add);
     return List.copyOf(found);
   }
 
@@ -160,10 +154,33 @@ final class ControlGroup extends ProcessGroup {
     }
   }
 
-  private static void forEach(Path members, Consumer<ProcessHandle> action) throws IOException {
-    for (String pid : Files.readAllLines(members)) {
-      ProcessHandle.of(Long.parseLong(pid)).ifPresent(action);
+  /**
+   * Visits the processes of a group, and of all subgroups that the program has created. A subgroup
+   * that cannot be read, or that disappears meanwhile, does not hide the others.
+   */
+  private static void forEachMember(Path group, Consumer<ProcessHandle> action) {
+    try (Stream<Path> entries = Files.list(group)) {
+      List<Path> subgroups = entries.filter(Files::isDirectory).toList();
+      try {
+        // A threaded group refuses this read. Its processes are listed in a group above it.
+        if (!isThreaded(group)) {
+          for (String pid : Files.readAllLines(group.resolve("cgroup.procs"))) {
+            ProcessHandle.of(Long.parseLong(pid)).ifPresent(action);
+          }
+        }
+      } finally {
+        subgroups.forEach(subgroup -> forEachMember(subgroup, action));
+      }
+    } catch (NoSuchFileException e) {
+      // The group was removed, so it was empty.
+    } catch (IOException | UncheckedIOException e) {
+      LOG.log(Level.WARNING, "Cannot list the processes in " + group, e);
     }
+  }
+
+  private static boolean isThreaded(Path group) throws IOException {
+    Path type = group.resolve("cgroup.type"); // Since Linux 4.14.
+    return Files.exists(type) && Files.readString(type).strip().equals("threaded");
   }
 
   @Override
@@ -175,7 +192,7 @@ final class ControlGroup extends ProcessGroup {
         return;
       }
       // Linux has cgroup.kill only since 5.14.
-      forEach(directory.resolve("cgroup.procs"), ProcessHandle::destroyForcibly);
+      forEachMember(directory, ProcessHandle::destroyForcibly);
     } catch (NoSuchFileException e) {
       // The group was removed, so it was empty.
     } catch (IOException e) {

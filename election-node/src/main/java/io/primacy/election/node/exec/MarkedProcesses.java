@@ -119,7 +119,10 @@ final class MarkedProcesses {
    * user.
    */
   boolean contains(long pid) {
-    String process = Long.toString(pid);
+    return LiveThread.of(proc, pid).filter(this::contains).isPresent();
+  }
+
+  private boolean contains(String process) {
     return namespaces.contains(process)
         || ((hasLimit(process) || hasVariable(process))
             && user(process).filter(trustedUsers::contains).isPresent()

@@ -2,7 +2,6 @@ package io.primacy.election.node.exec;
 
 import io.primacy.election.node.console.NodeThreads;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -17,7 +16,6 @@ import java.util.stream.Stream;
  */
 final class ScannedGroup extends ProcessGroup {
 
-  private static final Path PROC = Path.of("/proc");
   private static final long SCAN_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   private final List<String> launcher;
