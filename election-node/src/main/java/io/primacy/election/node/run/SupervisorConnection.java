@@ -64,6 +64,12 @@ public final class SupervisorConnection {
    */
   public static final String LEASE_BY_UPTIME = "lease-by-uptime ";
 
+  /**
+   * The prefix of a message before {@link #PROGRAM} with the node's lease and {@code kill-before},
+   * in milliseconds. A restarted node may have read other values than its supervisor did.
+   */
+  public static final String TIMING = "timing ";
+
   /** The prefix of the message that a program will run, with its process id. */
   public static final String PROGRAM = "program ";
 
@@ -122,13 +128,15 @@ public final class SupervisorConnection {
    * Asks the supervisor to kill a program when the lease is almost over. The program must not do
    * anything before this method has returned true.
    *
-   * @return whether the supervisor has confirmed within the timeout
+   * @return whether the supervisor has confirmed within one lease
    */
-  public boolean guard(String node, long pid, Duration timeout) throws InterruptedException {
-    long deadline = System.nanoTime() + timeout.toNanos();
+  public boolean guard(String node, long pid, Duration lease, Duration killBefore)
+      throws InterruptedException {
+    long deadline = System.nanoTime() + lease.toNanos();
+    String timing = TIMING + lease.toMillis() + " " + killBefore.toMillis();
     runsPrograms = true;
     // Use another thread, because the write would block forever if the supervisor is frozen.
-    NodeThreads.start("lifeline-program", () -> sendGuardRequest(node, pid));
+    NodeThreads.start("lifeline-program", () -> sendGuardRequest(node, timing, pid));
     while (true) {
       String reply = replies.poll(deadline - System.nanoTime(), TimeUnit.NANOSECONDS);
       if (reply == null || reply.equals(GUARDED + pid)) {
@@ -137,9 +145,9 @@ public final class SupervisorConnection {
     }
   }
 
-  private void sendGuardRequest(String node, long pid) {
+  private void sendGuardRequest(String node, String timing, long pid) {
     try {
-      send(NODE + node + "\n" + leaseMessages() + "\n" + PROGRAM + pid);
+      send(String.join("\n", NODE + node, timing, leaseMessages(), PROGRAM + pid));
     } catch (IOException e) {
       // The reader thread will detect the broken connection.
     }

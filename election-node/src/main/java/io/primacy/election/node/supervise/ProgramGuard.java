@@ -31,18 +31,20 @@ final class ProgramGuard implements AutoCloseable {
       Pattern.compile(SupervisorConnection.LEASE + "(-?[0-9]{1,19}) ([0-9]{1,15})");
   private static final Pattern LEASE_BY_UPTIME =
       Pattern.compile(SupervisorConnection.LEASE_BY_UPTIME + "([0-9]{1,18})");
+  private static final Pattern TIMING =
+      Pattern.compile(SupervisorConnection.TIMING + "([1-9][0-9]{0,8}) ([1-9][0-9]{0,8})");
   private static final Pattern PROGRAM =
       Pattern.compile(SupervisorConnection.PROGRAM + "([0-9]{1,10})");
 
   private final String node;
   private final ProcessGroup group;
-  private final long leaseNanos;
-  private final long killBeforeNanos;
   private final boolean hasStopCommand;
   private final EventSink events;
   private final TimeSource time = Environment.system().time();
 
   // All guarded by this.
+  private long leaseNanos; // This and the next are as configured, until a node reports its own.
+  private long killBeforeNanos;
   private boolean isGuarding; // True from the start of a program until its node exits.
   private boolean closed;
   private boolean killReported; // Whether the kill of the current program was reported.
@@ -71,6 +73,11 @@ final class ProgramGuard implements AutoCloseable {
 
   /** Handles a message from the node, and returns the reply if there is one. */
   synchronized Optional<String> handleMessage(String message) {
+    Matcher timing = TIMING.matcher(message);
+    if (timing.matches()) {
+      leaseNanos = TimeUnit.MILLISECONDS.toNanos(Long.parseLong(timing.group(1)));
+      killBeforeNanos = TimeUnit.MILLISECONDS.toNanos(Long.parseLong(timing.group(2)));
+    }
     Matcher uptime = LEASE_BY_UPTIME.matcher(message);
     if (uptime.matches()) {
       nextLeaseEndByUptime = OptionalLong.of(Long.parseLong(uptime.group(1)));
@@ -114,13 +121,13 @@ final class ProgramGuard implements AutoCloseable {
   }
 
   private synchronized void watch() {
-    long tick = killBeforeNanos / 8;
     try {
       while (!closed) {
         if (!isGuarding) {
           wait();
           continue;
         }
+        long tick = killBeforeNanos / 8;
         TimeUnit.NANOSECONDS.timedWait(this, tick);
         long now = System.nanoTime();
         if (nanosUntilKill() > 0) {

@@ -155,6 +155,21 @@ class ProgramGuardTest {
         Optional.empty(), guard.handleMessage("program " + program.pid()), "another clock");
   }
 
+  @Test
+  void theTimingOfARestartedNodeReplacesTheConfiguredOne() {
+    String request = "program " + program.pid();
+    guard.handleMessage("timing 4000 1000");
+    lease(LEASE, LEASE);
+    assertEquals(Optional.empty(), guard.handleMessage(request), "more than its lease");
+
+    guard.handleMessage("timing " + LEASE.toMillis() + " " + LEASE.dividedBy(2).toMillis());
+    lease(LEASE.dividedBy(3), LEASE);
+    assertEquals(Optional.empty(), guard.handleMessage(request), "less than its kill-before");
+
+    lease(LEASE, LEASE);
+    assertEquals(Optional.of("guarded " + program.pid()), guard.handleMessage(request));
+  }
+
   /** Reports the remaining time on both clocks, as a node does. */
   private long lease(Duration monotonic, Duration wall) {
     long end = System.nanoTime() + monotonic.toNanos();
