@@ -24,6 +24,15 @@ class MainTest {
 
   @TempDir Path directory;
 
+  @Test
+  void theProgramsOwnJsonOptionDoesNotMoveErrorsIntoItsOutput() {
+    String missing = directory.resolve("missing.conf").toString();
+    Answer answer = run("exec", "ledger", "--once", "--config", missing, "--", "export", "--json");
+    assertEquals(78, answer.code());
+    assertThat(answer.out()).isEmpty();
+    assertThat(answer.err()).contains("missing.conf");
+  }
+
   @ParameterizedTest
   @CsvSource({
     "--no-wait, Add --once",

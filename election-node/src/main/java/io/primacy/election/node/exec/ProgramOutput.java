@@ -87,7 +87,10 @@ final class ProgramOutput {
 
   private void search(byte[] buffer, int length, Line line) {
     for (int i = 0; i < length && !found; i++) {
-      found = line.appendAndMatch(buffer[i]);
+      // Never write false, which could overwrite what the other stream's thread has just found.
+      if (line.appendAndMatch(buffer[i])) {
+        found = true;
+      }
     }
   }
 

@@ -1,5 +1,6 @@
 package io.primacy.election.node.exec;
 
+import static io.primacy.testing.Await.await;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -18,6 +19,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicLong;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -73,6 +75,20 @@ class ProgramOutputTest {
     assertTrue(output.hasText());
     // A copy of the line for each letter would take minutes of processor time.
     assertThat(Duration.ofNanos(readerNanos.get())).isPositive().isLessThan(Duration.ofSeconds(15));
+  }
+
+  @Test
+  @Tag("slow")
+  void outputOnTheOtherStreamDoesNotHideTheText() throws Exception {
+    byte[] noise = "y".repeat(200_000).getBytes(UTF_8);
+    byte[] late = ("y".repeat(50_000) + "ready").getBytes(UTF_8);
+    for (int start = 0; start < 300; start++) {
+      ProgramOutput both = new ProgramOutput("ready", cause -> losses.add(cause.getMessage()));
+      both.startForwarding(new ByteArrayInputStream(noise), OutputStream.nullOutputStream());
+      both.startForwarding(new ByteArrayInputStream(late), OutputStream.nullOutputStream());
+      both.close();
+      await("the text in start " + start).until(both::hasText);
+    }
   }
 
   private static void awaitReaders() throws InterruptedException {
