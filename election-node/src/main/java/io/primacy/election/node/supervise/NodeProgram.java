@@ -5,7 +5,6 @@ import io.primacy.election.node.console.CommandException;
 import io.primacy.election.node.console.ExitCode;
 import io.primacy.election.node.run.SupervisorConnection;
 import java.io.IOException;
-import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -14,7 +13,7 @@ import java.util.stream.Stream;
 
 /**
  * Starts the node in a new JVM, with this process's class path and its standard input, output and
- * error. The node gets the JVM options of this process without those in {@code
+ * error. The node gets the {@link JvmOptions} of this process without those in {@code
  * PRIMACY_SUPERVISOR_OPTS}, which only keep the supervisor small, and in addition those in {@code
  * PRIMACY_OPTS}.
  */
@@ -44,7 +43,7 @@ final class NodeProgram implements ChildProcess.Program {
   private List<String> command(Path socket) {
     List<String> command = new ArrayList<>();
     command.add(javaExecutable());
-    command.addAll(ManagementFactory.getRuntimeMXBean().getInputArguments());
+    command.addAll(JvmOptions.ofThisProcess());
     // Remove each option only once, because the launcher may have set it for both processes.
     optionsFrom("PRIMACY_SUPERVISOR_OPTS").forEach(command::remove);
     command.addAll(optionsFrom("PRIMACY_OPTS"));

@@ -1,0 +1,65 @@
+package io.primacy.election.node.supervise;
+
+import java.io.IOException;
+import java.lang.management.ManagementFactory;
+import java.nio.charset.Charset;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * Finds the JVM options on this process's command line, as they are written there. Any user can
+ * read them already, so they may appear on another command line too. Java's own list of its options
+ * also has those from {@code JAVA_TOOL_OPTIONS} and from argument files, where operators keep
+ * passwords. A child JVM reads those sources itself.
+ */
+final class JvmOptions {
+
+  private static final Set<String> CLASS_PATH_OPTIONS = Set.of("-cp", "-classpath", "--class-path");
+
+  private JvmOptions() {}
+
+  /** Returns the options, or Java's own list where the command line is unknown, as on Windows. */
+  static List<String> ofThisProcess() {
+    return arguments()
+        .flatMap(words -> before(System.getProperty("sun.java.command", ""), words))
+        .orElseGet(() -> ManagementFactory.getRuntimeMXBean().getInputArguments());
+  }
+
+  /**
+   * Returns the words before the main class or jar, without the class path. The result is empty if
+   * the words do not name the main class, which an argument file can do instead.
+   *
+   * @param application the main class or jar and its arguments, separated by spaces
+   */
+  static Optional<List<String>> before(String application, List<String> words) {
+    List<String> options = new ArrayList<>();
+    boolean isClassPath = false;
+    for (String word : words) {
+      if (!isClassPath && (application + " ").startsWith(word + " ")) {
+        return Optional.of(options);
+      }
+      boolean precedesClassPath = CLASS_PATH_OPTIONS.contains(word);
+      if (!isClassPath && !precedesClassPath && !word.equals("-jar")) {
+        options.add(word);
+      }
+      isClassPath = precedesClassPath;
+    }
+    return Optional.empty();
+  }
+
+  /* Prefers /proc, because ProcessHandle gives up on a command line of more than 4 KiB on Linux. */
+  private static Optional<List<String>> arguments() {
+    try {
+      byte[] bytes = Files.readAllBytes(Path.of("/proc/self/cmdline"));
+      Charset charset = Charset.forName(System.getProperty("native.encoding"));
+      List<String> words = List.of(new String(bytes, charset).split("\0", -1));
+      return Optional.of(words.subList(1, words.size()));
+    } catch (IOException | IllegalArgumentException e) {
+      return ProcessHandle.current().info().arguments().map(List::of);
+    }
+  }
+}

@@ -1,0 +1,57 @@
+package io.primacy.election.node.supervise;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.primacy.testing.JavaCommand;
+import io.primacy.testing.NeedsLinux;
+import java.lang.ProcessBuilder.Redirect;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class JvmOptionsTest {
+
+  @Test
+  void theOptionsEndAtTheMainClassOrJar() {
+    assertThat(
+            JvmOptions.before(
+                "a.Main exec -Dx",
+                List.of("-ea", "-cp", "a.Main", "@file", "a.Main", "exec", "-Dx")))
+        .contains(List.of("-ea", "@file"));
+    assertThat(JvmOptions.before("my app.jar run", List.of("-ea", "-jar", "my app.jar", "run")))
+        .contains(List.of("-ea"));
+    assertThat(JvmOptions.before("a.Main run", List.of("@everything", "run"))).isEmpty();
+  }
+
+  @Test
+  @Tag("slow")
+  @NeedsLinux("/proc")
+  void optionsFromVariablesAndFilesStayWhereTheyAre(@TempDir Path directory) throws Exception {
+    Path file = Files.writeString(directory.resolve("options"), "-Dfile='secret in a file'");
+    ProcessBuilder java =
+        JavaCommand.of(Printer.class).options("-Dopen=a b", "@" + file).toProcessBuilder();
+    java.environment().put("JAVA_TOOL_OPTIONS", "-Dtool='secret with spaces'");
+    java.environment().put("JDK_JAVA_OPTIONS", "-Djdk=secret");
+    java.environment().put("_JAVA_OPTIONS", "-Dlast=secret");
+
+    Process process = java.redirectError(Redirect.DISCARD).start();
+
+    String printed = new String(process.getInputStream().readAllBytes(), UTF_8);
+    assertThat(printed.lines())
+        .contains("-Dopen=a b", "@" + file)
+        .noneMatch(line -> line.contains("secret"));
+  }
+
+  static final class Printer {
+
+    private Printer() {}
+
+    public static void main(String[] arguments) {
+      JvmOptions.ofThisProcess().forEach(System.out::println);
+    }
+  }
+}
