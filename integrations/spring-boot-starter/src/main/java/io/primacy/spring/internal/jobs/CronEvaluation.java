@@ -57,6 +57,13 @@ final class CronEvaluation extends Evaluation {
     return 0;
   }
 
+  /* A date beyond the run after next is not kept, because it could suspend the job for years. */
+  @Override
+  boolean hasBegunNextRun(JobRun run) {
+    long next = schedule.next(now);
+    return next <= run.startedAt() && run.settledAt() < schedule.next(next);
+  }
+
   /*
    * A new schedule applies from the start of this leadership. A missed time that is in both the
    * old and the new schedule stays due.

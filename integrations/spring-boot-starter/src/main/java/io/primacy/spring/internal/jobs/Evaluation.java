@@ -27,7 +27,8 @@ abstract sealed class Evaluation permits IntervalEvaluation, CronEvaluation {
   /** The time of a store recovery comes from another clock, which may be this far behind. */
   static final long RECOVERY_TOLERANCE = Duration.ofSeconds(10).toMillis();
 
-  static final String DELAYED = "its previous run, a busy scheduler or the store delayed it.";
+  static final String DELAYED =
+      "its previous run, a slow start of the leader, a busy scheduler or the store delayed it.";
 
   /*
    * The message names both causes, because the store does not show whether a run was still waiting
@@ -92,6 +93,12 @@ abstract sealed class Evaluation permits IntervalEvaluation, CronEvaluation {
   abstract long maxSettledAhead();
 
   /**
+   * Returns whether a record from a faster clock shows the very run that is due next by this clock,
+   * so that starting over from the current time would repeat it.
+   */
+  abstract boolean hasBegunNextRun(JobRun run);
+
+  /**
    * Decides for a job that has a record.
    *
    * @param remembered whether the run comes from this process's memory instead of the store
@@ -112,13 +119,17 @@ abstract sealed class Evaluation permits IntervalEvaluation, CronEvaluation {
     if (run.settledAt() <= now + maxSettledAhead() + CLOCK_TOLERANCE) {
       return run;
     }
+    boolean keepsDate = hasBegunNextRun(run);
     warn(
         "Its last run is dated "
             + time(run.settledAt())
             + ", which is in the future: the clock of this instance or of "
             + run.node()
-            + " is wrong. The next run is calculated from the current time.");
-    return rules.settle(run, 0, now);
+            + " is wrong. "
+            + (keepsDate
+                ? "That run is not started again when this clock reaches its time."
+                : "The next run is calculated from the current time."));
+    return keepsDate ? run : rules.settle(run, 0, now);
   }
 
   private Decision decideAfterUnfinished(JobRun run) {

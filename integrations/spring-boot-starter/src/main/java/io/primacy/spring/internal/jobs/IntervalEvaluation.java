@@ -66,8 +66,11 @@ final class IntervalEvaluation extends Evaluation {
     if (Math.max(next, notBefore) > now) {
       // A leader without this job has cleared its next run (see RemovedJobs), so restore that time.
       boolean wasRemoved = run.nextAt() == 0 && !run.schedule().isEmpty();
+      // Record a new period at once, or the job would look overdue from its former time on.
+      boolean hasNewPeriod = rules.scheduleChanged(run) && next > now;
       return waitUntil(
-          wasRemoved ? rules.settle(run, 0, run.settledAt()) : run, Math.max(next, notBefore));
+          wasRemoved || hasNewPeriod ? rules.settle(run, 0, run.settledAt()) : run,
+          Math.max(next, notBefore));
     }
     // A shortened period does not apply retroactively.
     long due =
@@ -104,5 +107,11 @@ final class IntervalEvaluation extends Evaluation {
   @Override
   long maxSettledAhead() {
     return Math.max(0, every.initialDelay() - every.period());
+  }
+
+  /* Starting over repeats nothing, because the next run is then a whole period away. */
+  @Override
+  boolean hasBegunNextRun(JobRun run) {
+    return false;
   }
 }

@@ -13,6 +13,7 @@ import io.primacy.spring.internal.methods.LeaderMethods;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -46,6 +47,7 @@ final class Job {
   private final TimeSource time;
   private final AtomicBoolean hasReportedSkip = new AtomicBoolean();
   private volatile Definition definition;
+  private volatile List<JobRules.Notice> lastNotices = List.of();
 
   /*
    * Held by the thread that decides and calls the method. Only that thread writes the other fields.
@@ -120,9 +122,21 @@ final class Job {
     } else if (waitMillis <= JobHost.CHECK_INTERVAL_MILLIS) {
       // The extra millisecond allows for the scheduler's clock rounding differently.
       job.handle().submit(this::attempt, waitMillis + 1);
-    } else if (!busy.get() && lastRun == null) {
-      job.rules()
-          .explainSkipAtStart(situation.moment(), decision)
+    } else if (!busy.get()) {
+      explainWait(job.rules(), situation.moment(), decision);
+    }
+  }
+
+  /** Logs why the job waits although its record stays as it is. Each check decides that anew. */
+  private void explainWait(JobRules rules, JobRules.Moment moment, Decision decision) {
+    List<JobRules.Notice> logged = lastNotices;
+    lastNotices = decision.notices();
+    decision.notices().stream()
+        .filter(notice -> !logged.contains(notice))
+        .forEach(notice -> log(name, host, notice));
+    if (lastRun == null) {
+      rules
+          .explainSkipAtStart(moment, decision)
           .filter(notice -> !hasReportedSkip.getAndSet(true))
           .ifPresent(notice -> log(name, host, notice));
     }
@@ -171,6 +185,7 @@ final class Job {
     }
     failure = null;
     lastWritten = Optional.of(new Memory(leadership.token().value(), next));
+    lastNotices = decision.notices();
     decision.notices().forEach(notice -> log(name, host, notice));
     if (decision.runs()) {
       Run run = new Run(leadership, job.rules(), next);

@@ -1,7 +1,9 @@
 package io.primacy.spring.internal.jobs;
 
 import static java.util.Objects.requireNonNull;
+import static java.util.Objects.requireNonNullElse;
 
+import io.primacy.election.Contender;
 import io.primacy.election.ElectionView;
 import io.primacy.election.Elections;
 import io.primacy.election.EndReason;
@@ -12,6 +14,7 @@ import io.primacy.election.Timing;
 import io.primacy.election.internal.LowMemory;
 import io.primacy.election.service.Activation;
 import io.primacy.election.service.Component;
+import io.primacy.election.service.NodeExtension;
 import io.primacy.election.spi.EventLoop;
 import io.primacy.election.spi.TimeSource;
 import io.primacy.spring.internal.StarterThreads;
@@ -42,7 +45,7 @@ import org.springframework.core.NestedExceptionUtils;
  * cannot be lost. The checks have their own thread, because a long job can occupy the scheduler.
  * {@link Job} calls the scheduled method.
  */
-public final class JobRunner implements Component, JobHost {
+public final class JobRunner implements Component, NodeExtension, JobHost {
 
   private static final Logger LOG = System.getLogger("io.primacy.spring.JobRunner");
 
@@ -55,6 +58,7 @@ public final class JobRunner implements Component, JobHost {
   private volatile Consumer<String> onNewJob = name -> {};
   private volatile @Nullable JobHistory history; // Set when the first job is added.
   private volatile @Nullable Term term;
+  private volatile @Nullable Long grantedAt; // When the latest leadership began, in nanoseconds.
 
   /** The state that lasts for one leadership. */
   private final class Term {
@@ -62,6 +66,8 @@ public final class JobRunner implements Component, JobHost {
     final Leadership leadership;
     final RemovedJobs removed;
     final long since = time.nanoTime();
+    // Earlier than since, by the time that components and the listeners of Granted took to start.
+    final long leadingSince = requireNonNullElse(grantedAt, since);
     final EventLoop checks = StarterThreads.loop("jobs-" + election);
 
     /*
@@ -173,6 +179,26 @@ public final class JobRunner implements Component, JobHost {
     return "jobs";
   }
 
+  /** Notes when each leadership begins, so that a cron run due during a slow start is not lost. */
+  @Override
+  public Contender wrap(String name, Contender contender) {
+    if (!name.equals(election)) {
+      return contender;
+    }
+    return new Contender() {
+      @Override
+      public void granted(Leadership leadership) throws Exception {
+        grantedAt = time.nanoTime();
+        contender.granted(leadership);
+      }
+
+      @Override
+      public void revoked(Leadership leadership, EndReason reason) throws Exception {
+        contender.revoked(leadership, reason);
+      }
+    };
+  }
+
   @Override
   public void start(Activation activation) {
     Term newTerm = new Term(activation.leadership());
@@ -280,7 +306,7 @@ public final class JobRunner implements Component, JobHost {
             elections.node(),
             leadership.token().value(),
             time.wallMillis(),
-            Math.min(millisSince(currentTerm.since), scheduledFor),
+            Math.min(millisSince(currentTerm.leadingSince), scheduledFor),
             scheduledFor,
             isAfterUnrecorded(view.get(), runs.get().values()),
             failover(timing()).toMillis(),

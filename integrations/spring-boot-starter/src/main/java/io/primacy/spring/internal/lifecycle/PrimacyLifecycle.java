@@ -218,6 +218,7 @@ public final class PrimacyLifecycle
     }
     extensions.orderedStream().forEach(builder::extension);
     customizers.orderedStream().forEach(customizer -> customizer.accept(builder));
+    jobs.values().forEach(builder::extension);
     KnownWork work = new KnownWork(beans);
     methods.forEach(
         (name, leaderMethods) -> builder.work(name, work.of(annotatedMethods(leaderMethods))));

@@ -204,6 +204,33 @@ final class JobRulesTest {
   }
 
   @Test
+  void aCronRunThatAFastClockHasBegunIsNotRepeated() {
+    JobRules rules = cron("0 0 3 * * *", false);
+    Optional<JobRun> early = Optional.of(run(1, THREE + 20, Result.SUCCEEDED));
+    for (long skew : List.of(100 * SECOND, 23 * HOUR)) {
+      Decision decision = decide(rules, leads(2, THREE - skew), early);
+      assertEquals(THREE + DAY, decision.nextAt());
+      assertThat(notices(decision)).contains("the clock of this instance or of n1 is wrong");
+      assertFalse(decide(rules, moment("n2", 2, THREE, skew, skew, false), decision.last()).runs());
+    }
+  }
+
+  @Test
+  void aLongerPeriodIsRecordedAtOnce() {
+    JobRules hourly = every(Duration.ofHours(1), Duration.ZERO);
+    JobRun begun = decide(hourly, leads(1, START), Optional.empty()).last().orElseThrow();
+    Optional<JobRun> ended = Optional.of(hourly.ended(begun, Outcome.SUCCEEDED, 70, START + 70));
+    JobRules daily = every(Duration.ofDays(1), Duration.ZERO);
+
+    JobRun recorded = decide(daily, leads(2, START + SECOND), ended).last().orElseThrow();
+
+    assertEquals(START + DAY, daily.nextAfter(recorded));
+    assertEquals(START + DAY, hourly.nextAfter(recorded), "on a standby with the old period");
+    Decision rolledBack = decide(hourly, leads(3, START + 2 * SECOND), Optional.of(recorded));
+    assertEquals(START + HOUR, hourly.nextAfter(rolledBack.last().orElseThrow()));
+  }
+
+  @Test
   void aStartThatWasRecordedTooLateIsUsedByTheSameLeader() {
     JobRules rules = every(Duration.ofDays(1), Duration.ZERO);
     Optional<JobRun> recorded = Optional.of(run(7, START, Result.RUNNING));

@@ -21,6 +21,7 @@ import io.primacy.election.spi.ElectionBackend.StoredRecord;
 import io.primacy.election.spi.Environment;
 import io.primacy.election.spi.TimeSource;
 import io.primacy.election.tck.sim.SimulatedStore;
+import io.primacy.spring.LeadershipEvent;
 import io.primacy.spring.internal.jobs.JobSchedule.Every;
 import io.primacy.spring.internal.methods.LeaderMethods;
 import io.primacy.spring.internal.methods.LeaderSequence;
@@ -29,6 +30,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -46,6 +48,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.scheduling.concurrent.SimpleAsyncTaskScheduler;
+import org.springframework.scheduling.support.CronTrigger;
 
 /** Runs a daily job on a clock that the test controls. The store answers in real time. */
 final class JobRunnerTest {
@@ -67,6 +70,8 @@ final class JobRunnerTest {
   private final List<Instant> runs = new ArrayList<>();
   private Runnable during = () -> {};
   private boolean damaged;
+  private JobSchedule schedule = Every.of(DAY, false, Duration.ZERO);
+  private Duration startTakes = Duration.ZERO;
 
   @AfterEach
   void close() {
@@ -135,9 +140,13 @@ final class JobRunnerTest {
       service =
           ElectionService.builder(elections)
               .candidate("ledger", Candidacy.plain())
-              .components("ledger", new LeaderSequence(methods, event -> {}, elections), runner)
+              .components(
+                  "ledger",
+                  new LeaderSequence(methods, JobRunnerTest.this::onEvent, elections),
+                  runner)
+              .extension(runner)
               .build();
-      JobRules rules = new JobRules(Every.of(DAY, false, Duration.ZERO), false, false);
+      JobRules rules = new JobRules(schedule, false, false);
       for (String job : jobs) {
         var unused =
             runner.add(
@@ -186,6 +195,12 @@ final class JobRunnerTest {
     }
   }
 
+  private void onEvent(Object event) {
+    if (event instanceof LeadershipEvent.Granted) {
+      agenda.now = agenda.now.plus(startTakes);
+    }
+  }
+
   private void work() {
     runs.add(agenda.now);
     during.run();
@@ -203,6 +218,31 @@ final class JobRunnerTest {
       tool.write(key, version, text).toCompletableFuture().get();
     } catch (Exception e) {
       throw new AssertionError(e);
+    }
+  }
+
+  @Test
+  void aCronRunThatIsDueDuringASlowStartIsNotLost() throws Exception {
+    schedule = JobSchedule.Cron.of(new CronTrigger("0 1 12 * * *"), ZoneOffset.UTC);
+    startTakes = HOUR;
+    try (Leader leader = new Leader("n1")) {
+      leader.passUntil(START.plus(HOUR));
+      assertEquals(List.of(START.plus(HOUR)), runs);
+    }
+  }
+
+  @Test
+  void aFastClockIsReportedOnceAndItsCronRunIsNotRepeated() throws Exception {
+    schedule = JobSchedule.Cron.of(new CronTrigger("0 0 15 * * *"), ZoneOffset.UTC);
+    try (Leader fast = new Leader("n1")) {
+      fast.passUntil(START.plus(HOUR.multipliedBy(3)));
+    }
+    agenda.now = START;
+    try (LogCapture log = LogCapture.of(Level.WARNING, "io.primacy.spring.JobRunner");
+        Leader exact = new Leader("n2")) {
+      exact.passUntil(START.plus(HOUR.multipliedBy(5)));
+      assertEquals(1, runs.size());
+      assertThat(log.messages()).filteredOn(line -> line.contains("not started again")).hasSize(1);
     }
   }
 
