@@ -241,10 +241,6 @@ public class PrimacyAutoConfiguration {
       return found == null ? new NodeExtension() {} : new ElectionMetrics(found);
     }
 
-    /*
-     * Must be defined after primacyMetrics, which removes all meters when this instance is renamed.
-     * JobMetrics then registers its meters again.
-     */
     @Bean
     JobMetrics primacyJobMetrics(
         ObjectProvider<MeterRegistry> registry, PrimacyLifecycle lifecycle) {

@@ -22,12 +22,14 @@ import io.primacy.election.core.store.StoreClient;
 import io.primacy.election.internal.RecordKinds;
 import io.primacy.election.internal.RecoveryTexts;
 import io.primacy.election.spi.ElectionBackend.RecordKey;
+import io.primacy.election.spi.Registration;
 import io.primacy.election.spi.WritePurpose;
 import java.lang.System.Logger;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -79,6 +81,7 @@ public final class Session implements RecordClient.Listener<SessionRecord> {
   private final RenewalPace pace;
   private final RenewalBeforeStop beforeStop;
   private final SessionLog log;
+  private final List<Runnable> nameObservers = new CopyOnWriteArrayList<>();
   private RecordClient<SessionRecord> record;
 
   // The input of the next decision, see SessionRules.State.
@@ -141,6 +144,12 @@ public final class Session implements RecordClient.Listener<SessionRecord> {
   /** Returns the name of this node. */
   public String node() {
     return node;
+  }
+
+  /** Runs an observer on a callback thread after each change of name. Any thread may call this. */
+  public Registration observeName(Runnable observer) {
+    nameObservers.add(observer);
+    return () -> nameObservers.remove(observer);
   }
 
   public SessionView view() {
@@ -353,6 +362,7 @@ public final class Session implements RecordClient.Listener<SessionRecord> {
     otherProcess = Optional.empty();
     mustRead = false;
     sessionLease.forgetEarlierSessions();
+    nameObservers.forEach(context.callbacks()::execute);
     advance();
   }
 

@@ -26,15 +26,14 @@ import io.primacy.election.service.LifecycleState;
 import io.primacy.election.service.NodeExtension;
 import io.primacy.election.service.NodeStatus;
 import io.primacy.election.service.health.HealthCheck;
+import io.primacy.election.service.internal.MeterRegistration;
 import io.primacy.election.spi.Registration;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.ToDoubleFunction;
@@ -57,12 +56,7 @@ public final class ElectionMetrics implements NodeExtension {
   private final MeterRegistry registry;
   private final WorkTimers timers;
   private volatile Tags labels = Tags.empty();
-
-  // All guarded by this.
-  private final List<Registration> observers = new ArrayList<>();
-  private final Set<String> elections = new HashSet<>();
-  private Optional<NodeStatus> opened = Optional.empty();
-  private String nodeName = "";
+  private volatile Optional<MeterRegistration> registration = Optional.empty();
 
   /** Creates the extension. The meters are registered when the service opens it. */
   public ElectionMetrics(MeterRegistry registry) {
@@ -71,15 +65,37 @@ public final class ElectionMetrics implements NodeExtension {
   }
 
   @Override
-  public synchronized void open(NodeStatus node) {
-    opened = Optional.of(node);
-    nodeName = node.elections().node();
+  public void open(NodeStatus node) {
+    MeterRegistration meters =
+        new MeterRegistration(node.elections(), name -> register(node, name));
+    registration = Optional.of(meters);
+    meters.open();
+  }
+
+  private Registration register(NodeStatus node, String nodeName) {
+    List<Registration> observers = new ArrayList<>();
+    Registration removal =
+        () -> {
+          observers.forEach(Registration::close);
+          registry.getMeters().stream()
+              .filter(meter -> wasRegisteredHere(meter, node.names()))
+              .forEach(registry::remove);
+        };
+    try {
+      registerAll(node, nodeName, observers);
+    } catch (RuntimeException | Error e) {
+      removal.close();
+      throw e;
+    }
+    return removal;
+  }
+
+  private void registerAll(NodeStatus node, String nodeName, List<Registration> observers) {
     labels = Tags.of("namespace", node.elections().config().namespace(), "node", nodeName);
     registerSession(node);
     new StoreMeters(node.elections(), labels).bindTo(registry);
     observers.add(LockMeters.observe(node.elections(), registry, labels));
     node.checks().forEach(check -> registerCheck(node, check.name()));
-    elections.addAll(node.names());
     for (String election : node.names()) {
       registerElection(node, election);
       registerCounters(election);
@@ -111,23 +127,9 @@ public final class ElectionMetrics implements NodeExtension {
     return labels.and("election", election).and(more);
   }
 
-  /*
-   * Registers the meters again after a rename. A node picks a free name with its first session,
-   * before it first leads.
-   */
-  private synchronized void reregisterIfRenamed() {
-    opened
-        .filter(node -> !node.elections().node().equals(nodeName))
-        .ifPresent(
-            renamed -> {
-              close();
-              open(renamed);
-            });
-  }
-
   @Override
   public void phaseChanged(String election, LifecycleState before, LifecycleState now) {
-    reregisterIfRenamed();
+    registration.ifPresent(MeterRegistration::update);
     timers.onPhaseChanged(election, before, now);
   }
 
@@ -136,19 +138,16 @@ public final class ElectionMetrics implements NodeExtension {
    * showing the closed elections after the application has opened new ones.
    */
   @Override
-  public synchronized void close() {
-    opened = Optional.empty();
-    observers.forEach(Registration::close);
-    observers.clear();
-    registry.getMeters().stream().filter(this::wasRegisteredHere).forEach(registry::remove);
-    elections.clear();
+  public void close() {
+    registration.ifPresent(MeterRegistration::close);
+    registration = Optional.empty();
   }
 
   /*
    * Matches by labels and name, because the application's registry can also hold the meters of
-   * other elections and of shard groups.
+   * other elections and of shard groups. The Spring Boot starter removes those of its jobs itself.
    */
-  private boolean wasRegisteredHere(Meter meter) {
+  private boolean wasRegisteredHere(Meter meter, List<String> elections) {
     Meter.Id id = meter.getId();
     if (labels.stream()
         .anyMatch(label -> labelDiffers(label.getValue(), id.getTag(label.getKey())))) {
@@ -157,7 +156,9 @@ public final class ElectionMetrics implements NodeExtension {
     String election = id.getTag("election");
     return election == null
         ? NODE_METER_PREFIXES.stream().anyMatch(id.getName()::startsWith)
-        : id.getName().startsWith("primacy.") && elections.contains(election);
+        : id.getName().startsWith("primacy.")
+            && !id.getName().startsWith("primacy.job.")
+            && elections.contains(election);
   }
 
   /* A missing label is no difference, because an application's meter filter may have removed it. */
@@ -352,7 +353,7 @@ public final class ElectionMetrics implements NodeExtension {
     return new Contender() {
       @Override
       public void granted(Leadership leadership) throws Exception {
-        reregisterIfRenamed();
+        registration.ifPresent(MeterRegistration::update);
         begunCounter(election).increment();
         contender.granted(counted(leadership));
       }

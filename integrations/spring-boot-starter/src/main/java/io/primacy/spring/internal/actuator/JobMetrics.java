@@ -2,17 +2,20 @@ package io.primacy.spring.internal.actuator;
 
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;
+import io.micrometer.core.instrument.Meter;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Tags;
-import io.primacy.election.Elections;
 import io.primacy.election.JobRun.Result;
-import io.primacy.election.service.LifecycleState;
 import io.primacy.election.service.NodeExtension;
 import io.primacy.election.service.NodeStatus;
+import io.primacy.election.service.internal.MeterRegistration;
+import io.primacy.election.spi.Registration;
 import io.primacy.spring.internal.jobs.JobRunner;
 import io.primacy.spring.internal.jobs.JobStatus;
 import io.primacy.spring.internal.lifecycle.PrimacyLifecycle;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -30,10 +33,12 @@ public final class JobMetrics
 
   private final @Nullable MeterRegistry registry;
   private final PrimacyLifecycle lifecycle;
-  private volatile @Nullable Elections elections;
-  private volatile boolean started;
-  // The node name under which the meters are registered; empty if they are not. Guarded by this.
-  private String registeredAs = "";
+  private volatile Registration registration = () -> {};
+
+  // All guarded by this.
+  private final List<Meter> meters = new ArrayList<>();
+  private boolean isOpen;
+  private boolean started;
 
   /**
    * @param registry null without the actuator, in which case there are no meters
@@ -45,77 +50,78 @@ public final class JobMetrics
 
   @Override
   public void open(NodeStatus node) {
-    elections = node.elections();
-    register(); // Needed when the context restarts.
+    MeterRegistration named = new MeterRegistration(node.elections(), name -> registerAll());
+    registration = named;
+    named.open();
   }
 
   /** Registers the meters once Spring has scheduled all methods, so that the jobs are known. */
   @Override
-  public void onApplicationEvent(ApplicationStartedEvent event) {
+  public synchronized void onApplicationEvent(ApplicationStartedEvent event) {
     started = true;
-    lifecycle.jobs().forEach(runner -> runner.onNewJob(job -> registerLate(runner, job)));
-    register();
+    // A lazy or scoped bean can add a job later.
+    lifecycle.jobs().forEach(runner -> runner.onNewJob(job -> register(runner, job)));
+    registerKnownJobs();
   }
 
-  /** Registers the meters again if this instance was renamed, which removes all its meters. */
   @Override
-  public void phaseChanged(String election, LifecycleState before, LifecycleState now) {
-    register();
+  public void close() {
+    registration.close();
   }
 
-  /**
-   * Only forgets the registration, because {@code ElectionMetrics} removes these meters together
-   * with its own.
-   */
-  @Override
-  public synchronized void close() {
-    registeredAs = "";
+  /* PrimacyMeterLabels adds the node's name. */
+  private synchronized Registration registerAll() {
+    isOpen = true;
+    registerKnownJobs();
+    return this::removeAll;
   }
 
-  /* Registers a job that a lazy or scoped bean added after startup. */
-  private synchronized void registerLate(JobRunner runner, String job) {
-    if (registry != null && !registeredAs.isEmpty()) {
-      register(registry, runner, job);
+  private synchronized void removeAll() {
+    isOpen = false;
+    if (registry != null) {
+      meters.forEach(registry::remove);
     }
+    meters.clear();
   }
 
-  private synchronized void register() {
-    Elections current = elections;
-    if (registry == null || current == null || !started || current.node().equals(registeredAs)) {
+  private void registerKnownJobs() {
+    lifecycle.jobs().forEach(runner -> runner.names().forEach(job -> register(runner, job)));
+  }
+
+  private synchronized void register(JobRunner runner, String job) {
+    if (registry == null || !isOpen || !started) {
       return;
     }
-    registeredAs = current.node();
-    for (JobRunner runner : lifecycle.jobs()) {
-      runner.names().forEach(job -> register(registry, runner, job));
-    }
-  }
-
-  private static void register(MeterRegistry registry, JobRunner runner, String job) {
     Tags tags = Tags.of("election", runner.election(), "job", job);
     Supplier<JobStatus> status = () -> runner.status(job);
-    seconds("last.run.age", "The time since the last run began.", () -> status.get().age())
-        .tags(tags)
-        .register(registry);
-    seconds("last.run.duration", "How long the last run took.", () -> status.get().took())
-        .tags(tags)
-        .register(registry);
-    seconds(
-            "next.run.remaining",
-            "The time until the next run; negative if it is overdue.",
-            () -> status.get().remaining())
-        .tags(tags)
-        .register(registry);
+    meters.add(
+        seconds("last.run.age", "The time since the last run began.", () -> status.get().age())
+            .tags(tags)
+            .register(registry));
+    meters.add(
+        seconds("last.run.duration", "How long the last run took.", () -> status.get().took())
+            .tags(tags)
+            .register(registry));
+    meters.add(
+        seconds(
+                "next.run.remaining",
+                "The time until the next run; negative if it is overdue.",
+                () -> status.get().remaining())
+            .tags(tags)
+            .register(registry));
     for (Result result : Result.values()) {
-      Gauge.builder("primacy.job.result", () -> status.get().result() == result ? 1 : 0)
-          .description("The result of the last run: 1 for the current one, else 0.")
-          .tags(tags.and("result", result.name().toLowerCase(Locale.ROOT)))
-          .register(registry);
+      meters.add(
+          Gauge.builder("primacy.job.result", () -> status.get().result() == result ? 1 : 0)
+              .description("The result of the last run: 1 for the current one, else 0.")
+              .tags(tags.and("result", result.name().toLowerCase(Locale.ROOT)))
+              .register(registry));
     }
-    FunctionCounter.builder(
-            "primacy.job.missed.runs", runner, source -> source.status(job).missed())
-        .description("Runs that were due and did not begin.")
-        .tags(tags)
-        .register(registry);
+    meters.add(
+        FunctionCounter.builder(
+                "primacy.job.missed.runs", runner, source -> source.status(job).missed())
+            .description("Runs that were due and did not begin.")
+            .tags(tags)
+            .register(registry));
   }
 
   private static Gauge.Builder<Supplier<Number>> seconds(
