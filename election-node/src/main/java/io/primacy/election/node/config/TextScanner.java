@@ -237,7 +237,10 @@ final class TextScanner {
               "a substitution cannot contain a default. Write key = default, and in the next line"
                   + " key = ${?NAME}.");
         }
-        position = Math.min(position + 1, text.length());
+        // Without its closing brace, the substitution ends at a line break, which must be counted.
+        if (text.startsWith("}", position)) {
+          position++;
+        }
       } else if (next == '\n' || next == ',' || next == '}' || next == ']') {
         break;
       } else if (next == '#' || text.startsWith("//", position)) {

@@ -44,6 +44,7 @@ final class ElectionProperties {
   /** Keeps the original text of unquoted values that YAML has converted, such as 010 to 8. */
   private final YamlNumbers yamlNumbers = new YamlNumbers();
 
+  private final Environment environment;
   private final Map<String, String> rawProperties;
   private final Map<String, String> declaredNames = new HashMap<>();
 
@@ -57,6 +58,7 @@ final class ElectionProperties {
    * @param providerBean the store that the application declares as a bean, if any
    */
   ElectionProperties(Environment environment, @Nullable ElectionProvider providerBean) {
+    this.environment = environment;
     rawProperties =
         Binder.get(environment)
             .bind("primacy.election", Bindable.mapOf(String.class, String.class), yamlNumbers)
@@ -113,6 +115,7 @@ final class ElectionProperties {
 
   /** Sets the properties in the builder, and warns about values that are probably mistakes. */
   void copyTo(ElectionsConfig.Builder config, boolean includeMoveFrom) {
+    OverriddenLists.warnings(environment, this::declaredName).forEach(PropertyWarnings::log);
     rawProperties.forEach(
         (key, value) -> {
           if (includeMoveFrom || !isMoveFromKey(key)) {

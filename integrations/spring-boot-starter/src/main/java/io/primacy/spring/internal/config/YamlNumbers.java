@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.bind.BindContext;
 import org.springframework.boot.context.properties.bind.BindHandler;
@@ -30,7 +31,14 @@ import org.springframework.boot.origin.TextResourceOrigin;
  */
 final class YamlNumbers implements BindHandler {
 
-  private static final Pattern UNQUOTED_VALUE = Pattern.compile("[^\\s,\\[\\]{}]+");
+  /*
+   * A value's position is that of its anchor or tag, if it has one, as in "&priority 10". Comments
+   * and line breaks can stand between that and the value.
+   */
+  private static final Pattern UNQUOTED_VALUE =
+      Pattern.compile("(?:[&!]\\S*+|#.*+|\\s++)*+([^\\s,\\[\\]{}\"'][^\\s,\\[\\]{}]*)");
+
+  private static final int MAX_LINES_OF_VALUE = 20;
 
   private final Map<String, String> originalTexts = new HashMap<>();
 
@@ -68,12 +76,16 @@ final class YamlNumbers implements BindHandler {
     try (BufferedReader in =
         new BufferedReader(
             new InputStreamReader(origin.getResource().getInputStream(), StandardCharsets.UTF_8))) {
-      return in.lines() // Read lazily, because Spring accepts files of any size.
-          .skip(location.getLine())
-          .findFirst()
-          .map(line -> UNQUOTED_VALUE.matcher(line))
-          .filter(value -> value.find(location.getColumn()))
-          .map(Matcher::group);
+      String lines =
+          in.lines() // Read lazily, because Spring accepts files of any size.
+              .skip(location.getLine())
+              .limit(MAX_LINES_OF_VALUE)
+              .collect(Collectors.joining("\n"));
+      // A byte-order mark takes no column.
+      int start =
+          lines.offsetByCodePoints(lines.startsWith("\uFEFF") ? 1 : 0, location.getColumn());
+      Matcher value = UNQUOTED_VALUE.matcher(lines.substring(start));
+      return value.lookingAt() ? Optional.of(value.group(1)) : Optional.empty();
     } catch (IOException | UncheckedIOException | IndexOutOfBoundsException e) {
       return Optional.empty(); // The file has changed since Spring read it.
     }

@@ -43,6 +43,7 @@ import org.springframework.boot.env.YamlPropertySourceLoader;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.core.env.MapPropertySource;
 import org.springframework.core.env.PropertySource;
+import org.springframework.core.env.StandardEnvironment;
 import org.springframework.core.env.SystemEnvironmentPropertySource;
 import org.springframework.core.io.ByteArrayResource;
 import org.springframework.core.io.Resource;
@@ -103,6 +104,62 @@ final class PropertiesTest {
               assertEquals(Duration.ofSeconds(7), timing.drainLimit());
               assertEquals("/etc/key", elections.config().settings().get(KEY_FILE));
             });
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"&pin 0123", "!!int 0123", "&pin !!int 0123", "&pin # Shared.\n  0123"})
+  void anAnchorOrTagIsNotTakenForTheValue(String value) throws IOException {
+    String alias = value.startsWith("&") ? "*pin" : "0123";
+    PropertySource<?> file =
+        yaml(
+            "primacy.election.simulated.user: %s\nprimacy.election.simulated.password: %s\n"
+                .formatted(value, alias));
+    application
+        .withBean(ElectionProvider.class, StoreWithSetting::new)
+        .withPropertyValues("primacy.election.simulated.key-file=/etc/key")
+        .withInitializer(context -> context.getEnvironment().getPropertySources().addFirst(file))
+        .run(
+            context -> {
+              ElectionsConfig config = context.getBean(Elections.class).config();
+              assertEquals("0123", config.settings().get(USER));
+              assertEquals("0123", config.settings().get(PASSWORD));
+            });
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      value = {
+        "[a, b] | [c] | 1",
+        "[a] | c | 1",
+        "[a] | [] | 1",
+        "[a] | [c, d] | 0",
+        "a,b | [c] | 0",
+        "a,b | c | 0"
+      })
+  void aListThatAnOverrideDoesNotReplaceGetsAWarning(String base, String override, int warnings)
+      throws IOException {
+    StandardEnvironment environment = new StandardEnvironment();
+    environment.getPropertySources().addFirst(yaml("primacy.election.simulated.servers: " + base));
+    environment
+        .getPropertySources()
+        .addFirst(yaml("primacy.election.simulated.servers: " + override));
+
+    try (LogCapture log =
+        LogCapture.of(Level.WARNING, "io.primacy.spring.PrimacyAutoConfiguration")) {
+      new ElectionProperties(environment, new StoreWithSetting())
+          .copyTo(ElectionsConfig.builder(), true);
+
+      assertThat(log.messages())
+          .filteredOn(line -> line.startsWith("primacy.election.simulated.servers is a list"))
+          .hasSize(warnings);
+    }
+  }
+
+  private static PropertySource<?> yaml(String text) throws IOException {
+    return new YamlPropertySourceLoader()
+        .load(text, new ByteArrayResource(text.getBytes(StandardCharsets.UTF_8)))
+        .get(0);
   }
 
   @Test
