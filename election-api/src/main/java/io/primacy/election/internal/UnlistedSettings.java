@@ -19,6 +19,11 @@ public final class UnlistedSettings {
           PREFIX + "service-sections",
           "the configured sections that only an ElectionService applies, separated by commas");
 
+  public static final Setting<String> CANDIDACIES =
+      Setting.text(
+          PREFIX + "candidacies",
+          "what the configured candidacies set, as UnappliedSettings.describe writes it");
+
   public static final Setting<String> IMPLIED_TLS =
       Setting.text(
           PREFIX + "implied-tls",

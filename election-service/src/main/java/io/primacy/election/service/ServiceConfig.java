@@ -17,6 +17,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -55,15 +56,17 @@ public final class ServiceConfig {
   /** The candidacies, including any whose key is hidden by a byte-order mark at its start. */
   private final Map<String, Candidacy> candidaciesWithHidden;
 
-  private ServiceConfig(Map<?, ?> settings, @Nullable ElectionProvider store) {
+  ServiceConfig(Map<?, ?> settings, @Nullable ElectionProvider store, Set<String> variables) {
     ByteOrderMark given = new ByteOrderMark(settings);
+    HostVariables host = new HostVariables(variables);
+    host.warnings(given.all().keySet()).forEach(ServiceConfig::warn);
     MisplacedKeys.find(
         MisplacedKeys.flatten(given.all()),
         () -> store == null ? Elections.providers() : List.of(store),
         (key, meant, message) -> warn(message));
     parsed =
         given.read(
-            values -> new ServiceConfigReader(values).read(store),
+            values -> new ServiceConfigReader(host.removeFrom(values)).read(store),
             key -> warn(ByteOrderMark.warning(key)));
     parsed.warnings().forEach(ServiceConfig::warn);
     candidaciesWithHidden = new ServiceConfigReader(given.all()).candidaciesWithoutThrowing();
@@ -76,15 +79,17 @@ public final class ServiceConfig {
   /**
    * Reads the sections {@code election}, {@code elections}, {@code health}, {@code database} and
    * {@code lifecycle} of {@code primacy}. Does not contact the store. The last three take effect
-   * only through {@link ElectionService.Builder#configure}; a node that campaigns without them logs
-   * a warning.
+   * only through {@link ElectionService.Builder#configure}, and {@code elections} also through
+   * {@link #candidacy}. A node that campaigns without them logs a warning.
    *
    * @param settings flat keys, as in {@link java.util.Properties}, or the nested maps and lists of
-   *     a HOCON, YAML or JSON parser. Keys outside {@code primacy} are ignored
+   *     a HOCON, YAML or JSON parser. Keys outside {@code primacy} are ignored, and so are keys
+   *     outside these sections that a framework has made from environment variables, such as {@code
+   *     PRIMACY_OPTS}
    * @throws ConfigurationException listing all problems
    */
   public static ServiceConfig parse(Map<?, ?> settings) {
-    return new ServiceConfig(settings, null);
+    return new ServiceConfig(settings, null, System.getenv().keySet());
   }
 
   /**
@@ -93,7 +98,7 @@ public final class ServiceConfig {
    * contacts no real store.
    */
   public static ServiceConfig parse(Map<?, ?> settings, ElectionProvider store) {
-    return new ServiceConfig(settings, requireNonNull(store, "store"));
+    return new ServiceConfig(settings, requireNonNull(store, "store"), System.getenv().keySet());
   }
 
   /**

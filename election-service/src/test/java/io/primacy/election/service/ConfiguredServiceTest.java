@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.primacy.election.Candidacy;
+import io.primacy.election.ConfigurationException;
 import io.primacy.election.Elections;
 import io.primacy.election.EndReason;
 import io.primacy.election.internal.UnappliedSettings;
@@ -24,6 +25,7 @@ import java.util.logging.Level;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** From an application's properties to its service. */
@@ -92,6 +94,79 @@ final class ConfiguredServiceTest {
   void theSectionsDoNotAppearAmongTheStoresSettings() throws IOException {
     assertThat(parse(NODE + LEDGER + SECTIONS).elections())
         .hasToString(parse(NODE + LEDGER).elections().toString());
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "priority = 10, priority",
+    "eligible = false, eligible",
+    "attributes.site = a, attributes",
+    "failback.hold-off = 30s, failback"
+  })
+  void aCampaignWithoutItsConfiguredCandidacyGetsOneWarning(String line, String setting)
+      throws IOException {
+    Elections elections = open(parse(NODE + LEDGER + "primacy.elections[0]." + line));
+    elections.election("ledger").campaign(Candidacy.plain());
+    elections.election("ledger").campaign(Candidacy.plain());
+    time.advance(Duration.ofSeconds(1));
+
+    assertThat(unapplied.messages())
+        .singleElement()
+        .asString()
+        .contains("primacy.elections (" + setting + ")");
+  }
+
+  @Test
+  void aCandidacyInCodeDoesNotHideADroppedSetting() throws IOException {
+    ServiceConfig config = parse(NODE + LEDGER + "primacy.elections[0].failback.hold-off = 30s");
+    open(config).election("ledger").campaign(Candidacy.plain().withPriority(3));
+    time.advance(Duration.ofSeconds(1));
+
+    assertThat(unapplied.messages()).singleElement().asString().contains("(failback)");
+  }
+
+  @Test
+  void theConfiguredCandidacyMayBePassedDirectlyAndChanged() throws IOException {
+    ServiceConfig config = parse(NODE + LEDGER + "primacy.elections[0].priority = 10");
+    Elections elections = open(config);
+    elections.election("ledger").campaign(config.candidacy("ledger").withPriority(11));
+    elections.election("reports").campaign(Candidacy.plain());
+    time.advance(Duration.ofSeconds(1));
+
+    assertThat(unapplied.messages()).isEmpty();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"every = 19s, 0", "every = 20s, 1", "window = 10s, 1", "fall = 12, 1"})
+  void aClockCheckThatCannotSeeAJumpGetsAWarning(String line, int warnings) throws IOException {
+    parse(NODE + "primacy.health.checks.time.type = clock\nprimacy.health.checks.time." + line);
+
+    assertThat(log.messages())
+        .hasSize(warnings)
+        .allMatch(text -> text.contains("primacy.health.checks.time.window"));
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "primacy.opts, PRIMACY_OPTS, 0",
+    "primacy.keystore.password, PRIMACY_KEYSTORE_PASSWORD, 0",
+    "primacy.port.8080.tcp, PRIMACY_PORT_8080_TCP, 0",
+    "primacy.database.password, PRIMACY_DATABASE_PASSWORD, 0",
+    "primacy.election, PRIMACY_ELECTION, 0",
+    "primacy.lifecycel.when.stuck, PRIMACY_LIFECYCEL_WHEN_STUCK, 1",
+    "primacy.life-cycle.when-stuck, PRIMACY_LIFE_CYCLE_WHEN_STUCK, 1"
+  })
+  void aVariableOfTheHostDoesNotStopAStart(String key, String variable, int warnings) {
+    Map<String, String> settings = Map.of("primacy.election.node", "n1", key, "secret");
+
+    assertThat(new ServiceConfig(settings, store, Set.of(variable)).elections().node())
+        .isEqualTo("n1");
+
+    assertThat(log.messages())
+        .hasSize(warnings)
+        .allMatch(text -> text.contains("primacy.lifecycle") && !text.contains("secret"));
+    assertThatThrownBy(() -> new ServiceConfig(settings, store, Set.of()), "in a file")
+        .isInstanceOf(ConfigurationException.class);
   }
 
   @Test

@@ -1,5 +1,6 @@
 package io.primacy.election.core.election;
 
+import io.primacy.election.Candidacy;
 import io.primacy.election.ElectionException;
 import io.primacy.election.SessionView;
 import io.primacy.election.core.session.Peers;
@@ -57,7 +58,7 @@ public interface NodeScope {
   <T> CompletionStage<T> callUntilClosed(Consumer<CompletableFuture<T>> task);
 
   /** Called when the node becomes a candidate in an election. */
-  void onCampaign(String election);
+  void onCampaign(String election, Candidacy candidacy);
 
   /** Called after an election has handled an event, so that the node can check its new state. */
   void onElectionSettled(Part part);

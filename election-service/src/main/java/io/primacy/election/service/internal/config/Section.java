@@ -393,6 +393,11 @@ public final class Section {
     problems.add(key, object.origin, message);
   }
 
+  /** Reports that this section is valid, but probably a mistake. */
+  void warn(String message) {
+    problems.warn(key, object.origin, message);
+  }
+
   /** Reports a problem with one key of this section, at the section if the key is missing. */
   public void problem(String name, String message) {
     SettingTree value = object.fields.get(name);

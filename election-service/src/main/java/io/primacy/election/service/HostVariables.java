@@ -1,0 +1,69 @@
+package io.primacy.election.service;
+
+import io.primacy.election.spi.Excerpt;
+import io.primacy.election.spi.Nearest;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Removes the keys that are no settings, but that a framework has made from environment variables.
+ * Quarkus, for example, turns {@code PRIMACY_OPTS} into {@code primacy.opts}, and Kubernetes sets
+ * {@code PRIMACY_PORT} if a service has that name.
+ */
+final class HostVariables {
+
+  /** Variables of the {@code primacy} command whose names begin like a section. */
+  private static final Set<String> COMMAND_VARIABLES =
+      Set.of("PRIMACY_ELECTION", "PRIMACY_DATABASE_PASSWORD");
+
+  private final Set<String> variables;
+
+  HostVariables(Set<String> names) {
+    variables = names.stream().map(HostVariables::asVariable).collect(Collectors.toSet());
+  }
+
+  /** Returns the settings without those keys. */
+  Map<String, ?> removeFrom(Map<String, ?> settings) {
+    Map<String, Object> remaining = new LinkedHashMap<>(settings);
+    remaining.keySet().removeIf(this::isForeign);
+    return remaining;
+  }
+
+  /** Returns a warning for each of those keys that looks like a misspelt section. */
+  List<String> warnings(Set<String> keys) {
+    return keys.stream()
+        .filter(key -> isForeign(key) && !ServiceConfigReader.isInSection(key))
+        .flatMap(
+            key -> closestSection(asVariable(key)).map(section -> warning(key, section)).stream())
+        .toList();
+  }
+
+  private static String warning(String key, String section) {
+    return "%s, from the environment variable %s, has no effect. Closest section: primacy.%s."
+        .formatted(Excerpt.of(key), Excerpt.of(asVariable(key)), section);
+  }
+
+  private boolean isForeign(String key) {
+    return key.startsWith("primacy.")
+        && variables.contains(asVariable(key))
+        && (COMMAND_VARIABLES.contains(asVariable(key)) || !ServiceConfigReader.isInSection(key));
+  }
+
+  /* Also tries the first two words together, as in PRIMACY_LIFE_CYCLE_WHEN_STUCK. */
+  private static Optional<String> closestSection(String variable) {
+    List<String> words = List.of((variable + "_").split("_", -1));
+    return Stream.of(words.get(1), words.get(1) + words.get(2))
+        .flatMap(name -> Nearest.to(name, ServiceConfigReader.SECTIONS).stream())
+        .findFirst();
+  }
+
+  private static String asVariable(String name) {
+    return name.toUpperCase(Locale.ROOT).replaceAll("[^A-Z0-9]", "_");
+  }
+}
