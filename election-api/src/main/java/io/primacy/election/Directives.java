@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 
 /**
@@ -166,8 +167,10 @@ public record Directives(List<Directive> all) {
     /** Creates a directive that pauses an election, or a node in it. */
     public static Directive pause(
         Optional<String> node, Duration length, Actor by, long nowMillis) {
-      return new Directive(
-          Kind.PAUSE, node, 0, by, nowMillis, OptionalLong.of(nowMillis + length.toMillis()));
+      // The conversion saturates, so that the constructor refuses an endless pause in its own
+      // words.
+      long until = nowMillis + TimeUnit.MILLISECONDS.convert(length);
+      return new Directive(Kind.PAUSE, node, 0, by, nowMillis, OptionalLong.of(until));
     }
 
     public static Directive prefer(String node, Actor by, long nowMillis) {

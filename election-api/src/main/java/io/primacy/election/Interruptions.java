@@ -2,6 +2,7 @@ package io.primacy.election;
 
 import static java.util.Objects.requireNonNull;
 
+import io.primacy.election.internal.Durations;
 import java.time.Duration;
 
 /**
@@ -74,13 +75,17 @@ public record Interruptions(Duration longest, Duration observed) {
       return most;
     }
     double uncertaintyFactor =
-        Math.sqrt(Math.max(1.0, (double) WEEK.toMillis() / (double) observed.toMillis()));
+        Math.sqrt(Math.max(1.0, (double) WEEK.toMillis() / (double) millis(observed)));
     double safeLeaseMillis =
         LEASE_PER_INTERRUPTION
             * uncertaintyFactor
-            * (double) longer(MIN_INTERRUPTION, longest).toMillis();
+            * (double) millis(longer(MIN_INTERRUPTION, longest));
     long millis = (long) Math.ceil(safeLeaseMillis);
-    return Duration.ofMillis(Math.min(most.toMillis(), Math.max(least.toMillis(), millis)));
+    return Duration.ofMillis(Math.min(millis(most), Math.max(millis(least), millis)));
+  }
+
+  private static long millis(Duration duration) {
+    return Durations.capped(duration).toMillis();
   }
 
   private static Duration longer(Duration a, Duration b) {

@@ -3,6 +3,7 @@ package io.primacy.election;
 import static java.util.Objects.requireNonNull;
 
 import io.primacy.election.ConfigurationException.Problem;
+import io.primacy.election.internal.Durations;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -76,7 +77,7 @@ public record Timing(
    * they may close it: the lease with clock drift and margin.
    */
   public Duration patience(Duration sessionLease) {
-    long nanos = (long) Math.ceil(sessionLease.toNanos() * (1 + clockDrift));
+    long nanos = (long) Math.ceil(Durations.capped(sessionLease).toNanos() * (1 + clockDrift));
     return Duration.ofNanos(nanos).plus(margin);
   }
 

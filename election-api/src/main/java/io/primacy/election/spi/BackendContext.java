@@ -3,6 +3,7 @@ package io.primacy.election.spi;
 import static java.util.Objects.requireNonNull;
 
 import io.primacy.election.Names;
+import io.primacy.election.internal.Durations;
 import java.time.Duration;
 
 /**
@@ -35,8 +36,8 @@ public record BackendContext(
     Names.requireValid("namespace", requireNonNull(namespace, "namespace"));
     Names.requireValid("node", requireNonNull(node, "node"));
     requireNonNull(settings, "settings");
-    requireNonNull(callTimeout, "callTimeout");
-    requireNonNull(lease, "lease");
+    requireFinite(callTimeout, "callTimeout");
+    requireFinite(lease, "lease");
     requireNonNull(environment, "environment");
   }
 
@@ -49,5 +50,13 @@ public record BackendContext(
       Duration lease,
       Environment environment) {
     this(namespace, node, settings, callTimeout, lease, environment, false);
+  }
+
+  /* Stores convert these durations to the units of their client libraries, which would overflow. */
+  private static void requireFinite(Duration value, String name) {
+    if (requireNonNull(value, name).compareTo(Durations.ENDLESS) > 0) {
+      throw new IllegalArgumentException(
+          name + " is " + value + ": a store needs a finite one, such as 10 seconds.");
+    }
   }
 }

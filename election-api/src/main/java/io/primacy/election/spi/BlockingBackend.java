@@ -1,5 +1,6 @@
 package io.primacy.election.spi;
 
+import io.primacy.election.internal.Durations;
 import io.primacy.election.internal.RecordKinds;
 import io.primacy.election.spi.ElectionBackend.Hint;
 import io.primacy.election.spi.ElectionBackend.RecordKey;
@@ -182,7 +183,7 @@ public final class BlockingBackend implements ElectionBackend {
         new BlockingStore(
             context,
             store,
-            poll.toNanos(),
+            Durations.capped(poll).toNanos(),
             connector,
             loop,
             queue,

@@ -1,5 +1,6 @@
 package io.primacy.election.spi;
 
+import io.primacy.election.internal.Durations;
 import io.primacy.election.threads.Threads;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
@@ -32,7 +33,7 @@ public final class Calls {
    * @param serviceState describes the state of the service, for the message when there is no answer
    */
   public Calls(Duration timeout, EventLoop loop, Supplier<String> serviceState) {
-    this.timeout = timeout;
+    this.timeout = Durations.capped(timeout);
     this.loop = loop;
     this.serviceState = serviceState;
   }

@@ -1,5 +1,6 @@
 package io.primacy.election.spi;
 
+import io.primacy.election.internal.Durations;
 import java.time.Duration;
 import java.util.concurrent.ThreadLocalRandom;
 
@@ -27,7 +28,7 @@ public final class ReconnectPause {
    * @param first the length of the first pause
    */
   public ReconnectPause(Duration first) {
-    this.first = first;
+    this.first = Durations.capped(first);
   }
 
   /**
@@ -55,8 +56,10 @@ public final class ReconnectPause {
   static Duration pauseAfter(Duration first, int consecutiveFailures, double random) {
     // 4/5 of MAX_PAUSE plus 25 % of jitter is MAX_PAUSE.
     long maxBeforeJitter = Math.max(first.toNanos(), MAX_PAUSE.toNanos() * 4 / 5);
-    long pause =
-        Math.min(first.toNanos() << Math.min(consecutiveFailures, MAX_DOUBLINGS), maxBeforeJitter);
+    // Unlike a shift, this saturates.
+    long doubled =
+        (long) Math.scalb((double) first.toNanos(), Math.min(consecutiveFailures, MAX_DOUBLINGS));
+    long pause = Math.min(doubled, maxBeforeJitter);
     return Duration.ofNanos(pause + (long) (pause * random / 4));
   }
 }

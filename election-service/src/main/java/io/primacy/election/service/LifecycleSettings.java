@@ -1,6 +1,7 @@
 package io.primacy.election.service;
 
 import io.primacy.election.ConfigurationException;
+import io.primacy.election.internal.Durations;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -15,6 +16,12 @@ import java.util.TreeMap;
  * @param whenStuck what happens if a component takes longer to stop
  */
 public record LifecycleSettings(Duration startLimit, Duration stopLimit, WhenStuck whenStuck) {
+
+  /** Creates the settings. A limit of more than 100 years is shortened to that. */
+  public LifecycleSettings {
+    startLimit = Durations.capped(startLimit);
+    stopLimit = Durations.capped(stopLimit);
+  }
 
   /** What happens if a component does not stop in time. */
   public enum WhenStuck {

@@ -7,6 +7,7 @@ import io.primacy.election.Names;
 import io.primacy.election.core.locks.LockRules.ClaimRequest;
 import io.primacy.election.core.record.ElectionRecord.Holder;
 import io.primacy.election.core.record.Line;
+import io.primacy.election.internal.Durations;
 import io.primacy.election.spi.Excerpt;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -24,9 +25,6 @@ final class LockLimits {
 
   private static final int MAX_NODE_NAME_LENGTH = 120;
   private static final int MAX_SET_NAME_LENGTH = 120 - TurnRecord.SUFFIX.length();
-
-  /** Practically forever, yet short enough not to overflow the monotonic clock. */
-  static final Duration MAX_WAIT = Duration.ofDays(36_500);
 
   /** Up to this many keys always fit into an empty bucket, so their size is not checked. */
   private static final int MAX_UNCHECKED_KEYS = 4;
@@ -63,7 +61,7 @@ final class LockLimits {
       throw new IllegalArgumentException(
           "The wait for a lock is " + wait + ": pass zero or a positive duration.");
     }
-    return (wait.compareTo(MAX_WAIT) < 0 ? wait : MAX_WAIT).toNanos();
+    return Durations.capped(wait).toNanos();
   }
 
   /** Validates the keys and the owner, and groups the keys by bucket number. */

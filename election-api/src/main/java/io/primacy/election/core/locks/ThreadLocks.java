@@ -2,6 +2,7 @@ package io.primacy.election.core.locks;
 
 import io.primacy.election.HeldLock;
 import io.primacy.election.Locks;
+import io.primacy.election.internal.Durations;
 import io.primacy.election.spi.Excerpt;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
@@ -48,7 +49,7 @@ final class ThreadLocks {
 
     @Override
     public void lock() {
-      lockUninterruptibly(LockLimits.MAX_WAIT);
+      lockUninterruptibly(Durations.ENDLESS);
     }
 
     @Override
@@ -114,9 +115,7 @@ final class ThreadLocks {
         hold.lock().release(Runnable::run).toCompletableFuture().join();
       } catch (CompletionException e) {
         // Only the release failed. Throwing would suggest that the work under the lock had failed.
-        LOG.log(
-            Level.WARNING,
-            LockSet.withCallerStackTrace(e).getMessage() + " The node keeps trying.");
+        LOG.log(Level.WARNING, LockSet.withCallerStackTrace(e).getMessage());
       }
       if (!wasHeld) {
         throw lockLostException();

@@ -1,5 +1,6 @@
 package io.primacy.election.spi.jdbc;
 
+import io.primacy.election.internal.Durations;
 import io.primacy.election.spi.BackendException;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -59,7 +60,7 @@ public final class ServerChoice {
   public ServerChoice(String database, String remedy, Duration callTimeout) {
     this.database = database;
     this.remedy = remedy;
-    this.callTimeout = callTimeout;
+    this.callTimeout = Durations.capped(callTimeout);
   }
 
   /**

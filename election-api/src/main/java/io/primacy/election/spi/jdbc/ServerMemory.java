@@ -1,5 +1,6 @@
 package io.primacy.election.spi.jdbc;
 
+import io.primacy.election.internal.Durations;
 import io.primacy.election.spi.BackendException;
 import java.time.Duration;
 import java.util.HashMap;
@@ -25,7 +26,7 @@ public final class ServerMemory {
   public ServerMemory(String database, Duration lease) {
     this.database = database;
     // Wait 1.25 leases, rounded up to seconds, to leave a margin for clock drift.
-    this.secondsToWait = 1 + lease.toMillis() * 5 / 4000;
+    this.secondsToWait = 1 + Durations.capped(lease).toMillis() * 5 / 4000;
   }
 
   private ServerMemory(ServerMemory original) {

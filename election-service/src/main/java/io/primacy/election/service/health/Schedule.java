@@ -4,6 +4,7 @@ import io.primacy.election.ConfigurationException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 
 /**
  * How often a check runs, and how its results are damped: the number of consecutive failures or
@@ -55,7 +56,7 @@ public record Schedule(Duration every, Duration timeout, int fall, int rise) {
 
   /**
    * Returns the longest time until a permanent failure makes the result unhealthy, if the timeout
-   * is at most {@code every}.
+   * is less than {@code every}. Otherwise, a check that times out can take twice as long.
    */
   public Duration longestUntilUnhealthy() {
     return every.multipliedBy(fall).plus(timeout);
@@ -82,7 +83,7 @@ public record Schedule(Duration every, Duration timeout, int fall, int rise) {
   }
 
   private static String format(Duration length) {
-    boolean whole = length.toMillis() % 1000 == 0;
-    return whole ? length.toSeconds() + "s" : length.toMillis() + "ms";
+    boolean whole = length.toMillisPart() == 0;
+    return whole ? length.toSeconds() + "s" : TimeUnit.MILLISECONDS.convert(length) + "ms";
   }
 }

@@ -1,5 +1,6 @@
 package io.primacy.election.service.health;
 
+import io.primacy.election.internal.Durations;
 import io.primacy.election.spi.JvmProxy;
 import io.primacy.election.spi.Setting;
 import java.io.IOException;
@@ -40,7 +41,7 @@ final class TcpCheck implements DescribedCheck {
       if (resolved.isUnresolved()) {
         return HealthCheck.Result.unhealthy("cannot " + describeAttempt() + ": unknown host");
       }
-      socket.connect(resolved, (int) timeout.toMillis());
+      socket.connect(resolved, Durations.intMillis(timeout));
       return HealthCheck.Result.healthy(Addresses.format(address) + " accepts");
     } catch (IOException e) {
       return HealthCheck.Result.unhealthy(
