@@ -1,5 +1,6 @@
 package io.primacy.election.service.health;
 
+import io.primacy.election.internal.Durations;
 import io.primacy.election.spi.Secrets;
 import io.primacy.election.spi.Setting;
 import io.primacy.election.spi.Settings;
@@ -12,8 +13,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Properties;
-import java.util.logging.Level;
-import java.util.logging.Logger;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
@@ -85,28 +84,15 @@ public record JdbcAccess(
    * @throws SQLException without the password in its message
    */
   public <T> T with(Duration limit, Work<T> work) throws SQLException {
-    DriverLog.turnOff();
-    int seconds = (int) Math.max(1, limit.plusMillis(999).toSeconds());
-    try (Connection connection = DriverManager.getConnection(url, properties(seconds));
+    // Drivers convert the seconds to an int of milliseconds.
+    int seconds = Math.max(1, Durations.intMillis(Durations.capped(limit).plusMillis(999)) / 1000);
+    try (Connection connection =
+            DriverLog.muted(() -> DriverManager.getConnection(url, properties(seconds)));
         Statement statement = connection.createStatement()) {
       statement.setQueryTimeout(seconds);
       return work.on(statement);
     } catch (SQLException e) {
       throw new SQLException(redacted(String.valueOf(e.getMessage())), e.getSQLState());
-    }
-  }
-
-  /**
-   * Turns off the PostgreSQL driver's log, which prints invalid URLs that may contain a password.
-   * Its exceptions give the same information. This is a nested class, because initializing
-   * java.util.logging eagerly would slow down every command.
-   */
-  private static final class DriverLog {
-
-    private static final Logger LOG = Logger.getLogger("org.postgresql");
-
-    static void turnOff() {
-      LOG.setLevel(Level.OFF);
     }
   }
 
@@ -157,9 +143,8 @@ public record JdbcAccess(
    * need no message, because the setting supplies its own.
    */
   private static String url(String text) {
-    DriverLog.turnOff();
     try {
-      DriverManager.getDriver(text);
+      DriverLog.muted(() -> DriverManager.getDriver(text));
     } catch (SQLException e) {
       throw new IllegalArgumentException(e);
     }
