@@ -59,8 +59,7 @@ public final class CandidacySettings {
     }
     if (attributes.size() > MAX_ATTRIBUTES) {
       throw new IllegalArgumentException(
-          "%s attributes: give at most %s, the node adds up to %s."
-              .formatted(attributes.size(), MAX_ATTRIBUTES, RESERVED_ATTRIBUTES.size()));
+          "%s attributes: give at most %s.".formatted(attributes.size(), MAX_ATTRIBUTES));
     }
   }
 
