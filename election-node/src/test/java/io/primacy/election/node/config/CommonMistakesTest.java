@@ -34,6 +34,13 @@ class CommonMistakesTest {
 
   @TempDir Path directory;
 
+  @Test
+  void anUnclosedSubstitutionDoesNotShiftLaterLines() {
+    assertThat(TextScanner.scan("a = ${A\nb = ${B}\nc = 1\n").values())
+        .map(value -> value.key() + value.line())
+        .containsExactly("a1", "b2", "c3");
+  }
+
   @ParameterizedTest
   @CsvSource(
       delimiter = '|',

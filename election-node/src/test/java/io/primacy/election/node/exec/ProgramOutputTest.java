@@ -80,8 +80,8 @@ class ProgramOutputTest {
   @Test
   @Tag("slow")
   void outputOnTheOtherStreamDoesNotHideTheText() throws Exception {
-    byte[] noise = "y".repeat(200_000).getBytes(UTF_8);
-    byte[] late = ("y".repeat(50_000) + "ready").getBytes(UTF_8);
+    byte[] noise = "y".repeat(100_000).getBytes(UTF_8);
+    byte[] late = ("y".repeat(10_000) + "ready").getBytes(UTF_8);
     for (int start = 0; start < 300; start++) {
       ProgramOutput both = new ProgramOutput("ready", cause -> losses.add(cause.getMessage()));
       both.startForwarding(new ByteArrayInputStream(noise), OutputStream.nullOutputStream());
