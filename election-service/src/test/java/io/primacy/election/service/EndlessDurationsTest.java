@@ -25,6 +25,7 @@ import io.primacy.election.spi.ElectionBackend.RecordKey;
 import io.primacy.election.spi.Environment;
 import io.primacy.election.spi.ReconnectPause;
 import io.primacy.election.tck.sim.SimulatedStore;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -124,7 +125,8 @@ class EndlessDurationsTest {
   @ParameterizedTest
   @MethodSource("endless")
   void healthChecksPass(Duration endless) throws Exception {
-    HttpServer server = HttpServer.create(new InetSocketAddress("127.0.0.1", 0), 0);
+    HttpServer server =
+        HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
     server.createContext(
         "/",
         exchange -> {
