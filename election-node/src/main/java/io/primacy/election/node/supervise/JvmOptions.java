@@ -6,6 +6,7 @@ import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -49,6 +50,21 @@ final class JvmOptions {
       isClassPath = precedesClassPath;
     }
     return Optional.empty();
+  }
+
+  /**
+   * Removes options once, because the launcher may have set the same ones for both processes. They
+   * are removed as one run of words if possible, so that {@code --add-opens} keeps its own value.
+   */
+  static List<String> without(List<String> options, List<String> unwanted) {
+    List<String> remaining = new ArrayList<>(options);
+    int start = Collections.lastIndexOfSubList(remaining, unwanted);
+    if (start >= 0) {
+      remaining.subList(start, start + unwanted.size()).clear();
+    } else {
+      unwanted.forEach(remaining::remove);
+    }
+    return remaining;
   }
 
   /* Prefers /proc, because ProcessHandle gives up on a command line of more than 4 KiB on Linux. */

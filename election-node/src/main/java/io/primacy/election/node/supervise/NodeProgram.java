@@ -43,9 +43,8 @@ final class NodeProgram implements ChildProcess.Program {
   private List<String> command(Path socket) {
     List<String> command = new ArrayList<>();
     command.add(javaExecutable());
-    command.addAll(JvmOptions.ofThisProcess());
-    // Remove each option only once, because the launcher may have set it for both processes.
-    optionsFrom("PRIMACY_SUPERVISOR_OPTS").forEach(command::remove);
+    command.addAll(
+        JvmOptions.without(JvmOptions.ofThisProcess(), optionsFrom("PRIMACY_SUPERVISOR_OPTS")));
     command.addAll(optionsFrom("PRIMACY_OPTS"));
     command.add("-D" + SupervisorConnection.PROPERTY + "=" + socket);
     command.addAll(List.of("-cp", System.getProperty("java.class.path")));

@@ -16,6 +16,15 @@ import org.junit.jupiter.api.io.TempDir;
 class JvmOptionsTest {
 
   @Test
+  void anOptionOfTwoWordsIsRemovedAsAWhole() {
+    List<String> options = List.of("--add-opens", "a", "-Xmx64m", "--add-opens", "b", "-ea");
+
+    assertThat(JvmOptions.without(options, List.of("-Xmx64m", "--add-opens", "b")))
+        .containsExactly("--add-opens", "a", "-ea");
+    assertThat(JvmOptions.without(options, List.of())).isEqualTo(options);
+  }
+
+  @Test
   void theOptionsEndAtTheMainClassOrJar() {
     assertThat(
             JvmOptions.before(
