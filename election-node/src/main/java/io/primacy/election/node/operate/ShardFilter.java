@@ -100,9 +100,19 @@ record ShardFilter(Administration store, SnapshotReader.Calls calls) {
   private static boolean isAbandoned(@Nullable ElectionView view, Map<String, NodeView> sessions) {
     return view != null
         && view.candidates().stream()
-            .allMatch(each -> Liveness.hasEnded(sessions.get(each.node()), each.incarnation()))
+            .allMatch(each -> isGone(sessions.get(each.node()), each.incarnation()))
         && view.leader().stream()
-            .allMatch(each -> Liveness.hasEnded(sessions.get(each.node()), each.incarnation()));
+            .allMatch(each -> isGone(sessions.get(each.node()), each.incarnation()));
+  }
+
+  /**
+   * Returns whether a session has ended, or was deleted, as operators do with those of former
+   * nodes.
+   *
+   * @param session null if its record is damaged
+   */
+  static boolean isGone(@Nullable NodeView session, long incarnation) {
+    return (session != null && !session.exists()) || Liveness.hasEnded(session, incarnation);
   }
 
   /** Reads records by name, and leaves out the damaged ones. */
