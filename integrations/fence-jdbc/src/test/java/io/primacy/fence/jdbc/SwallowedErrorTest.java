@@ -3,7 +3,7 @@ package io.primacy.fence.jdbc;
 import static io.primacy.fence.jdbc.Ledger.execute;
 import static io.primacy.fence.jdbc.Ledger.token;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.catchThrowable;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.primacy.postgres.PostgresServer;
 import io.primacy.testing.LogCapture;
@@ -31,7 +31,7 @@ class SwallowedErrorTest {
 
   private static String writeAndSwallow(Connection connection) throws SQLException {
     Ledger.write(connection, token(1), "a");
-    catchThrowable(() -> execute(connection, "select 1 / 0"));
+    assertThatThrownBy(() -> execute(connection, "select 1 / 0")).hasMessageContaining("zero");
     return "done";
   }
 
