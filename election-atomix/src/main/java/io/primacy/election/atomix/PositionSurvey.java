@@ -1,7 +1,6 @@
 package io.primacy.election.atomix;
 
 import io.atomix.cluster.MemberId;
-import io.primacy.election.atomix.Readmission.LogPosition;
 import io.primacy.election.spi.EventLoop;
 import io.primacy.election.spi.ReconnectPause;
 import java.nio.charset.StandardCharsets;
@@ -101,7 +100,7 @@ final class PositionSurvey {
     }
     CompletableFuture<Void> ended = new CompletableFuture<>();
     network
-        .ask(other, Readmission.SUBJECT, new byte[0])
+        .ask(other, LogPosition.SUBJECT, new byte[0])
         .thenApply(bytes -> LogPosition.parse(new String(bytes, StandardCharsets.UTF_8)))
         .whenComplete(
             (position, error) ->

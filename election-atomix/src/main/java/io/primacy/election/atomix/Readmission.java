@@ -33,7 +33,6 @@ import java.util.zip.CRC32C;
 final class Readmission {
 
   private static final Logger LOG = System.getLogger(Readmission.class.getName());
-  static final String SUBJECT = "primacy-how-far";
   private static final Duration CATCH_UP_POLL = Duration.ofMillis(25);
 
   /** The stages of a readmission, in their order. A voter with an intact log starts in the last. */
@@ -68,24 +67,6 @@ final class Readmission {
   /** The index that the log must reach before this voter votes, or 0. Changed under the lock. */
   private volatile long requiredIndex;
 
-  /** The term and the last entry of a voter. */
-  record LogPosition(long term, long index) {
-
-    static LogPosition parse(String text) {
-      String[] parts = text.strip().split(" ", -1);
-      return new LogPosition(Long.parseLong(parts[0]), Long.parseLong(parts[1]));
-    }
-
-    LogPosition max(LogPosition other) {
-      return new LogPosition(Math.max(term, other.term), Math.max(index, other.index));
-    }
-
-    @Override
-    public String toString() {
-      return term + " " + index;
-    }
-  }
-
   Readmission(Network network, TermFile file, VoteGuard voteGuard, EventLoop loop) {
     this.network = network;
     this.file = file;
@@ -106,7 +87,7 @@ final class Readmission {
     network
         .messenger()
         .subscribe(
-            SUBJECT,
+            LogPosition.SUBJECT,
             bytes -> bytes,
             question -> {
               loop.execute(survey::onOtherVoterStarted);
@@ -151,7 +132,7 @@ final class Readmission {
   void close() {
     closed = true;
     survey.stop();
-    network.messenger().unsubscribe(SUBJECT);
+    network.messenger().unsubscribe(LogPosition.SUBJECT);
   }
 
   // ---- From ASKING to CATCHING_UP

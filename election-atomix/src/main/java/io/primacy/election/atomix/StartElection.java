@@ -4,7 +4,6 @@ import io.atomix.protocols.raft.impl.RaftContext;
 import io.atomix.protocols.raft.roles.FollowerRole;
 import io.primacy.election.atomix.LeaderWatch.EarlyElection;
 import io.primacy.election.atomix.LeaderWatch.ElectionStagger;
-import io.primacy.election.atomix.Readmission.LogPosition;
 import io.primacy.election.atomix.VoterSurvey.Report;
 import java.util.Comparator;
 import java.util.List;

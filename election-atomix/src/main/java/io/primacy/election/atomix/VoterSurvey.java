@@ -3,7 +3,6 @@ package io.primacy.election.atomix;
 import io.atomix.cluster.MemberId;
 import io.primacy.election.VoterStatus;
 import io.primacy.election.VoterStatus.State;
-import io.primacy.election.atomix.Readmission.LogPosition;
 import io.primacy.election.spi.EventLoop;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -134,7 +133,7 @@ final class VoterSurvey {
 
   private CompletableFuture<LogPosition> queryPosition(MemberId voter) {
     return network
-        .ask(voter, Readmission.SUBJECT, callTimeout.dividedBy(6))
+        .ask(voter, LogPosition.SUBJECT, callTimeout.dividedBy(6))
         .thenApply(answer -> LogPosition.parse(new String(answer, StandardCharsets.UTF_8)));
   }
 

@@ -98,7 +98,7 @@ final class LoneVoter implements AutoCloseable {
     listen(StaticMembership.ofVoter(address, List.of(address)))
         .messenger()
         .subscribe(
-            Readmission.SUBJECT,
+            LogPosition.SUBJECT,
             bytes -> bytes,
             question -> CompletableFuture.completedFuture(position),
             TestVoters::bytes);

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.primacy.election.VoterStatus;
 import io.primacy.election.VoterStatus.State;
-import io.primacy.election.atomix.Readmission.LogPosition;
 import io.primacy.election.atomix.VoterSurvey.Report;
 import java.util.List;
 import java.util.Optional;

@@ -215,7 +215,7 @@ final class TappedVoter implements ObservedVoter, Tap {
     return switch (subject) {
       case "election-poll" -> Topic.PRE_VOTE;
       case "election-vote" -> Topic.VOTE;
-      case "election-configure", Readmission.SUBJECT -> Topic.LEADER;
+      case "election-configure", LogPosition.SUBJECT -> Topic.LEADER;
       case "election-append" -> Topic.ENTRIES;
       case "election-install" -> Topic.SNAPSHOT;
       default -> Topic.OTHER;

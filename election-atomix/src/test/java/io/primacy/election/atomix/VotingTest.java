@@ -11,7 +11,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.atomix.protocols.raft.protocol.AppendRequest;
 import io.atomix.protocols.raft.protocol.ConfigureRequest;
 import io.atomix.protocols.raft.protocol.PollRequest;
-import io.primacy.election.atomix.Readmission.LogPosition;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
