@@ -2,6 +2,7 @@ package io.primacy.election.postgres;
 
 import static java.util.Objects.requireNonNull;
 
+import io.primacy.election.internal.DriverLog;
 import io.primacy.election.jdbc.LoginSettings;
 import io.primacy.election.jdbc.SqlProvider;
 import io.primacy.election.spi.BackendContext;
@@ -242,7 +243,7 @@ public final class PostgresProvider implements ElectionProvider, SqlProvider {
                 found ->
                     Matcher.quoteReplacement(
                         ServerList.requireCommas(found.group()).replaceAll("\\s*,\\s*", ",")));
-    // The driver cannot parse user:password@host, and would log the URL with the password.
+    // The driver cannot parse user:password@host.
     boolean hasUser = LOGIN_BEFORE_HOST.matcher(url).lookingAt();
     if (hasUser) {
       throw new IllegalArgumentException(
@@ -251,11 +252,8 @@ public final class PostgresProvider implements ElectionProvider, SqlProvider {
               : "write the user into primacy.election.postgres.user and the password into"
                   + " primacy.election.postgres.password, not into the URL");
     }
-    // The driver logs any URL that it rejects, so a copy without sslpassword is checked first.
-    String redactedUrl = url.replaceAll("(?i)(password=)[^&]*", "$1");
     if (WITHOUT_DATABASE.matcher(url).lookingAt()
-        || Driver.parseURL(redactedUrl, new Properties()) == null
-        || Driver.parseURL(url, new Properties()) == null) {
+        || !DriverLog.muted(() -> Driver.parseURL(url, new Properties()) != null)) {
       throw new IllegalArgumentException(URL_FORM);
     }
     return url;

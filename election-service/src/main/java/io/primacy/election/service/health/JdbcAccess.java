@@ -1,5 +1,6 @@
 package io.primacy.election.service.health;
 
+import io.primacy.election.internal.DriverLog;
 import io.primacy.election.internal.Durations;
 import io.primacy.election.spi.Secrets;
 import io.primacy.election.spi.Setting;

@@ -1,6 +1,5 @@
-package io.primacy.election.service.health;
+package io.primacy.election.internal;
 
-import java.sql.SQLException;
 import java.util.List;
 import java.util.logging.Filter;
 import java.util.logging.LogRecord;
@@ -8,12 +7,12 @@ import java.util.logging.Logger;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps the PostgreSQL driver from logging the URL of a health check, which may contain a password.
+ * Keeps the PostgreSQL driver from logging a URL from the settings, which may contain a password.
  * The driver's exceptions give the same information. The loggers belong to the application, so
  * their levels stay as they are, and this filter drops only what they log during Primacy's own
  * calls.
  */
-final class DriverLog implements Filter {
+public final class DriverLog {
 
   /** The loggers that print URLs. A strong reference keeps their filters alive. */
   private static final List<Logger> LOGGERS =
@@ -24,17 +23,20 @@ final class DriverLog implements Filter {
   private static final ThreadLocal<Boolean> IS_MUTED = ThreadLocal.withInitial(() -> false);
 
   /** A call that passes a URL to the drivers. */
-  interface Call<T> {
-    T run() throws SQLException;
+  public interface Call<T, X extends Exception> {
+    T run() throws X;
   }
 
-  private final @Nullable Filter applicationFilter;
-
-  private DriverLog(@Nullable Filter applicationFilter) {
-    this.applicationFilter = applicationFilter;
+  private record Muting(@Nullable Filter applicationFilter) implements Filter {
+    @Override
+    public boolean isLoggable(LogRecord record) {
+      return !IS_MUTED.get() && (applicationFilter == null || applicationFilter.isLoggable(record));
+    }
   }
 
-  static <T> T muted(Call<T> call) throws SQLException {
+  private DriverLog() {}
+
+  public static <T, X extends Exception> T muted(Call<T, X> call) throws X {
     install();
     IS_MUTED.set(true);
     try {
@@ -48,14 +50,9 @@ final class DriverLog implements Filter {
   private static synchronized void install() {
     for (Logger logger : LOGGERS) {
       Filter current = logger.getFilter();
-      if (!(current instanceof DriverLog)) {
-        logger.setFilter(new DriverLog(current));
+      if (!(current instanceof Muting)) {
+        logger.setFilter(new Muting(current));
       }
     }
-  }
-
-  @Override
-  public boolean isLoggable(LogRecord record) {
-    return !IS_MUTED.get() && (applicationFilter == null || applicationFilter.isLoggable(record));
   }
 }
