@@ -85,9 +85,12 @@ public final class DrainCommand extends DirectiveCommand {
     set(operator, elections, Directive.drain(name, actor, now));
     awaitHandovers(operator, previews, name);
     requireLeaders(operator, withoutSuccessor, name);
+    if (startTimeout > 0) {
+      // This comes first, because a successor's failed start says more than a missing leader.
+      previews.forEach(preview -> awaitWork(operator, preview, name));
+    }
     awaitLiveLeaders(operator, previews, name);
     if (startTimeout > 0) {
-      previews.forEach(preview -> awaitWork(operator, preview, name));
       // Check the shards last, so that the elections have been checked even for a script that
       // tolerates failing shards.
       awaitShards(operator, ShardDrain.of(name, views, now));
