@@ -156,7 +156,7 @@ final class KnownTypes implements Serializer {
     MapService() {
       Serializer library = super.serializer();
       VarHandle types = LogReaders.field(library.getClass(), "val$namespace", Namespace.class);
-      this.hardenedSerializer = new KnownTypes((Namespace) types.get(library));
+      this.hardenedSerializer = new SharedEvents(new KnownTypes((Namespace) types.get(library)));
     }
 
     @Override
