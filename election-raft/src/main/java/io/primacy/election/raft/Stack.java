@@ -207,6 +207,21 @@ record Stack(
       return stackFile;
     }
 
+    /** Only warns, because earlier releases have accepted such a file. */
+    void warnIfTransportIgnoresTls() {
+      ProtocolConfiguration transport = configs.get(0);
+      if (!hasName(transport, "TCP") && !hasName(transport, ParallelTcp.class.getName())) {
+        LOG.log(
+            Level.WARNING,
+            "The voters talk to each other without TLS, although primacy.election.raft.tls-keystore"
+                + " is set, because the protocol stack in "
+                + file
+                + " uses the transport "
+                + transport.getProtocolName()
+                + ". Stop all voters, and change the transport to TCP.");
+      }
+    }
+
     /** Creates the protocols, from the bottom to the top. */
     List<Protocol> protocols(RAFT raft, BaseElection election, TransportAddress address) {
       List<ProtocolConfiguration> others = new ArrayList<>(configs);

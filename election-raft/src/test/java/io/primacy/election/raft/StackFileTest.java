@@ -9,9 +9,12 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import io.primacy.election.raft.Stack.StackFile;
 import io.primacy.election.spi.BackendException;
 import io.primacy.election.spi.embedded.OwnAddress;
+import io.primacy.testing.Certificates;
+import io.primacy.testing.LogCapture;
 import java.net.InetAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.logging.Level;
 import java.util.stream.Collectors;
 import org.jgroups.protocols.TP;
 import org.jgroups.protocols.pbcast.GMS;
@@ -20,6 +23,8 @@ import org.jgroups.protocols.raft.RAFT;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** A custom JGroups stack works if it contains the protocols that safety requires. */
 @Tag("service")
@@ -69,6 +74,33 @@ final class StackFileTest {
       assertInstanceOf(ParallelTcp.class, transport);
       assertEquals("sender-sends", transport.getBundlerType());
       SuspicionsTest.assertSuspicionIsWithdrawn(voters);
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"TCP, true, 0", "TCP_NIO2, true, 1", "TCP_NIO2, false, 0"})
+  void aTransportThatIgnoresTheTlsSettingsIsReported(String transport, boolean tls, int warnings)
+      throws Exception {
+    try (LogCapture log = LogCapture.of(Level.WARNING, Stack.class);
+        TestVoters voters = TestVoters.of("n1")) {
+      if (tls) {
+        Certificates certificates = new Certificates(directory);
+        voters
+            .with("tls-keystore", certificates.selfSigned("n1", "OU=primacy-voter").toString())
+            .with("tls-keystore-password", Certificates.PASSWORD)
+            .with("tls-truststore", certificates.trustStore("trusted", "n1").toString())
+            .with("tls-truststore-password", Certificates.PASSWORD);
+      }
+      String stack =
+          GOOD.replace("<TCP ", "<" + transport + " ")
+              .replace("${port}", String.valueOf(voters.port("n1")))
+              .replace("${hosts}", "127.0.0.1[" + voters.port("n1") + "]");
+      voters.with("config-file", write(stack).toString()).start("n1");
+      voters.awaitLeader();
+
+      assertThat(log.messages())
+          .hasSize(warnings)
+          .allSatisfy(message -> assertThat(message).contains("without TLS", transport));
     }
   }
 
