@@ -4,6 +4,8 @@ import com.mchange.v2.c3p0.ComboPooledDataSource;
 import com.zaxxer.hikari.HikariDataSource;
 import io.agroal.api.AgroalDataSource;
 import io.agroal.api.configuration.supplier.AgroalDataSourceConfigurationSupplier;
+import io.agroal.api.exceptionsorter.MySQLExceptionSorter;
+import io.agroal.api.exceptionsorter.PostgreSQLExceptionSorter;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -70,6 +72,10 @@ enum Pool {
         settings
             .connectionPoolConfiguration()
             .maxSize(1)
+            .exceptionSorter( // As in Quarkus. Otherwise, it never notices a lost connection.
+                url.startsWith("jdbc:postgresql:")
+                    ? new PostgreSQLExceptionSorter()
+                    : new MySQLExceptionSorter())
             .acquisitionTimeout(Duration.ofMillis(TIMEOUT_MILLIS))
             .connectionFactoryConfiguration()
             .jdbcUrl(url);
@@ -90,6 +96,8 @@ enum Pool {
         pool.setMinIdle(1);
         pool.setMaxIdle(1);
         pool.setMaxActive(1);
+        pool.setTestOnBorrow(true); // Otherwise, it never notices a lost connection.
+        pool.setValidationInterval(0);
         pool.setDefaultAutoCommit(true);
         pool.setJdbcInterceptors("ConnectionState"); // Otherwise, it resets nothing.
         yield new Open(pool, pool::close);
