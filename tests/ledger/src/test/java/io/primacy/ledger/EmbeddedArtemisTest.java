@@ -19,7 +19,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Runs the server of docs/develop/existing-server.md through handovers and failures. */
+/** Runs the server of docs/develop/server-recipes.md through handovers and failures. */
 class EmbeddedArtemisTest {
 
   @ParameterizedTest
@@ -31,7 +31,7 @@ class EmbeddedArtemisTest {
   void thePageShowsTheTestedCode(String example, String source) throws Exception {
     assertThat(Path.of("src/test/java/io/primacy/ledger", source + ".java"))
         .content()
-        .containsIgnoringWhitespaces(Manual.example("existing-server.md", example));
+        .containsIgnoringWhitespaces(Manual.example("server-recipes.md", example));
   }
 
   @ParameterizedTest

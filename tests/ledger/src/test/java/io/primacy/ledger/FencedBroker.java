@@ -14,7 +14,7 @@ import org.apache.activemq.artemis.core.config.storage.DatabaseStorageConfigurat
 import org.apache.activemq.artemis.core.server.ActiveMQServer;
 import org.apache.activemq.artemis.core.server.ActiveMQServers;
 
-/** The component of docs/develop/existing-server.md. */
+/** The component of docs/develop/server-recipes.md. */
 final class FencedBroker implements Component {
   private final Elections elections;
   private final DataSource pool;
