@@ -230,7 +230,7 @@ class ReaderCommandsTest {
     return Files.writeString(directory.resolve(name + ".conf"), text);
   }
 
-  /* See docs/stores/zookeeper.md. */
+  /* See docs/reference/stores.md. */
   private static String digest() throws Exception {
     byte[] hash = MessageDigest.getInstance("SHA-1").digest("monitor:hidden".getBytes(UTF_8));
     return "digest:monitor:" + Base64.getEncoder().encodeToString(hash);
