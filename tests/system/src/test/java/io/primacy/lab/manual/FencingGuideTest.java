@@ -32,7 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.platform.testkit.engine.EngineTestKit;
 import org.postgresql.ds.PGSimpleDataSource;
 
-/** Changes the hot/cold example as docs/develop/fencing.md says. */
+/** Changes the hot/cold example as docs/reference/fence.md#fence-the-hotcold-example says. */
 @Tag("service")
 @Timeout(300)
 class FencingGuideTest {
