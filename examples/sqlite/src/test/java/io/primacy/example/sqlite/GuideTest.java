@@ -15,17 +15,18 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** Checks the code of both examples in docs/vendors/write-a-store.md. */
+/** Checks the code of both examples in docs/vendors/write-a-store.md and its reference. */
 class GuideTest {
 
   private static final Path GUIDE = Path.of("..", "..", "docs", "vendors", "write-a-store.md");
+  private static final Path REFERENCE = GUIDE.resolveSibling("reference.md");
   private static final Pattern QUOTED = Pattern.compile("```java\n(.*?)```", Pattern.DOTALL);
 
   @Test
   void everyQuoteIsPartOfTheSources() throws IOException {
     String sources = sources().stream().map(GuideTest::text).collect(Collectors.joining("\n"));
     List<String> quotes =
-        QUOTED.matcher(Files.readString(GUIDE)).results().map(GuideTest::quote).toList();
+        QUOTED.matcher(text(GUIDE) + text(REFERENCE)).results().map(GuideTest::quote).toList();
 
     assertTrue(quotes.size() >= 5, () -> "only " + quotes);
     assertEquals(List.of(), quotes.stream().filter(quote -> !sources.contains(quote)).toList());
