@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.postgresql.ds.PGSimpleDataSource;
 
-/** Replaces the example's test once the ledger is fenced, as docs/develop/fencing.md describes. */
+/** Replaces the example's test once the ledger is fenced, as docs/reference/fence.md describes. */
 class FailoverTest {
 
   @Test

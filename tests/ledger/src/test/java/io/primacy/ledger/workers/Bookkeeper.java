@@ -41,7 +41,7 @@ final class Bookkeeper implements Component {
     worker.shutdown();
     try {
       if (reason.isOrderly()) {
-        worker.awaitTermination(1, TimeUnit.HOURS); // Primacy interrupts this at the stop limit.
+        worker.awaitTermination(1, TimeUnit.HOURS); // Interrupted before the stop limit.
       }
     } finally {
       worker.shutdownNow();
