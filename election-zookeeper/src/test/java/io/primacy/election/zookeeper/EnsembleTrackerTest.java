@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Which configuration of the servers {@code ensemble-tracker} needs, as docs/stores/zookeeper.md
+ * Which configuration of the servers {@code ensemble-tracker} needs, as docs/reference/settings.md
  * says.
  */
 @Tag("service")
