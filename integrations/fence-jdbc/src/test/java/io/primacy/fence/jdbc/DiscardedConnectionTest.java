@@ -10,6 +10,7 @@ import io.primacy.mysql.NeedsMysql;
 import io.primacy.postgres.PostgresServer;
 import java.sql.Connection;
 import java.sql.SQLException;
+import javax.sql.DataSource;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Nested;
@@ -38,12 +39,52 @@ class DiscardedConnectionTest {
     @EnumSource
     void theWorkContinuesAfterTheServerHasClosedAConnection(Pool kind) throws Exception {
       try (Pool.Open pool = kind.open(url)) {
-        FenceEntry entry = new Ledger(pool.source()).fence().enter(token(1), "n1");
+        assertWorkContinuesAfterALoss(pool.source());
+      }
+    }
 
-        assertThatThrownBy(() -> entry.transact(lost -> execute(lost, killOwnConnection)))
-            .isInstanceOf(SQLException.class);
+    @Test
+    void aWrappedAgroalThatNoticesTheLossKeepsItsSlot() throws Exception {
+      try (Pool.Open pool = Pool.agroal(url, Jdbc::reportsLostConnection)) {
+        assertWorkContinuesAfterALoss(Pool.hidingTheDriver(pool.source()));
+      }
+    }
 
-        entry.transact(next -> execute(next, INSERT));
+    private void assertWorkContinuesAfterALoss(DataSource pool) throws Exception {
+      FenceEntry entry = new Ledger(pool).fence().enter(token(1), "n1");
+
+      assertThatThrownBy(() -> entry.transact(lost -> execute(lost, killOwnConnection)))
+          .isInstanceOf(SQLException.class);
+
+      entry.transact(next -> execute(next, INSERT));
+      assertThat(ledger.lines()).hasSize(1);
+    }
+
+    @Test
+    void aLostConnectionThatThePoolHasKeptFailsOnlyOneEntry() throws Exception {
+      try (Pool.Open pool = Pool.AGROAL.open(url)) {
+        try (Connection lost = pool.source().getConnection()) {
+          ServerState.driverOf(lost).abort(Runnable::run);
+        }
+        JdbcFence fence = new Ledger(pool.source()).fence();
+
+        assertThatThrownBy(() -> fence.enter(token(1), "n1")).isInstanceOf(SQLException.class);
+
+        assertThat(fence.enter(token(2), "n1").token()).isEqualTo(token(2));
+      }
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void theNextBorrowerOfAReturnedConnectionIsLeftAlone(Pool kind) throws Exception {
+      try (Pool.Open pool = kind.open(url)) {
+        Connection returned = pool.source().getConnection();
+        returned.close();
+        try (Connection next = pool.source().getConnection()) {
+          Jdbc.discard(returned);
+
+          execute(next, INSERT);
+        }
         assertThat(ledger.lines()).hasSize(1);
       }
     }

@@ -3,9 +3,8 @@ package io.primacy.fence.jdbc;
 import com.mchange.v2.c3p0.ComboPooledDataSource;
 import com.zaxxer.hikari.HikariDataSource;
 import io.agroal.api.AgroalDataSource;
+import io.agroal.api.configuration.AgroalConnectionPoolConfiguration.ExceptionSorter;
 import io.agroal.api.configuration.supplier.AgroalDataSourceConfigurationSupplier;
-import io.agroal.api.exceptionsorter.MySQLExceptionSorter;
-import io.agroal.api.exceptionsorter.PostgreSQLExceptionSorter;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -50,6 +49,19 @@ enum Pool {
         });
   }
 
+  static Open agroal(String url, ExceptionSorter sorter) throws SQLException {
+    var settings = new AgroalDataSourceConfigurationSupplier();
+    settings
+        .connectionPoolConfiguration()
+        .maxSize(1)
+        .exceptionSorter(sorter)
+        .acquisitionTimeout(Duration.ofMillis(TIMEOUT_MILLIS))
+        .connectionFactoryConfiguration()
+        .jdbcUrl(url);
+    AgroalDataSource pool = AgroalDataSource.from(settings);
+    return new Open(pool, pool::close);
+  }
+
   Open open(String url) throws SQLException {
     return switch (this) {
       case HIKARI -> {
@@ -67,21 +79,7 @@ enum Pool {
         pool.setCheckoutTimeout(TIMEOUT_MILLIS);
         yield new Open(pool, pool::close);
       }
-      case AGROAL -> {
-        var settings = new AgroalDataSourceConfigurationSupplier();
-        settings
-            .connectionPoolConfiguration()
-            .maxSize(1)
-            .exceptionSorter( // As in Quarkus. Otherwise, it never notices a lost connection.
-                url.startsWith("jdbc:postgresql:")
-                    ? new PostgreSQLExceptionSorter()
-                    : new MySQLExceptionSorter())
-            .acquisitionTimeout(Duration.ofMillis(TIMEOUT_MILLIS))
-            .connectionFactoryConfiguration()
-            .jdbcUrl(url);
-        AgroalDataSource pool = AgroalDataSource.from(settings);
-        yield new Open(pool, pool::close);
-      }
+      case AGROAL -> agroal(url, ExceptionSorter.emptyExceptionSorter());
       case DBCP -> {
         BasicDataSource pool = new BasicDataSource();
         pool.setUrl(url);
