@@ -13,6 +13,8 @@ final class ProcessVoters extends VoterProcesses {
 
   static final List<String> OPTIONS =
       List.of(
+          // Atomix can swallow this error. Java's last line then names it as the voter's state.
+          "-XX:+ExitOnOutOfMemoryError",
           "--add-opens=java.base/java.util=ALL-UNNAMED",
           "--add-opens=java.base/java.util.concurrent.atomic=ALL-UNNAMED");
 
