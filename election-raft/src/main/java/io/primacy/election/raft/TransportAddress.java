@@ -1,14 +1,22 @@
 package io.primacy.election.raft;
 
+import static java.util.Objects.requireNonNullElse;
+
 import io.primacy.election.spi.embedded.OwnAddress;
 import java.net.Inet6Address;
 import java.net.InetAddress;
+import java.net.SocketException;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import org.jgroups.Global;
+import org.jgroups.conf.ProtocolConfiguration;
 import org.jgroups.protocols.BasicTCP;
+import org.jgroups.protocols.MPING;
 import org.jgroups.protocols.TP;
 import org.jgroups.stack.Configurator;
+import org.jgroups.stack.Protocol;
+import org.jgroups.stack.ProtocolStack;
 import org.jgroups.util.StackType;
 import org.jgroups.util.Util;
 
@@ -23,12 +31,40 @@ import org.jgroups.util.Util;
  */
 record TransportAddress(OwnAddress address, int port) {
 
+  /** Creates the protocols of a stack file, of which the first is the transport. */
+  List<Protocol> createProtocols(List<ProtocolConfiguration> configs, boolean usesMulticast)
+      throws Exception {
+    Map<String, String> transport = configs.get(0).getProperties();
+    if (usesMulticast && address.listening().isAnyLocalAddress()) {
+      transport.putIfAbsent("bind_addr", multicastInterface().getHostAddress());
+    }
+    Map<String, String> wanted = complete(transport);
+    // These are copies, because JGroups removes each attribute that it has applied.
+    var attributes = configs.stream().map(config -> new HashMap<>(config.getProperties())).toList();
+    List<Protocol> created =
+        Configurator.createProtocolsAndInitializeAttrs(configs, new ProtocolStack());
+    restore((TP) created.get(0), wanted);
+    for (int i = 1; i < created.size(); i++) {
+      if (created.get(i) instanceof MPING discovery) {
+        restore(discovery, attributes.get(i));
+      }
+    }
+    return created;
+  }
+
+  /* Multicast cannot use the wildcard address. The first real interface is JGroups' own default. */
+  private InetAddress multicastInterface() throws SocketException {
+    return names(Global.BIND_ADDR, address.advertised())
+        ? address.advertised()
+        : requireNonNullElse(Util.getNonLoopbackAddress(), InetAddress.getLoopbackAddress());
+  }
+
   /**
    * Sets the attributes from which JGroups is about to create the transport.
    *
    * @return the attributes to pass to {@link #restore}
    */
-  Map<String, String> complete(Map<String, String> attributes) {
+  private Map<String, String> complete(Map<String, String> attributes) {
     if (!attributes.containsKey("bind_addr") && !address.listening().equals(address.advertised())) {
       attributes.putIfAbsent("external_addr", address.advertised().getHostAddress());
     }
@@ -56,12 +92,8 @@ record TransportAddress(OwnAddress address, int port) {
    * It prefers the property to the attribute {@code bind_addr}, and the other attributes have no
    * value that means "none".
    */
-  void restore(TP transport, Map<String, String> attributes) throws Exception {
-    Configurator.resolveAndAssignField(
-        transport,
-        Util.getField(TP.class, "bind_addr"),
-        new HashMap<>(attributes),
-        Util.getIpStackType());
+  private void restore(TP transport, Map<String, String> attributes) throws Exception {
+    assignBindAddress(transport, attributes);
     if (!attributes.containsKey("external_addr")) {
       transport.setExternalAddr(null);
     }
@@ -73,6 +105,23 @@ record TransportAddress(OwnAddress address, int port) {
         && !address.listening().equals(tcp.getClientBindAddr())) {
       tcp.setClientBindAddr(null);
     }
+  }
+
+  private static void restore(MPING discovery, Map<String, String> attributes) throws Exception {
+    if (attributes.containsKey("bind_addr")) {
+      assignBindAddress(discovery, attributes);
+    } else if (!attributes.containsKey("bind_interface")) {
+      discovery.setBindAddr(null); // It then takes the transport's address.
+    }
+  }
+
+  private static void assignBindAddress(Protocol protocol, Map<String, String> attributes)
+      throws Exception {
+    Configurator.resolveAndAssignField(
+        protocol,
+        Util.getField(protocol.getClass(), "bind_addr"),
+        new HashMap<>(attributes),
+        Util.getIpStackType());
   }
 
   private boolean namesPort(String property) {

@@ -10,19 +10,25 @@ import io.primacy.testing.LogCapture;
 import io.primacy.testing.NeedsLinux;
 import java.io.IOException;
 import java.net.InetAddress;
+import java.net.NetworkInterface;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Properties;
 import java.util.logging.Level;
 import org.jgroups.Global;
 import org.jgroups.JChannel;
+import org.jgroups.protocols.MPING;
 import org.jgroups.protocols.TP;
 import org.jgroups.protocols.raft.ELECTION2;
 import org.jgroups.protocols.raft.RAFT;
+import org.jgroups.stack.Protocol;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** The application has a JGroups channel of its own, and configures it with system properties. */
 @NeedsLinux("uses loopback addresses other than 127.0.0.1")
@@ -123,22 +129,55 @@ final class HostPropertiesTest {
     assertAddresses("127.0.0.3", "127.0.0.1");
   }
 
-  /* Only creates the protocols, so that nothing listens beyond this machine. */
   @Test
   void aStackFileWithoutAnAddressCanListenAtTheWildcard() throws IOException {
     System.clearProperty(Global.BIND_ADDR);
-    useStack("");
+
+    TP transport = (TP) create(STACK.formatted("", port), "0.0.0.0").get(0);
+
+    assertThat(transport.getBindAddress().isAnyLocalAddress()).isTrue();
+    assertThat(transport.getExternalAddr().getHostAddress()).isEqualTo("127.0.0.1");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"<TCP/>, <MPING/>", "<UDP/>, <PING/>"})
+  void multicastGetsAnInterfaceInsteadOfTheWildcard(String transport, String discovery)
+      throws IOException {
+    String stack = stackWith(transport, discovery);
+    System.clearProperty(Global.BIND_ADDR);
+
+    TP chosen = (TP) create(stack, "0.0.0.0").get(0);
+    System.setProperty(Global.BIND_ADDR, "127.0.0.1");
+    TP named = (TP) create(stack, "0.0.0.0").get(0);
+
+    assertThat(NetworkInterface.getByInetAddress(chosen.getBindAddress())).isNotNull();
+    assertThat(chosen.getExternalAddr()).isNull();
+    assertThat(named.getBindAddress().getHostAddress()).isEqualTo("127.0.0.1");
+  }
+
+  @Test
+  void multicastDiscoveryFollowsTheTransportOrItsOwnAttribute() throws IOException {
+    MPING without = (MPING) create(stackWith("<TCP/>", "<MPING/>"), "127.0.0.1").get(1);
+    MPING with =
+        (MPING) create(stackWith("<TCP/>", "<MPING bind_addr='127.0.0.3'/>"), "127.0.0.1").get(1);
+
+    assertThat(without.getBindAddr()).as("none, so that it takes the transport's").isNull();
+    assertThat(with.getBindAddr().getHostAddress()).isEqualTo("127.0.0.3");
+  }
+
+  private String stackWith(String transport, String discovery) {
+    return STACK
+        .formatted("", port)
+        .replaceFirst("<TCP .*\n.*", (transport + discovery).replace('\'', '"'));
+  }
+
+  /* Starts nothing, so that nothing listens or multicasts beyond this machine. */
+  private List<Protocol> create(String stack, String listening) throws IOException {
+    Path file = Files.writeString(directory.resolve("stack.xml"), stack);
     OwnAddress own =
-        new OwnAddress(InetAddress.getByName("0.0.0.0"), InetAddress.getLoopbackAddress());
-
-    TP transport =
-        (TP)
-            StackFile.read(directory.resolve("stack.xml").toString())
-                .protocols(new RAFT(), new ELECTION2(), new TransportAddress(own, port))
-                .get(0);
-
-    assertThat(transport.getBindAddress()).isEqualTo(own.listening());
-    assertThat(transport.getExternalAddr()).isEqualTo(own.advertised());
+        new OwnAddress(InetAddress.getByName(listening), InetAddress.getLoopbackAddress());
+    return StackFile.read(file.toString())
+        .protocols(new RAFT(), new ELECTION2(), new TransportAddress(own, port));
   }
 
   private void useStack(String attributes) throws IOException {
