@@ -5,4 +5,7 @@ module io.primacy.fence.jdbc {
   requires static org.jspecify;
 
   exports io.primacy.fence.jdbc;
+  // This package is not API. The export is unqualified because the starter may be on the class
+  // path.
+  exports io.primacy.fence.jdbc.internal;
 }

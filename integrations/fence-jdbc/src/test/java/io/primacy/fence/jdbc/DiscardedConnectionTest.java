@@ -43,10 +43,35 @@ class DiscardedConnectionTest {
       }
     }
 
+    /* The pool has seen no error, so it learns of the loss only from the fence. */
+    @ParameterizedTest
+    @EnumSource
+    void theWorkContinuesAfterALossThatOnlyTheDriverHasNoticed(Pool kind) throws Exception {
+      try (Pool.Open pool = kind.open(url)) {
+        Connection connection = new Ledger(pool.source()).open();
+        ServerState.driverOf(connection).abort(Runnable::run);
+
+        Jdbc.rollback(connection);
+
+        assertThat(new Ledger(pool.source()).lines()).isEmpty();
+      }
+    }
+
     @Test
     void aWrappedAgroalThatNoticesTheLossKeepsItsSlot() throws Exception {
       try (Pool.Open pool = Pool.agroal(url, Jdbc::reportsLostConnection)) {
         assertWorkContinuesAfterALoss(Pool.hidingTheDriver(pool.source()));
+      }
+    }
+
+    @Test
+    void agroalBehindAFencedConnectionReplacesALostConnection() throws Exception {
+      try (Pool.Open pool = Pool.AGROAL.open(url)) {
+        assertWorkContinuesAfterALoss(
+            Forwarding.proxy(
+                DataSource.class,
+                (source, getConnection, none) ->
+                    FencedDataSource.wrap(pool.source().getConnection(), () -> null)));
       }
     }
 

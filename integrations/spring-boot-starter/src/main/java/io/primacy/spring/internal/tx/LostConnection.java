@@ -1,5 +1,6 @@
 package io.primacy.spring.internal.tx;
 
+import io.primacy.fence.jdbc.internal.Pools;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.lang.reflect.InvocationTargetException;
@@ -45,7 +46,7 @@ final class LostConnection {
       if (connection.isValid(VALIDATION_TIMEOUT_SECONDS)) {
         return false;
       }
-      connection.abort(Runnable::run);
+      Pools.abort(connection);
       return true;
     } catch (SQLException | RuntimeException e) {
       return false; // It may still be open, so it needs its rollback.

@@ -2,6 +2,7 @@ package io.primacy.spring.internal.tx;
 
 import io.primacy.election.NotLeadingException;
 import io.primacy.fence.jdbc.FencedConnection;
+import io.primacy.fence.jdbc.internal.Pools;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.sql.Connection;
@@ -251,7 +252,7 @@ final class ManagedTransactions implements TransactionExecutionListener {
   private void abort(TransactionExecution transaction) {
     transaction.setRollbackOnly();
     try {
-      holder().getConnection().abort(Runnable::run);
+      Pools.abort(holder().getConnection());
     } catch (SQLException | RuntimeException e) {
       LOG.log(Level.WARNING, "Cannot close the connection; the transaction is rolled back", e);
     }
