@@ -135,7 +135,7 @@ final class HostPropertiesTest {
 
     TP transport = (TP) create(STACK.formatted("", port), "0.0.0.0").get(0);
 
-    assertThat(transport.getBindAddress().isAnyLocalAddress()).isTrue();
+    assertThat(transport.getBindAddress()).isEqualTo(InetAddress.getByName("0.0.0.0"));
     assertThat(transport.getExternalAddr().getHostAddress()).isEqualTo("127.0.0.1");
   }
 
