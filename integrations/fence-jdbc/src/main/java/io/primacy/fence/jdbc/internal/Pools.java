@@ -1,6 +1,7 @@
 package io.primacy.fence.jdbc.internal;
 
 import java.lang.reflect.Method;
+import java.lang.reflect.UndeclaredThrowableException;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.Map;
@@ -32,7 +33,7 @@ public final class Pools {
     }
   }
 
-  private static Connection withoutProxies(Connection connection) {
+  private static Connection withoutProxies(Connection connection) throws SQLException {
     for (Class<?> type : connection.getClass().getInterfaces()) {
       String getter = TARGET_GETTERS.get(type.getName());
       try {
@@ -41,6 +42,11 @@ public final class Pools {
           return withoutProxies(target);
         }
       } catch (ReflectiveOperationException e) {
+        if (e.getCause() instanceof UndeclaredThrowableException undeclared
+            && undeclared.getCause() instanceof SQLException failure
+            && !connection.isClosed()) {
+          throw failure; // A lazy proxy got no connection, and would wait for its pool again.
+        }
         return connection; // The proxy is closed, and has given up its target.
       }
     }

@@ -41,6 +41,7 @@ final class LostConnection {
   static boolean isLost(Connection connection) {
     try {
       if (connection.isClosed()) {
+        evict(connection);
         return true;
       }
       if (connection.isValid(VALIDATION_TIMEOUT_SECONDS)) {
@@ -50,6 +51,15 @@ final class LostConnection {
       return true;
     } catch (SQLException | RuntimeException e) {
       return false; // It may still be open, so it needs its rollback.
+    }
+  }
+
+  /* The driver has closed the connection after an error, but Agroal would lend it again. */
+  private static void evict(Connection closed) {
+    try {
+      Pools.abort(closed);
+    } catch (SQLException | RuntimeException e) {
+      LOG.log(Level.DEBUG, "Cannot evict a closed connection from its pool", e);
     }
   }
 

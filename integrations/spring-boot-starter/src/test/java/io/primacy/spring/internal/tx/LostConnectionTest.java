@@ -1,20 +1,24 @@
 package io.primacy.spring.internal.tx;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.mchange.v2.c3p0.ComboPooledDataSource;
 import io.agroal.api.AgroalDataSource;
 import io.agroal.api.configuration.supplier.AgroalDataSourceConfigurationSupplier;
 import io.primacy.fence.jdbc.FencedDataSource;
+import io.primacy.fence.jdbc.internal.Pools;
 import io.primacy.postgres.PostgresServer;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.concurrent.atomic.AtomicInteger;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DelegatingDataSource;
 import org.springframework.jdbc.datasource.LazyConnectionDataSourceProxy;
@@ -28,8 +32,8 @@ final class LostConnectionTest {
   @AutoClose private static final PostgresServer server = PostgresServer.start();
 
   @ParameterizedTest
-  @ValueSource(booleans = {false, true})
-  void c3p0ReplacesIt(boolean isLazy) throws Exception {
+  @CsvSource({"false, false", "false, true", "true, false", "true, true"})
+  void c3p0ReplacesIt(boolean isLazy, boolean driverHasNoticed) throws Exception {
     try (ComboPooledDataSource pool = new ComboPooledDataSource()) {
       pool.setJdbcUrl(server.url());
       pool.setInitialPoolSize(1);
@@ -37,13 +41,13 @@ final class LostConnectionTest {
       pool.setMaxPoolSize(1);
       pool.setCheckoutTimeout(TIMEOUT_MILLIS);
 
-      assertReplacesALostConnection(pool, isLazy);
+      assertReplacesALostConnection(pool, isLazy, driverHasNoticed);
     }
   }
 
   @ParameterizedTest
-  @ValueSource(booleans = {false, true})
-  void agroalReplacesIt(boolean isLazy) throws Exception {
+  @CsvSource({"false, false", "false, true", "true, false", "true, true"})
+  void agroalReplacesIt(boolean isLazy, boolean driverHasNoticed) throws Exception {
     var settings = new AgroalDataSourceConfigurationSupplier();
     settings
         .connectionPoolConfiguration()
@@ -52,27 +56,56 @@ final class LostConnectionTest {
         .connectionFactoryConfiguration()
         .jdbcUrl(server.url());
     try (AgroalDataSource pool = AgroalDataSource.from(settings)) {
-      assertReplacesALostConnection(pool, isLazy);
+      assertReplacesALostConnection(pool, isLazy, driverHasNoticed);
     }
   }
 
-  private static void assertReplacesALostConnection(DataSource pool, boolean isLazy)
-      throws SQLException {
+  @Test
+  void abortingALazyConnectionWaitsForAnEmptyPoolOnlyOnce() throws Exception {
+    AtomicInteger waits = new AtomicInteger();
+    var lazy = new LazyConnectionDataSourceProxy();
+    lazy.setDefaultAutoCommit(true);
+    lazy.setDefaultTransactionIsolation(Connection.TRANSACTION_READ_COMMITTED);
+    lazy.setTargetDataSource(
+        new DelegatingDataSource() {
+          @Override
+          public Connection getConnection() throws SQLException {
+            waits.incrementAndGet();
+            throw new SQLException("The pool has timed out");
+          }
+        });
+
+    try (Connection connection = fenced(lazy).getConnection()) {
+      assertThatThrownBy(() -> Pools.abort(connection)).hasMessage("The pool has timed out");
+    }
+
+    assertThat(waits).hasValue(1);
+  }
+
+  private static void assertReplacesALostConnection(
+      DataSource pool, boolean isLazy, boolean driverHasNoticed) throws SQLException {
     DataSource source = fenced(isLazy ? new LazyConnectionDataSourceProxy(fenced(pool)) : pool);
     try (Connection connection = source.getConnection()) {
       connection.setAutoCommit(false);
-      try (var statement = connection.createStatement()) {
-        statement.execute("select 1");
-      }
+      selectOne(connection);
       new JdbcTemplate(server.dataSource())
           .execute(
               "select pg_terminate_backend(pid, 60000) from pg_stat_activity"
                   + " where state = 'idle in transaction'");
+      if (driverHasNoticed) {
+        assertThatThrownBy(() -> selectOne(connection)).isInstanceOf(SQLException.class);
+      }
 
       assertThat(LostConnection.isLost(connection)).isTrue();
     }
 
     assertThat(new JdbcTemplate(source).queryForObject("select 1", Integer.class)).isEqualTo(1);
+  }
+
+  private static void selectOne(Connection connection) throws SQLException {
+    try (var statement = connection.createStatement()) {
+      statement.execute("select 1");
+    }
   }
 
   private static DataSource fenced(DataSource source) {
