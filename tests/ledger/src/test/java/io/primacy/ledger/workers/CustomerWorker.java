@@ -2,6 +2,7 @@ package io.primacy.ledger.workers;
 
 import io.primacy.election.Elections;
 import io.primacy.election.EndReason;
+import io.primacy.election.NotLeadingException;
 import io.primacy.election.OwnedShard;
 import io.primacy.election.ShardGroup;
 import io.primacy.election.ShardWorker;
@@ -14,11 +15,10 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.SQLTransientException;
 import java.time.Duration;
-import java.util.Collections;
 import java.util.List;
 import java.util.Map;
-import java.util.WeakHashMap;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -35,9 +35,7 @@ final class CustomerWorker implements ShardWorker, HealthCheck {
   private final DataSource unpooled; // The same database, login and timeouts, for the health check.
   private final Flows flows;
   private final ExecutorService threads = Executors.newFixedThreadPool(THREADS);
-
-  // Requests can need an entry even after revoked, so only the garbage collector removes it.
-  final Map<OwnedShard, FenceEntry> entries = Collections.synchronizedMap(new WeakHashMap<>());
+  private final Map<OwnedShard, FenceEntry> entries = new ConcurrentHashMap<>();
 
   CustomerWorker(Elections elections, DataSource database, DataSource unpooled, Flows flows) {
     this.elections = elections;
@@ -116,9 +114,13 @@ final class CustomerWorker implements ShardWorker, HealthCheck {
   }
 
   private <T> T transact(OwnedShard owned, FenceEntry.Work<T> work) throws Exception {
+    FenceEntry entry = entries.get(owned);
+    if (entry == null) { // The shard has just moved.
+      throw NotLeadingException.before(owned.election(), owned.token());
+    }
     for (int attempt = 1; ; attempt++) {
       try {
-        return entries.get(owned).transact(work);
+        return entry.transact(work);
       } catch (
           SQLException
               e) { // Deadlocks and serialization failures have a state that begins with 40.
@@ -134,6 +136,7 @@ final class CustomerWorker implements ShardWorker, HealthCheck {
 
   @Override
   public void revoked(OwnedShard owned, EndReason reason) {
+    entries.remove(owned);
     tasks.removeIf(
         task -> task.owned() == owned); // The next owner's fence deals with open transactions.
   }
