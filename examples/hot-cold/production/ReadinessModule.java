@@ -14,7 +14,7 @@ import java.net.InetSocketAddress;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 
-/** Keeps a pod unready until its voter has joined. Copy it as docs/stores/raft.md describes. */
+/** Keeps a pod unready until its voter has joined. See docs/stores/voters-in-kubernetes.md. */
 final class ReadinessModule extends AbstractModule {
 
   @Override

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Runs the readiness examples of docs/stores/raft.md in processes with real voters. */
+/** Runs the examples of docs/stores/voters-in-kubernetes.md in processes with real voters. */
 @Tag("soak")
 class VoterReadinessTest {
 
@@ -117,7 +117,7 @@ class VoterReadinessTest {
   }
 
   private static String readinessGroupOfThePage() {
-    String page = Snippet.read(Snippet.ROOT.resolve("docs/stores/raft.md"));
+    String page = Snippet.read(Snippet.ROOT.resolve("docs/stores/voters-in-kubernetes.md"));
     return Pattern.compile("`(management\\.[^`]+)`")
         .matcher(page)
         .results()
