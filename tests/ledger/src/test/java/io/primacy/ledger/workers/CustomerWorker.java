@@ -26,7 +26,6 @@ import java.util.concurrent.ThreadLocalRandom;
 import javax.sql.DataSource;
 
 /** The worker of docs/develop/shard-requests.md. */
-@SuppressWarnings("ReferenceEquality") // Each ownership is one object.
 final class CustomerWorker implements ShardWorker, HealthCheck {
   private static final int THREADS = 4;
 
@@ -103,6 +102,9 @@ final class CustomerWorker implements ShardWorker, HealthCheck {
   private Void completeFlows() throws InterruptedException {
     while (!threads.isShutdown()) {
       Task task = tasks.take();
+      if (!entries.containsKey(task.owned())) {
+        continue; // The shard has moved, and the next owner resumes the flow.
+      }
       try {
         transact(task.owned(), connection -> flows.complete(connection, task.flow()));
         task.owned().locks().release(task.flow().id());
@@ -136,8 +138,6 @@ final class CustomerWorker implements ShardWorker, HealthCheck {
 
   @Override
   public void revoked(OwnedShard owned, EndReason reason) {
-    entries.remove(owned);
-    tasks.removeIf(
-        task -> task.owned() == owned); // The next owner's fence deals with open transactions.
+    entries.remove(owned); // The next owner's fence deals with open transactions.
   }
 }
