@@ -45,6 +45,10 @@ final class ManagedTransactions implements TransactionExecutionListener {
   private final Map<ConnectionHolder, Detached> privateWrappers =
       Collections.synchronizedMap(new WeakHashMap<>());
 
+  /* The open transactions whose guard has failed, with what their commit will throw. */
+  private final Map<TransactionExecution, RuntimeException> failedGuards =
+      Collections.synchronizedMap(new WeakHashMap<>());
+
   /**
    * A fenced wrapper that only this class uses. The commit does not pass through it, so it must be
    * told when the transaction ends.
@@ -165,10 +169,10 @@ final class ManagedTransactions implements TransactionExecutionListener {
         manager.rollback(status);
         throw refusal;
       }
-      abort(transaction);
+      abort(transaction, refusal);
     } catch (SQLException | RuntimeException e) {
       LOG.log(Level.WARNING, "Cannot guard a transaction, so its connection is closed", e);
-      abort(transaction);
+      abort(transaction, new IllegalStateException("Cannot guard the transaction", e));
     }
   }
 
@@ -178,6 +182,11 @@ final class ManagedTransactions implements TransactionExecutionListener {
    */
   @Override
   public void beforeCommit(TransactionExecution transaction) {
+    RuntimeException guardFailure = failedGuards.get(transaction);
+    if (guardFailure != null) {
+      handleIfConnectionLost(transaction);
+      throw guardFailure;
+    }
     // Check the connection only after the lease has expired, because it costs a round trip.
     FenceScope scope = FenceScope.current();
     if (scope != null && !scope.isHeld() && handleIfConnectionLost(transaction)) {
@@ -241,6 +250,7 @@ final class ManagedTransactions implements TransactionExecutionListener {
       handleIfConnectionLost(transaction);
     }
     if (transaction.isNewTransaction()) {
+      failedGuards.remove(transaction);
       Detached ended =
           privateWrappers.remove(TransactionSynchronizationManager.getResource(source));
       if (ended != null) {
@@ -249,8 +259,13 @@ final class ManagedTransactions implements TransactionExecutionListener {
     }
   }
 
-  private void abort(TransactionExecution transaction) {
-    transaction.setRollbackOnly();
+  /*
+   * The commit must throw, because the closed connection can go unnoticed: JPA may send nothing
+   * until then, and a lazy data source may connect only later. After setRollbackOnly, Spring would
+   * discard the work and let the method return normally.
+   */
+  private void abort(TransactionExecution transaction, RuntimeException guardFailure) {
+    failedGuards.put(transaction, guardFailure);
     try {
       Pools.abort(holder().getConnection());
     } catch (SQLException | RuntimeException e) {
