@@ -17,6 +17,7 @@ import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.transaction.TransactionExecution;
 import org.springframework.transaction.TransactionExecutionListener;
 import org.springframework.transaction.support.DefaultTransactionStatus;
+import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.transaction.support.TransactionTemplate;
 
@@ -43,10 +44,6 @@ final class ManagedTransactions implements TransactionExecutionListener {
 
   /* The open transactions that do not commit through a fenced connection. */
   private final Map<ConnectionHolder, Detached> privateWrappers =
-      Collections.synchronizedMap(new WeakHashMap<>());
-
-  /* The open transactions whose guard has failed, with what their commit will throw. */
-  private final Map<TransactionExecution, RuntimeException> failedGuards =
       Collections.synchronizedMap(new WeakHashMap<>());
 
   /**
@@ -182,11 +179,6 @@ final class ManagedTransactions implements TransactionExecutionListener {
    */
   @Override
   public void beforeCommit(TransactionExecution transaction) {
-    RuntimeException guardFailure = failedGuards.get(transaction);
-    if (guardFailure != null) {
-      handleIfConnectionLost(transaction);
-      throw guardFailure;
-    }
     // Check the connection only after the lease has expired, because it costs a round trip.
     FenceScope scope = FenceScope.current();
     if (scope != null && !scope.isHeld() && handleIfConnectionLost(transaction)) {
@@ -250,7 +242,6 @@ final class ManagedTransactions implements TransactionExecutionListener {
       handleIfConnectionLost(transaction);
     }
     if (transaction.isNewTransaction()) {
-      failedGuards.remove(transaction);
       Detached ended =
           privateWrappers.remove(TransactionSynchronizationManager.getResource(source));
       if (ended != null) {
@@ -259,17 +250,38 @@ final class ManagedTransactions implements TransactionExecutionListener {
     }
   }
 
-  /*
-   * The commit must throw, because the closed connection can go unnoticed: JPA may send nothing
-   * until then, and a lazy data source may connect only later. After setRollbackOnly, Spring would
-   * discard the work and let the method return normally.
-   */
   private void abort(TransactionExecution transaction, RuntimeException guardFailure) {
-    failedGuards.put(transaction, guardFailure);
+    if (transaction.isReadOnly() || !TransactionSynchronizationManager.isSynchronizationActive()) {
+      transaction.setRollbackOnly();
+    } else {
+      TransactionSynchronizationManager.registerSynchronization(
+          refuseCommit(transaction, guardFailure));
+    }
     try {
       Pools.abort(holder().getConnection());
     } catch (SQLException | RuntimeException e) {
       LOG.log(Level.WARNING, "Cannot close the connection; the transaction is rolled back", e);
     }
+  }
+
+  /*
+   * The closed connection can go unnoticed: JPA may send nothing until the commit, and a lazy data
+   * source may connect only later. After setRollbackOnly, Spring would then discard the writes and
+   * let the method return normally.
+   */
+  private TransactionSynchronization refuseCommit(
+      TransactionExecution transaction, RuntimeException guardFailure) {
+    return new TransactionSynchronization() {
+      @Override
+      public int getOrder() {
+        return HIGHEST_PRECEDENCE; // If another one threw first, Spring could skip the rollback.
+      }
+
+      @Override
+      public void beforeCommit(boolean readOnly) {
+        handleIfConnectionLost(transaction);
+        throw guardFailure;
+      }
+    };
   }
 }

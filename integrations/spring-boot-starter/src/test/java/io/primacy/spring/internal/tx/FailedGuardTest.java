@@ -32,8 +32,11 @@ import org.springframework.jdbc.datasource.LazyConnectionDataSourceProxy;
 import org.springframework.jdbc.datasource.SingleConnectionDataSource;
 import org.springframework.jdbc.support.JdbcTransactionManager;
 import org.springframework.transaction.PlatformTransactionManager;
+import org.springframework.transaction.TransactionTimedOutException;
 import org.springframework.transaction.annotation.EnableTransactionManagement;
 import org.springframework.transaction.annotation.Transactional;
+import org.springframework.transaction.support.TransactionSynchronization;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
 
 /**
  * A transaction whose guard has failed is rolled back, and the method must say so even if none of
@@ -87,6 +90,13 @@ final class FailedGuardTest {
       before.run();
       database.update("insert into journal values (?)", line);
     }
+
+    @LeaderOnly(fenced = true)
+    @Transactional(readOnly = true)
+    List<String> read(Runnable before) {
+      before.run();
+      return database.queryForList("select line from journal", String.class);
+    }
   }
 
   @Configuration
@@ -124,14 +134,31 @@ final class FailedGuardTest {
       PGSimpleDataSource driver = instance.bean(PGSimpleDataSource.class);
       String name = driver.getDatabaseName();
 
+      Runnable restore = () -> driver.setDatabaseName(name);
+
       driver.setDatabaseName("unavailable"); // Stands for an outage, or an exhausted pool.
-      assertThatThrownBy(() -> journal.append("first", () -> driver.setDatabaseName(name)))
+      assertThatThrownBy(
+              () ->
+                  journal.append(
+                      "first",
+                      () -> {
+                        restore.run();
+                        TransactionSynchronizationManager.registerSynchronization(new TimedOut());
+                      }))
           .rootCause()
           .hasMessageContaining("unavailable");
       journal.append("second", () -> {});
 
-      assertThat(database.queryForList("select line from journal", String.class))
-          .containsExactly("second");
+      driver.setDatabaseName("unavailable"); // A reader loses nothing, so it need not fail.
+      assertThat(journal.read(restore)).containsExactly("second");
+    }
+  }
+
+  /** After this exception, Spring skips the rollback, and commits when it resets the connection. */
+  private static final class TimedOut implements TransactionSynchronization {
+    @Override
+    public void beforeCommit(boolean readOnly) {
+      throw new TransactionTimedOutException("The application's listener has timed out");
     }
   }
 
