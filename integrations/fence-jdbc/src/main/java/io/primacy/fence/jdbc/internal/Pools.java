@@ -38,6 +38,7 @@ public final class Pools {
       String getter = TARGET_GETTERS.get(type.getName());
       try {
         if (getter != null
+            && !wasClosedUnused(connection)
             && type.getMethod(getter).invoke(connection) instanceof Connection target) {
           return withoutProxies(target);
         }
@@ -51,6 +52,14 @@ public final class Pools {
       }
     }
     return connection;
+  }
+
+  /*
+   * Asking Spring's lazy proxy for its target borrows a connection even after the proxy was closed,
+   * and nobody would return that one. Only the proxy's description says that it has no target yet.
+   */
+  private static boolean wasClosedUnused(Connection proxy) throws SQLException {
+    return proxy.isClosed() && proxy.toString().startsWith("Lazy Connection proxy");
   }
 
   /** Returns false for another pool. */

@@ -19,6 +19,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DelegatingDataSource;
 import org.springframework.jdbc.datasource.LazyConnectionDataSourceProxy;
@@ -63,6 +64,29 @@ final class LostConnectionTest {
   @Test
   void abortingALazyConnectionWaitsForAnEmptyPoolOnlyOnce() throws Exception {
     AtomicInteger waits = new AtomicInteger();
+
+    try (Connection connection = fenced(lazyWithAnEmptyPool(waits)).getConnection()) {
+      assertThatThrownBy(() -> Pools.abort(connection)).hasMessage("The pool has timed out");
+    }
+
+    assertThat(waits).hasValue(1);
+  }
+
+  /** Hibernate can close the connection after a commit that has failed before any statement. */
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aLazyConnectionThatWasClosedUnusedBorrowsNothing(boolean isFenced) throws Exception {
+    AtomicInteger waits = new AtomicInteger();
+    DataSource lazy = lazyWithAnEmptyPool(waits);
+    Connection connection = (isFenced ? fenced(lazy) : lazy).getConnection();
+    connection.close();
+
+    assertThat(LostConnection.isLost(connection)).isTrue();
+
+    assertThat(waits).hasValue(0);
+  }
+
+  private static DataSource lazyWithAnEmptyPool(AtomicInteger waits) {
     var lazy = new LazyConnectionDataSourceProxy();
     lazy.setDefaultAutoCommit(true);
     lazy.setDefaultTransactionIsolation(Connection.TRANSACTION_READ_COMMITTED);
@@ -74,12 +98,7 @@ final class LostConnectionTest {
             throw new SQLException("The pool has timed out");
           }
         });
-
-    try (Connection connection = fenced(lazy).getConnection()) {
-      assertThatThrownBy(() -> Pools.abort(connection)).hasMessage("The pool has timed out");
-    }
-
-    assertThat(waits).hasValue(1);
+    return lazy;
   }
 
   private static void assertReplacesALostConnection(
