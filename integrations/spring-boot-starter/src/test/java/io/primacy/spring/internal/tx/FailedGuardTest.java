@@ -15,6 +15,7 @@ import io.primacy.spring.internal.lifecycle.PrimacyLifecycle;
 import io.primacy.spring.internal.tx.FencedTransactionsTest.Application;
 import io.primacy.spring.internal.tx.FencedTransactionsTest.Bookings;
 import io.primacy.spring.internal.tx.FencedTransactionsTest.Payments;
+import java.io.IOException;
 import java.sql.Connection;
 import java.util.List;
 import javax.sql.DataSource;
@@ -91,6 +92,14 @@ final class FailedGuardTest {
       database.update("insert into journal values (?)", line);
     }
 
+    /** Spring commits after a checked exception. */
+    @LeaderOnly(fenced = true)
+    @Transactional
+    void appendAndDecline(String line, Runnable before) throws IOException {
+      append(line, before);
+      throw new IOException("Declined, and noted in the journal");
+    }
+
     @LeaderOnly(fenced = true)
     @Transactional(readOnly = true)
     List<String> read(Runnable before) {
@@ -148,6 +157,12 @@ final class FailedGuardTest {
           .rootCause()
           .hasMessageContaining("unavailable");
       journal.append("second", () -> {});
+
+      driver.setDatabaseName("unavailable");
+      assertThatThrownBy(() -> journal.appendAndDecline("third", restore))
+          .isInstanceOf(IllegalStateException.class)
+          .rootCause()
+          .hasMessageContaining("unavailable");
 
       driver.setDatabaseName("unavailable"); // A reader loses nothing, so it need not fail.
       assertThat(journal.read(restore)).containsExactly("second");
