@@ -26,6 +26,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.logging.Level;
+import java.util.logging.Logger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -217,11 +218,15 @@ final class AsynchronousWorkTest {
       Jobs jobs = instance.bean(Jobs.class);
       begin(Kind.ASYNC, jobs, work);
       Future<String> future = jobs.future(new CompletableFuture<>());
+      // The starter's filter would send these messages past the blocked handler.
+      Logger.getLogger("io.primacy.spring.LeaderMethods").setFilter(null);
+      Logger.getLogger("io.primacy.spring.UnfinishedWork").setFilter(null);
       log.block();
       store.loseLeadershipNow("n1");
 
       assertEquals("interrupted", work.outcome.get(120, SECONDS));
       await("cancelled").until(future::isCancelled);
+      await("a blocked message").until(() -> !log.records().isEmpty());
     }
   }
 
