@@ -11,12 +11,14 @@ import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
 import org.springframework.boot.test.context.SpringBootTest;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Import;
+import org.springframework.test.annotation.DirtiesContext;
 import org.springframework.test.context.bean.override.convention.TestBean;
 import org.springframework.test.context.bean.override.mockito.MockitoBean;
 import org.springframework.test.context.bean.override.mockito.MockitoSpyBean;
 
 /** An application's tests can still mock a bean that has a {@code @LeaderOnly} method. */
 @SpringBootTest
+@DirtiesContext // A cached application would divert the log of later tests.
 class MockedBeanTest {
 
   @Configuration

@@ -17,10 +17,12 @@ import org.springframework.boot.test.context.SpringBootTest;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Import;
 import org.springframework.context.event.EventListener;
+import org.springframework.test.annotation.DirtiesContext;
 
 /** Uses the annotation as an application does. */
 @SpringBootTest(properties = "spring.application.name=payments")
 @PrimacyTest
+@DirtiesContext // A cached application would divert the log of later tests.
 class PrimacyTestTest {
 
   @Configuration

@@ -40,9 +40,7 @@ import java.util.concurrent.Delayed;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.logging.Filter;
 import java.util.logging.Level;
-import java.util.logging.Logger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -340,12 +338,9 @@ final class JobRunnerTest {
 
   @Test
   void withoutARecordOfItsStartAJobDoesNotBegin() throws Exception {
-    Logger logger = Logger.getLogger("io.primacy.spring.JobRunner");
-    Filter before = logger.getFilter(); // That of an application which another test has left open.
-    logger.setFilter(null);
-    LogCapture log = LogCapture.of(Level.INFO, "io.primacy.spring.JobRunner");
     damage();
-    try (Leader leader = new Leader("n1")) {
+    try (LogCapture log = LogCapture.of(Level.INFO, "io.primacy.spring.JobRunner");
+        Leader leader = new Leader("n1")) {
       leader.passUntil(START.plus(HOUR));
       assertEquals(List.of(), runs);
       assertThat(log.messages()).hasSize(1);
@@ -355,9 +350,6 @@ final class JobRunnerTest {
       leader.passUntil(START.plus(HOUR.multipliedBy(5)));
       assertEquals(1, runs.size());
       assertEquals("n1", leader.last().node());
-    } finally {
-      log.close();
-      logger.setFilter(before);
     }
   }
 
