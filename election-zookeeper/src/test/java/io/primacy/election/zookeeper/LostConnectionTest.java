@@ -151,6 +151,19 @@ final class LostConnectionTest {
   }
 
   @Test
+  void anOldServerWhoseRefusalIsLostDoesNotLookEmpty() throws Exception {
+    try (MovableAddress old = new MovableAddress()) {
+      old.imitateOldServer();
+      old.loseRefusals();
+      old.leadTo(ensemble);
+      try (var backend = Nodes.open(old.toString(), "empty", Nodes.CALL_TIMEOUT)) {
+        assertThatThrownBy(() -> get(backend.listNamespace(1)))
+            .hasMessageContainingAll("ended without an answer", "3.6 or later");
+      }
+    }
+  }
+
+  @Test
   void anEarlyCallWaitsForTheConnection() throws Exception {
     try (var fresh = Nodes.open(ensemble.connect())) {
       committed(write(fresh, "ledger", 0, "one"));

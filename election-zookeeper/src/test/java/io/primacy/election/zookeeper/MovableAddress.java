@@ -24,6 +24,7 @@ final class MovableAddress implements AutoCloseable {
   private int port = NOWHERE; // Guarded by this.
   private volatile boolean ignoresSurveys;
   private volatile boolean isOld;
+  private volatile boolean losesRefusals;
 
   MovableAddress() throws IOException {
     inBackground(
@@ -52,6 +53,11 @@ final class MovableAddress implements AutoCloseable {
   /** Makes the server treat the requests that are new in 3.6 as unknown. */
   void imitateOldServer() {
     isOld = true;
+  }
+
+  /** Makes the old server close the connection before its refusal reaches the client. */
+  void loseRefusals() {
+    losesRefusals = true;
   }
 
   /** How often {@code srvr} was sent here. */
@@ -102,7 +108,7 @@ final class MovableAddress implements AutoCloseable {
   }
 
   /* After the handshake, each request begins with its length, its id and its type. */
-  private static void forwardToOld(int handshake, Socket from, Socket to) throws IOException {
+  private void forwardToOld(int handshake, Socket from, Socket to) throws IOException {
     try (to) {
       DataInputStream input = new DataInputStream(from.getInputStream());
       to.getOutputStream().write(input.readNBytes(handshake));
@@ -111,6 +117,9 @@ final class MovableAddress implements AutoCloseable {
         ByteBuffer request =
             ByteBuffer.allocate(4 + length).putInt(length).put(input.readNBytes(length));
         if (request.getInt(8) >= OpCode.getEphemerals) {
+          if (losesRefusals) {
+            return;
+          }
           request.putInt(8, Integer.MAX_VALUE);
         }
         to.getOutputStream().write(request.array());
