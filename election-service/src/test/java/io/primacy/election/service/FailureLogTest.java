@@ -10,9 +10,11 @@ import io.primacy.election.spi.Environment;
 import io.primacy.election.tck.sim.SimulatedStore;
 import io.primacy.testing.LogCapture;
 import java.io.IOException;
+import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.logging.Level;
+import java.util.logging.LogRecord;
 import java.util.stream.Stream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -46,14 +48,22 @@ class FailureLogTest {
               .build()) {
         service.start();
         await().until(() -> others.contains("its work failed"));
+        // A thread that is still reporting an earlier transition also logs this one, maybe later.
+        await("a warning").until(() -> !warnings(lines, others).isEmpty());
         Internals.log(n1).flush();
 
-        assertThat(Stream.concat(lines.records().stream(), others.records().stream()))
-            .filteredOn(line -> line.getLevel().equals(Level.WARNING))
+        assertThat(warnings(lines, others))
             .singleElement()
             .satisfies(
                 line -> assertThat(line.getThrown()).hasStackTraceContaining("thrown by a test"));
       }
     }
+  }
+
+  private static List<LogRecord> warnings(LogCapture... logs) {
+    return Stream.of(logs)
+        .flatMap(log -> log.records().stream())
+        .filter(line -> line.getLevel().equals(Level.WARNING))
+        .toList();
   }
 }
