@@ -34,7 +34,10 @@ import java.util.concurrent.CompletionStage;
  *       same backend instance to a read or a write;
  *   <li>a record exists until it is replaced, even after its writer has exited;
  *   <li>if the outcome of a write is not known, it is {@link WriteOutcome.Unknown}; the backend
- *       does not guess and does not repeat the write;
+ *       does not guess and does not repeat the write. It may keep a write while it connects, but
+ *       never sends one whose stage has completed;
+ *   <li>a write that loses a race can also end as {@code Unknown}, but writers that back off and
+ *       try again make progress;
  *   <li>after every change, each watcher gets at least one hint; additional hints are allowed.
  * </ul>
  *
@@ -258,8 +261,10 @@ public interface ElectionBackend extends AutoCloseable {
     }
 
     /**
-     * The write may or may not have taken effect, and may still do so later. Only a read of the
-     * record can tell, unless the cause {@linkplain BackendException#isRefusal is a refusal}.
+     * The write may or may not have taken effect. If it was already sent, it may still take effect
+     * later; the backend must not send it from now on, for example after a reconnect. Only a read
+     * of the record can tell, unless the cause {@linkplain BackendException#isRefusal is a
+     * refusal}.
      */
     record Unknown(Throwable cause) implements WriteOutcome {
       public Unknown {

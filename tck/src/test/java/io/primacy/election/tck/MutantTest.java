@@ -50,7 +50,9 @@ class MutantTest {
             ReadMutants.all(),
             HintMutants.all(),
             KeyAndCallMutants.all(),
-            FaultMutants.all())
+            FaultMutants.all(),
+            ConcurrencyMutants.all(),
+            WriterMutants.all())
         .flatMap(List::stream)
         .toList();
   }

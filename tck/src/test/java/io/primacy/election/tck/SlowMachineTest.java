@@ -79,6 +79,45 @@ class SlowMachineTest {
     assertThat(message).contains("Check: ");
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"LOCK-1", "LOCK-2", "LOCK-6"})
+  void twoHoldersOfALockAreNotExcused(String rule) {
+    SlowKit.wrong = // Each node has the store to itself.
+        (right, context, harness) ->
+            new MutantBackend(right, context) {
+              private RecordKey own(RecordKey key) {
+                return new RecordKey(key.kind() + "-" + context.node(), key.name());
+              }
+
+              @Override
+              public CompletionStage<Optional<StoredRecord>> read(RecordKey key) {
+                return right.read(own(key));
+              }
+
+              @Override
+              public CompletionStage<WriteOutcome> write(RecordKey key, long expected, byte[] v) {
+                return right.write(own(key), expected, v);
+              }
+            };
+
+    assertThat(failures(rule))
+        .singleElement()
+        .asString()
+        .contains("beside another holder")
+        .doesNotContain("too slow");
+  }
+
+  @Test
+  void aContradictionInRandomCallsIsNotExcused() {
+    SlowKit.wrong = WriteMutants::readingBack;
+
+    assertThat(failures("WRITE-11"))
+        .singleElement()
+        .asString()
+        .contains("WRITE-11 failed: One version has two values:")
+        .doesNotContain("too slow");
+  }
+
   @Test
   void aDeadStoreIsNotSaidToHaveAnswered() {
     SlowKit.wrong = KeyAndCallMutants::withOneCopy;

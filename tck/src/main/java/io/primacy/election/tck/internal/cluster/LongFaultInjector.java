@@ -1,29 +1,30 @@
 package io.primacy.election.tck.internal.cluster;
 
+import static java.util.Objects.requireNonNull;
+
 import io.primacy.election.spi.Capability;
 import io.primacy.election.spi.ElectionBackend.RecordKey;
-import io.primacy.election.spi.ElectionBackend.StoredRecord;
 import io.primacy.election.spi.EventLoop;
 import io.primacy.election.tck.BackendHarness;
 import io.primacy.election.tck.Fault;
 import io.primacy.election.tck.Outage;
 import io.primacy.election.tck.internal.timing.Leniency;
 import java.time.Duration;
-import java.util.HashMap;
+import java.util.EnumMap;
 import java.util.Map;
-import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** Injects the {@link LongFaults} before the first rule, and ends them after the last one. */
 public final class LongFaultInjector implements LongFaults {
 
   private static final String CUT_OFF_NODE = "d";
+  private static final RecordKey KEY = new RecordKey("tck", "long-outage");
 
   private final TckCluster cluster;
   private final EventLoop loop;
   private long injectedNanos; // When the last fault was injected.
   private Leniency leniency = Leniency.NONE;
-  private final Map<RecordKey, Long> versions = new HashMap<>();
+  private final Map<Exit, Map<RecordKey, Long>> versions = new EnumMap<>(Exit.class);
   private @Nullable Client cutOffClient;
   private @Nullable Outage outage;
   private @Nullable Throwable failure;
@@ -41,19 +42,11 @@ public final class LongFaultInjector implements LongFaults {
    */
   public void begin() {
     BackendHarness harness = cluster.harness();
-    boolean canCutOff = harness.faults().contains(Fault.CUT_OFF_CLIENT);
     try {
       if (harness.provider().capabilities().contains(Capability.SURVIVES_FULL_RESTART)) {
-        Client closing = cluster.client("a");
-        write(closing, CLOSED_WRITER_KEY);
-        closing.close();
-        if (canCutOff) {
-          // To the store, a client that closes while it is cut off looks as if it had crashed.
-          Client crashing = cluster.client("a");
-          write(crashing, CRASHED_WRITER_KEY);
-          Outage crash = cluster.cutOff("a");
-          crashing.close();
-          crash.end();
+        versions.put(Exit.CLOSED, cluster.leaveRecords(Exit.CLOSED));
+        if (cluster.offers(Fault.CUT_OFF_CLIENT)) {
+          versions.put(Exit.CRASHED, cluster.leaveRecords(Exit.CRASHED));
         }
       }
       if (harness.faults().contains(Fault.CUT_OFF_FOR_LONG)) {
@@ -80,7 +73,7 @@ public final class LongFaultInjector implements LongFaults {
         client.callTimeout(),
         () -> {
           pauses = pauses.next(client.callTimeout(), connectionAttempts());
-          client.backend().read(CLOSED_WRITER_KEY);
+          client.backend().read(KEY);
           keepReading(client);
         });
   }
@@ -122,15 +115,11 @@ public final class LongFaultInjector implements LongFaults {
   }
 
   @Override
-  public void requireUnchanged(RecordKey key, Client reader) {
+  public void requireUnchanged(Exit exit, Client reader) {
     requireInjected();
-
-    Optional<StoredRecord> found = reader.currentIfPresent(key);
-    if (!found.map(StoredRecord::version).equals(Optional.ofNullable(versions.get(key)))) {
-      throw new AssertionError(
-          "%d s after the writer of %s was closed, expected the record with version %s, but found %s"
-              .formatted(DURATION.toSeconds(), key, versions.get(key), CallLog.describe(found)));
-    }
+    reader.requireUnchanged(
+        requireNonNull(versions.get(exit)),
+        DURATION.toSeconds() + " s after its writer was closed");
   }
 
   @Override
@@ -152,11 +141,6 @@ public final class LongFaultInjector implements LongFaults {
       throw new AssertionError(
           "Cannot end the long-running faults: " + String.join("\n", problems));
     }
-  }
-
-  /* Retries, because the store may have only just started and may still be slow. */
-  private void write(Client client, RecordKey key) {
-    versions.put(key, client.commitWhenPossible(key, 0, "written before the fault"));
   }
 
   private void requireInjected() {

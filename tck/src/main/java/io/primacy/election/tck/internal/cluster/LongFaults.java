@@ -1,6 +1,5 @@
 package io.primacy.election.tck.internal.cluster;
 
-import io.primacy.election.spi.ElectionBackend.RecordKey;
 import io.primacy.election.tck.internal.timing.Leniency;
 import java.time.Duration;
 
@@ -20,13 +19,12 @@ public interface LongFaults {
    */
   Duration DURATION = Duration.ofSeconds(80);
 
-  /** The record of a client that was closed. */
-  RecordKey CLOSED_WRITER_KEY = new RecordKey("tck", "writer-closed");
-
-  /**
-   * The record of a client that was cut off and then closed, which looks like a crash to the store.
-   */
-  RecordKey CRASHED_WRITER_KEY = new RecordKey("tck", "writer-vanished");
+  /** How the writer of some records has ended. */
+  enum Exit {
+    CLOSED,
+    /** It was cut off and then closed, which looks like a crash to the store. */
+    CRASHED
+  }
 
   /** Returns the namespace of the records. */
   String namespace();
@@ -42,8 +40,8 @@ public interface LongFaults {
    */
   Leniency leniency();
 
-  /** Fails if a record is not as its writer left it. */
-  void requireUnchanged(RecordKey key, Client reader);
+  /** Fails if the records are not as their writer left them. */
+  void requireUnchanged(Exit exit, Client reader);
 
   /** Ends the outage of the client that is cut off, and returns this client. */
   Client endOutage() throws Exception;

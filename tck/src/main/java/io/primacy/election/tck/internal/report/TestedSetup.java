@@ -29,7 +29,8 @@ public record TestedSetup(
           "Loss of unsynced data: a killed server keeps writes that a power failure would lose.",
           "Network partitions between the servers: the kit only disconnects clients.",
           "Eviction of records when the store runs out of memory.",
-          "Late expiry: the kit watches records for little more than a minute.");
+          "Late expiry: the kit watches records for little more than a minute.",
+          "Long outages: a client that stops reconnecting after many attempts can pass.");
 
   private static final String FAILOVER_RULE = "CALL-8";
   private static final String LAGGING_SERVER_RULE = "READ-6";
@@ -41,6 +42,7 @@ public record TestedSetup(
   private static final List<Map.Entry<String, String>> GUARANTEES =
       List.of(
           Map.entry("VERSION-3", "Records and fencing tokens survive a restart of the store."),
+          Map.entry("WRITE-9", "A record outlives its writer by more than two leases."),
           Map.entry(FAILOVER_RULE, "Confirmed writes survive the loss of one server."),
           Map.entry(
               LAGGING_SERVER_RULE,

@@ -4,8 +4,8 @@ import static java.util.Objects.requireNonNull;
 
 import io.primacy.election.spi.Capability;
 import io.primacy.election.spi.ElectionBackend.RecordKey;
-import io.primacy.election.spi.ElectionBackend.StoredRecord;
 import io.primacy.election.spi.ElectionBackend.WriteOutcome;
+import io.primacy.election.spi.WritePurpose;
 import io.primacy.election.tck.Fault;
 import io.primacy.election.tck.Outage;
 import io.primacy.election.tck.internal.cluster.Client;
@@ -16,10 +16,10 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.IntStream;
 
 /**
  * Tests the HINT rules of {@code docs/vendors/spec.md}: every change of a watched record causes a
@@ -31,9 +31,11 @@ public class HintRules {
   private static final int CHANGES = 10;
   private static final int NEW_CLIENTS = 3;
   private static final int CONCURRENT_CHANGES = 20;
+  private static final int RANDOM_ROUNDS = 10;
+  private static final int BURST = 1_000;
 
   @Rule("HINT-1")
-  final void everyChangeByAnotherClientCausesAHint(TckCluster cluster) {
+  final void everyChangeByAnotherClientCausesAHint(TckCluster cluster) throws Exception {
     Client a = cluster.client("a");
     Client b = cluster.client("b");
     Client.Watch watch = b.watch(KEY);
@@ -85,57 +87,20 @@ public class HintRules {
    * Checks that a change right after watch() is not lost: first while the client is still
    * connecting, and then for a later watch.
    */
-  private static void requireHintsFromTheStart(TckCluster cluster, Client writer, int number) {
+  private static void requireHintsFromTheStart(TckCluster cluster, Client writer, int number)
+      throws Exception {
     Client watcher = cluster.clientWithoutWaiting("b", cluster.namespace(), cluster.lease());
-    for (String watch : List.of("first", "second")) {
-      RecordKey key = new RecordKey("tck", "hint-" + number + "-" + watch);
-      HintReader reader = new HintReader(watcher, key);
-
-      long version = writer.commit(key, 0, "written immediately after the watch began");
-
-      cluster.await(
-          "b learns from a hint that a wrote "
-              + key
-              + " immediately after b called watch. Changes are lost while the watch is created",
-          () -> reader.hasSeen(version));
-    }
+    CallHistory.judge(
+        cluster,
+        history -> {
+          for (String watch : List.of("first", "second")) {
+            RecordKey key = new RecordKey("tck", "hint-" + number + "-" + watch);
+            HintReader reader = new HintReader(cluster, history, watcher, key);
+            history.change(writer, key, WritePurpose.OTHER);
+            reader.awaitNewest("immediately after the call of watch");
+          }
+        });
     watcher.close();
-  }
-
-  /** Reads a record at each hint, like a node. */
-  private static final class HintReader {
-
-    private final Client watcher;
-    private final RecordKey key;
-    private final AtomicLong latest = new AtomicLong();
-    private final AtomicBoolean hasFailed = new AtomicBoolean();
-
-    HintReader(Client watcher, RecordKey key) {
-      this.watcher = watcher;
-      this.key = key;
-      watcher.backend().watch(key, hinted -> read());
-    }
-
-    private void read() {
-      watcher
-          .sendRead(key)
-          .whenComplete(
-              (found, failure) -> {
-                if (failure == null) {
-                  latest.accumulateAndGet(found.map(StoredRecord::version).orElse(0L), Math::max);
-                } else {
-                  hasFailed.set(true);
-                }
-              });
-    }
-
-    /** Returns whether a read has returned this version or a later one. Retries a failed read. */
-    boolean hasSeen(long version) {
-      if (hasFailed.getAndSet(false)) {
-        read();
-      }
-      return latest.get() >= version;
-    }
   }
 
   @Rule("HINT-2")
@@ -345,18 +310,69 @@ public class HintRules {
   }
 
   @Rule("HINT-12")
-  final void aReadAfterAHintShowsTheChange(TckCluster cluster) {
+  final void aReadAfterAHintShowsTheChange(TckCluster cluster) throws Exception {
     Client a = cluster.client("a");
     Client b = cluster.client("b");
-    HintReader reader = new HintReader(b, KEY);
-    b.read(KEY);
-    long version = 0;
-    for (int i = 0; i < CHANGES; i++) {
-      long written = a.commit(KEY, version, "change " + i);
-      cluster.await(
-          "a read that b starts when it receives a hint returns version " + written,
-          () -> reader.hasSeen(written));
-      version = written;
+    CallHistory.judge(
+        cluster,
+        history -> {
+          HintReader reader = new HintReader(cluster, history, b, KEY);
+          b.read(KEY);
+          for (int i = 0; i < CHANGES; i++) {
+            history.change(a, KEY, CallHistory.purpose(i));
+            reader.awaitNewest("in a write with the purpose " + CallHistory.purpose(i));
+          }
+        });
+  }
+
+  @Rule(value = "HINT-13", alone = true)
+  final void theLastOfSeveralConcurrentChangesCausesAHint(TckCluster cluster) throws Exception {
+    List<Client> clients = cluster.threeClients(cluster.lease());
+    // The rounds are short, because only the end of each can show that a hint was lost.
+    for (int round = 0; round < RANDOM_ROUNDS; round++) {
+      RandomCalls.runWatched(cluster, clients, calls -> {});
     }
+  }
+
+  @Rule(value = "HINT-14", needs = Fault.CUT_OFF_CLIENT)
+  final void aFaultOfTheWriterOrTheWatcherLosesNoHint(TckCluster cluster) throws Exception {
+    LastChanges changes = new LastChanges(cluster);
+    for (Fault fault : cluster.networkFaults()) {
+      CallHistory.judge(cluster, history -> changes.requireHintsDespite(fault, history));
+    }
+    if (cluster.offers(Fault.DELETE_RECORD)) {
+      changes.requireHintForMissedDeletion();
+    }
+  }
+
+  @Rule(value = "HINT-15", alone = true)
+  final void aThousandChangesAtOnceCauseAThousandHints(TckCluster cluster) throws Exception {
+    Client watcher = cluster.client("b");
+    List<RecordKey> keys =
+        IntStream.range(0, BURST).mapToObj(i -> new RecordKey("elections", "burst-" + i)).toList();
+    CallHistory.judge(
+        cluster,
+        history -> {
+          List<HintReader> readers =
+              keys.stream().map(key -> new HintReader(cluster, history, watcher, key)).toList();
+          // The hints that a new watch may get can hide the loss of hints only in the first burst.
+          for (int burst = 0; burst < 2; burst++) {
+            changeAllAndExit(cluster, history, keys);
+            readers.forEach(it -> it.awaitNewest("with 999 others, before their writer closed"));
+          }
+        });
+  }
+
+  /* Does what a node does when it shuts down, and gives up all its elections. */
+  private static void changeAllAndExit(
+      TckCluster cluster, CallHistory history, List<RecordKey> keys) {
+    Client writer = cluster.client("a", cluster.namespace(), cluster.eventTimeout());
+    List<CompletableFuture<Call>> writes =
+        keys.stream().map(key -> history.replace(writer, key, WritePurpose.OTHER)).toList();
+    List<Call> outcomes = writes.stream().map(it -> cluster.awaitResult("a write", it)).toList();
+    outcomes.stream()
+        .filter(write -> !write.isAnswered())
+        .forEach(write -> history.change(writer, write.key(), WritePurpose.OTHER));
+    writer.close();
   }
 }

@@ -12,6 +12,8 @@ import io.primacy.election.tck.internal.cluster.Client;
 import io.primacy.election.tck.internal.cluster.TckCluster;
 import io.primacy.election.tck.internal.rules.Rule;
 import java.time.Duration;
+import java.util.Arrays;
+import java.util.Map;
 import java.util.concurrent.CompletionStage;
 
 /**
@@ -38,7 +40,7 @@ public class VersionRules {
    */
   private static final Duration MAX_CLOCK_SKEW = Duration.ofMinutes(10);
 
-  @Rule("VERSION-1")
+  @Rule(value = "VERSION-1", alone = true)
   final void versionsIncreaseWithEveryWrite(TckCluster cluster) throws Exception {
     Client a = cluster.client("a");
     Client behind = cluster.clientWithClock("b", Duration.ofHours(-1));
@@ -82,26 +84,39 @@ public class VersionRules {
 
   /*
    * Returns whether versions grow quickly and evenly with time. This detects timestamps in any unit
-   * and with any epoch, for example in the version's high bits. Other rules' writes advance a
-   * counter too, but much less and not as evenly.
+   * and with any epoch, for example in the version's high bits. A counter with large gaps can look
+   * the same, but it grows much faster while one write follows the other. A clock does not.
    */
   private static boolean versionsGrowWithTime(TckCluster cluster, Client a, long before) {
-    long version = a.commit(KEY, before, "before a pause");
+    long version = before;
+    long start = cluster.nanoTime();
+    long[] steps = new long[WRITES];
+    for (int i = 0; i < WRITES; i++) {
+      steps[i] = a.commit(KEY, version, "without a pause") - version;
+      version += steps[i];
+    }
+    Duration oneWrite = Duration.ofNanos(Math.max(1, (cluster.nanoTime() - start) / WRITES));
+    Arrays.sort(steps); // The median ignores the rare jumps of a coarse clock.
+    double withoutPauses = perMilli(steps[WRITES / 2], oneWrite.toNanos());
+
     long time = cluster.nanoTime();
     double slowest = Double.MAX_VALUE;
     double fastest = 0;
     for (int i = 0; i < PAUSES; i++) {
-      cluster.settle();
+      cluster.sleep(cluster.observationPeriod().plus(oneWrite.multipliedBy(5)));
       long next = a.commit(KEY, version, "after a pause");
       long now = cluster.nanoTime();
-      double versionsPerMilli =
-          (double) (next - version) * Duration.ofMillis(1).toNanos() / (now - time);
+      double versionsPerMilli = perMilli(next - version, now - time);
       slowest = Math.min(slowest, versionsPerMilli);
       fastest = Math.max(fastest, versionsPerMilli);
       version = next;
       time = now;
     }
-    return slowest > MAX_VERSIONS_PER_MILLI && fastest < 2 * slowest;
+    return slowest > MAX_VERSIONS_PER_MILLI && fastest < 2 * slowest && withoutPauses < 3 * slowest;
+  }
+
+  private static double perMilli(long versions, long nanos) {
+    return (double) versions * Duration.ofMillis(1).toNanos() / nanos;
   }
 
   /*
@@ -150,6 +165,7 @@ public class VersionRules {
   final void committedWritesSurviveARestart(TckCluster cluster) throws Exception {
     Client a = cluster.client("a");
     long version = writeTwice(a);
+    Map<RecordKey, Long> others = a.commitWithEachPurpose("version");
 
     cluster.restartStore();
 
@@ -160,6 +176,7 @@ public class VersionRules {
           "A committed write has disappeared: %s had version %d, but does not exist after the restart"
               .formatted(KEY, version));
     }
+    b.requireUnchanged(others, "in the restart");
     a.awaitStore(KEY);
     a.awaitVersion(KEY, version);
     a.requireRead(KEY, "second");
