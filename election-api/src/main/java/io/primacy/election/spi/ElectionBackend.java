@@ -35,7 +35,7 @@ import java.util.concurrent.CompletionStage;
  *   <li>a record exists until it is replaced, even after its writer has exited;
  *   <li>if the outcome of a write is not known, it is {@link WriteOutcome.Unknown}; the backend
  *       does not guess and does not repeat the write. It may keep a write while it connects, but
- *       never sends one whose stage has completed;
+ *       drops it when its stage completes. A write that a connection has taken counts as sent;
  *   <li>a write that loses a race can also end as {@code Unknown}, but writers that back off and
  *       try again make progress;
  *   <li>after every change, each watcher gets at least one hint; additional hints are allowed.

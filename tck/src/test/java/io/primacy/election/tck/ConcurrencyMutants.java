@@ -31,6 +31,8 @@ final class ConcurrencyMutants {
   static List<Mutant> all() {
     return List.of(
         mutant("starts the timeout when a call gets one of 64 connections", Pooled::new),
+        mutant("forgets the calls that wait for a connection when it closes", Forgetting::new),
+        mutant("sends the writes of its offline queue after a restart", OfflineQueue::new),
         mutant("matches responses to the oldest open read", MatchingByOrder::new),
         mutant("drops hints when more than 256 are queued", Overflowing::new),
         mutant("merges hints and keeps the version of the first", Merging::new),
@@ -53,8 +55,8 @@ final class ConcurrencyMutants {
     }
   }
 
-  private static final class Pooled extends MutantBackend {
-    private final Deque<Runnable> waiting = new ArrayDeque<>();
+  private static class Pooled extends MutantBackend {
+    final Deque<Runnable> waiting = new ArrayDeque<>();
     private int freeConnections = 64;
 
     Pooled(ElectionBackend right, BackendContext context, StoreMutantHarness harness) {
@@ -88,6 +90,38 @@ final class ConcurrencyMutants {
       } else {
         waiting.remove().run();
       }
+    }
+  }
+
+  private static final class Forgetting extends Pooled {
+    Forgetting(ElectionBackend right, BackendContext context, StoreMutantHarness harness) {
+      super(right, context, harness);
+    }
+
+    @Override
+    public void close() {
+      waiting.clear();
+      super.close();
+    }
+  }
+
+  /** Has the queue only once it has been connected. */
+  private static final class OfflineQueue extends MutantBackend {
+    private final StoreMutantHarness harness;
+    private final boolean wasConnected;
+
+    OfflineQueue(ElectionBackend right, BackendContext context, StoreMutantHarness harness) {
+      super(right, context);
+      this.harness = harness;
+      this.wasConnected = !harness.isAway(context.node());
+    }
+
+    @Override
+    public CompletionStage<WriteOutcome> write(RecordKey key, long expected, byte[] value) {
+      if (wasConnected && harness.isAway(context.node())) {
+        harness.onNextStart(() -> right.write(key, expected, value));
+      }
+      return right.write(key, expected, value);
     }
   }
 

@@ -114,7 +114,7 @@ class SlowMachineTest {
     assertThat(failures("WRITE-11"))
         .singleElement()
         .asString()
-        .contains("WRITE-11 failed: One version has two values:")
+        .contains("WRITE-11 failed: One version has two values.")
         .doesNotContain("too slow");
   }
 

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(value = 5, unit = TimeUnit.MINUTES)
 public @interface Rule {
 
-  /** The timeout in minutes of a rule that repeats its scenario for each of up to nine servers. */
+  /** The timeout in minutes of a rule that repeats its scenario for each server or fault. */
   int MINUTES_FOR_TURNS = 30;
 
   /** The id of the rule, for example {@code WRITE-1}. */

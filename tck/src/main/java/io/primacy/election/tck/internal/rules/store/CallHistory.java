@@ -44,6 +44,7 @@ final class CallHistory {
   @SuppressWarnings("Finally") // A contradiction replaces a timeout, which load could excuse.
   static void judge(TckCluster cluster, Scenario scenario) throws Exception {
     CallHistory history = new CallHistory(cluster);
+    cluster.calls().add("calls begin that are not listed here");
     try {
       scenario.run(history);
     } finally {
@@ -89,13 +90,13 @@ final class CallHistory {
   }
 
   private void repeatUntilAnswered(RecordKey key, Supplier<CompletableFuture<Call>> write) {
-    cluster.await(
+    cluster.awaitCalls(
         () -> "a write to " + key + " has a known outcome" + lastFailure(),
         () -> cluster.awaitResult("a write to " + key, write.get()).isAnswered());
   }
 
   void awaitOpenCalls() {
-    cluster.await("all open calls complete", () -> openCalls() == 0);
+    cluster.awaitCalls(() -> "all open calls complete", () -> openCalls() == 0);
   }
 
   synchronized int openCalls() {

@@ -9,7 +9,10 @@ import io.primacy.election.tck.internal.cluster.LeakCheck;
 import io.primacy.election.tck.internal.cluster.TckCluster;
 import io.primacy.election.tck.internal.rules.Rule;
 import io.primacy.election.tck.internal.timing.Limit;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
@@ -48,13 +51,16 @@ public class CloseRules {
   final void closingCompletesOpenCalls(TckCluster cluster) throws Exception {
     Client a = cluster.client("a", cluster.namespace(), cluster.eventTimeout());
     cluster.cutOff("a");
-    CompletionStage<?> read = a.sendRead(KEY);
-    CompletionStage<?> write = a.sendWrite(KEY, 0, "during the outage");
+    List<CompletableFuture<?>> calls = new ArrayList<>();
+    while (calls.size() < CallRules.OPEN_CALLS) { // So that some wait for a connection.
+      calls.add(a.sendRead(KEY).toCompletableFuture());
+      calls.add(a.sendWrite(KEY, 0, "during the outage").toCompletableFuture());
+    }
 
     a.close();
 
-    requireCompletion(cluster, cluster.oneLease(), read, "the open read");
-    requireCompletion(cluster, cluster.oneLease(), write, "the open write");
+    CompletionStage<?> all = CompletableFuture.allOf(calls.toArray(CompletableFuture<?>[]::new));
+    requireCompletion(cluster, cluster.oneLease(), all, "each of " + calls.size() + " open calls");
   }
 
   private static void requireCompletion(

@@ -19,7 +19,9 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Timeout;
 
 /**
  * Tests the HINT rules of {@code docs/vendors/spec.md}: every change of a watched record causes a
@@ -335,6 +337,7 @@ public class HintRules {
   }
 
   @Rule(value = "HINT-14", needs = Fault.CUT_OFF_CLIENT)
+  @Timeout(value = Rule.MINUTES_FOR_TURNS, unit = TimeUnit.MINUTES)
   final void aFaultOfTheWriterOrTheWatcherLosesNoHint(TckCluster cluster) throws Exception {
     LastChanges changes = new LastChanges(cluster);
     for (Fault fault : cluster.networkFaults()) {
