@@ -206,8 +206,8 @@ public interface Elections extends AutoCloseable {
    * Completes with the reason if these elections can never lead again. This happens after an {@link
    * Error} on the event loop or in the store's client, for example {@link OutOfMemoryError}, which
    * can leave them in any state. All leaderships have then ended with {@link EndReason#FAILED}.
-   * Close these elections and open new ones, or exit the process. Does not complete when the
-   * elections are closed.
+   * Close these elections, because an embedded voter keeps the JVM alive, and then open new ones or
+   * exit the process. Does not complete when the elections are closed.
    *
    * <p>Nor does it complete when an embedded voter gives up, for example after a full disk, because
    * the rest of the application can keep serving. That node needs a restart before it leads again;

@@ -26,6 +26,7 @@ import javax.tools.ToolProvider;
  * contains TEXT, with each OLD replaced by NEW.
  */
 public enum Template {
+  FAILING_VOTER("FailingVoter", "guice"),
   GUICE_VOTER("GuiceVoter", "guice"),
   PLAIN("Plain", "guice"),
   SERVERS("Servers", "fence-jdbc"),
