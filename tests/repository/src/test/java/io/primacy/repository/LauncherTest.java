@@ -41,7 +41,7 @@ class LauncherTest {
         #!/bin/sh
         case " $* " in
           *' -version '*) echo 'openjdk version "17.0.1"' >&2 ;;
-          *' -Xshare:dump '*) touch "${3#*=}" ;;
+          *' -Xshare:dump '*) touch "${3#*=}"; printf '%s\\n' "$@" >"${0%/java/bin/java}/dump" ;;
           *' io.primacy.election.node.Main '*) printf '%s\\n' "$@" >"${0%/java/bin/java}/options" ;;
         esac
         """);
@@ -56,6 +56,7 @@ class LauncherTest {
     start.environment().put("JAVA_HOME", directory.resolve("java").toString());
     start.environment().put("PRIMACY_OPTS", STATES + "INFO");
     start.environment().keySet().removeAll(List.of("PRIMACY_URL", "PRIMACY_CONFIG"));
+    start.environment().keySet().removeIf(name -> name.matches(".*JAVA.*_OPTIONS"));
     Process process = start.start();
     String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
     assertEquals(0, process.waitFor(), output);
@@ -93,14 +94,75 @@ class LauncherTest {
   void nodesForkUnlessTheUserHasChosen(String variable, String command, boolean forks)
       throws Exception {
     Files.writeString(directory.resolve("own"), "-Djdk.lang.Process.launchMechanism=VFORK");
-    run(
-        "bash",
-        "-c",
-        "cd \"$0\" && " + variable + " bash primacy " + command,
-        directory.toString());
 
     assertEquals(
-        forks, Files.readAllLines(options).contains("-Djdk.lang.Process.launchMechanism=FORK"));
+        forks,
+        optionsWith(variable, "primacy", command)
+            .contains("-Djdk.lang.Process.launchMechanism=FORK"));
+  }
+
+  @ParameterizedTest
+  @Tag("slow")
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '`',
+      textBlock =
+          """
+          JAVA_TOOL_OPTIONS=-XX:+UseG1GC                                 | false
+          JDK_JAVA_OPTIONS='-ea "-XX:+UseZGC"'                           | false
+          _JAVA_OPTIONS=-XX:+UseParallelGC                               | false
+          JAVA_TOOL_OPTIONS=-XX:+AggressiveHeap                          | false
+          JAVA_TOOL_OPTIONS='-XX:VMOptionsFile="with space"'             | false
+          JAVA_TOOL_OPTIONS=-XX:Flags=flags                              | false
+          JDK_JAVA_OPTIONS=@nested                                       | false
+          PRIMACY_SUPERVISOR_OPTS=@nested                                | false
+          JAVA_TOOL_OPTIONS=                                             | true
+          JAVA_TOOL_OPTIONS='-XX:+UseContainerSupport -XX:+PrintGC'      | true
+          JAVA_TOOL_OPTIONS=-XX:+UseG1GC JDK_JAVA_OPTIONS=-XX:-UseG1GC   | true
+          JDK_JAVA_OPTIONS='@comment @missing'                           | true
+          JDK_JAVA_OPTIONS=@endless                                      | true
+          """)
+  void bothLaunchersChooseACollectorUnlessTheUserHas(String variables, boolean chooses)
+      throws Exception {
+    Files.writeString(directory.resolve("with space"), "-ea\r\n-XX:+UseG1GC\r\n");
+    Files.writeString(directory.resolve("flags"), "+UseG1GC");
+    Files.writeString(directory.resolve("nested"), "# It's here:\n'-XX:VMOptionsFile=with space'");
+    Files.writeString(directory.resolve("comment"), "-ea # -XX:+UseG1GC");
+    Files.writeString(directory.resolve("endless"), "@endless");
+
+    for (String script : List.of(launcher.toString(), launcherOfASourceTree())) {
+      assertEquals(
+          chooses, optionsWith(variables, script, "exec").contains("-XX:+UseSerialGC"), script);
+    }
+  }
+
+  @Test
+  @Tag("slow")
+  void theClassDataArchiveIsWrittenWithTheUsersCollector() throws Exception {
+    Path dump = directory.resolve("dump");
+    assertThat(Files.readAllLines(dump)).contains("-XX:+UseG1GC");
+    Files.delete(directory.resolve("cache/classes.txt"));
+
+    run("env", "JAVA_TOOL_OPTIONS=-XX:+UseZGC", "bash", launcher.toString(), "--create-archive");
+
+    assertThat(Files.readAllLines(dump)).doesNotContain("-XX:+UseG1GC");
+  }
+
+  @Test
+  @Tag("slow")
+  void aSupervisorStartsBesideTheInitialHeapOfAService() throws Exception {
+    for (String script : List.of(launcher.toString(), launcherOfASourceTree())) {
+      assertThat(optionsWith("JAVA_TOOL_OPTIONS=-Xms1g", script, "exec"))
+          .contains("-Xms16m", "-Xmx64m");
+      assertThat(optionsWith("_JAVA_OPTIONS=-Xms1g", script, "exec")).doesNotContain("-Xmx64m");
+    }
+  }
+
+  private List<String> optionsWith(String variables, String script, String command)
+      throws Exception {
+    String line = "cd \"$0\" && " + variables + " bash \"$1\" " + command;
+    run("bash", "-c", line, directory.toString(), script);
+    return Files.readAllLines(options);
   }
 
   @Test
