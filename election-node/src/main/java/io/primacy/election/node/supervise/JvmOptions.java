@@ -10,6 +10,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.IntStream;
 
 /**
  * Finds the JVM options on this process's command line, as they are written there. Any user can
@@ -31,8 +32,8 @@ final class JvmOptions {
   }
 
   /**
-   * Returns the words before the main class or jar, without the class path. The result is empty if
-   * the words do not name the main class, which an argument file can do instead.
+   * Returns the words before the main class or jar, without the program and the class path. The
+   * result is empty if the words do not name the main class, which an argument file can do instead.
    *
    * @param application the main class or jar and its arguments, separated by spaces
    */
@@ -41,7 +42,7 @@ final class JvmOptions {
     boolean isClassPath = false;
     for (String word : words) {
       if (!isClassPath && (application + " ").startsWith(word + " ")) {
-        return Optional.of(options);
+        return Optional.of(withoutProgram(options));
       }
       boolean precedesClassPath = CLASS_PATH_OPTIONS.contains(word);
       if (!isClassPath && !precedesClassPath && !word.equals("-jar")) {
@@ -50,6 +51,22 @@ final class JvmOptions {
       isClassPath = precedesClassPath;
     }
     return Optional.empty();
+  }
+
+  /*
+   * A loader or an emulator, such as Rosetta, puts its own name and options before Java's name, and
+   * may repeat that name.
+   */
+  private static List<String> withoutProgram(List<String> words) {
+    int java =
+        IntStream.range(0, words.size())
+            .filter(index -> words.get(index).matches("([^-@].*/|/)?java"))
+            .findFirst()
+            .orElse(0);
+    return words.stream()
+        .skip(java)
+        .dropWhile(word -> !word.startsWith("-") && !word.startsWith("@"))
+        .toList();
   }
 
   /**
@@ -72,8 +89,7 @@ final class JvmOptions {
     try {
       byte[] bytes = Files.readAllBytes(Path.of("/proc/self/cmdline"));
       Charset charset = Charset.forName(System.getProperty("native.encoding"));
-      List<String> words = List.of(new String(bytes, charset).split("\0", -1));
-      return Optional.of(words.subList(1, words.size()));
+      return Optional.of(List.of(new String(bytes, charset).split("\0", -1)));
     } catch (IOException | IllegalArgumentException e) {
       return ProcessHandle.current().info().arguments().map(List::of);
     }

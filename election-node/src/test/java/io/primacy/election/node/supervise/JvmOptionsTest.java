@@ -12,6 +12,8 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class JvmOptionsTest {
 
@@ -34,6 +36,25 @@ class JvmOptionsTest {
     assertThat(JvmOptions.before("my app.jar run", List.of("-ea", "-jar", "my app.jar", "run")))
         .contains(List.of("-ea"));
     assertThat(JvmOptions.before("a.Main run", List.of("@everything", "run"))).isEmpty();
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "java",
+        "renamed",
+        "/lib/ld-linux.so /jdk/bin/java",
+        "/lib/ld-linux.so --library-path /lib /jdk/bin/java",
+        "/run/rosetta/rosetta /jdk/bin/java java"
+      })
+  void theOptionsBeginAfterWhateverStartsJava(String program) {
+    assertThat(optionsOf(program + " -Dtool=/bin/java --add-opens a -cp java a.Main exec -- java"))
+        .containsExactly("-Dtool=/bin/java", "--add-opens", "a");
+    assertThat(optionsOf(program + " a.Main exec -- java")).isEmpty();
+  }
+
+  private static List<String> optionsOf(String line) {
+    return JvmOptions.before("a.Main exec -- java", List.of(line.split(" "))).orElseThrow();
   }
 
   @Test
