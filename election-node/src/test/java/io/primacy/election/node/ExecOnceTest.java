@@ -4,6 +4,7 @@ import static io.primacy.testing.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.primacy.election.node.Commands.Answer;
+import io.primacy.election.tck.wire.FreePorts;
 import io.primacy.postgres.PostgresServer;
 import io.primacy.testing.NeedsLinux;
 import java.io.IOException;
@@ -32,6 +33,7 @@ class ExecOnceTest {
   @TempDir private Path directory;
   private final List<Process> started = new ArrayList<>();
   private String url = server.url() + "&password=Lantern77";
+  private String javaToolOptions = "";
 
   @AfterEach
   void stop() {
@@ -129,6 +131,29 @@ class ExecOnceTest {
     }
   }
 
+  @Test
+  void aPortInJavasVariableIsNamedAsTheCauseOfAFailedStart() throws Exception {
+    javaToolOptions =
+        "-agentlib:jdwp=transport=dt_socket,server=y,suspend=n,address=127.0.0.1:"
+            + FreePorts.one();
+
+    Answer answer = Commands.answerOf(exec("port --quiet", "true"));
+
+    assertThat(answer.code()).isNotZero();
+    assertThat(answer.err()).contains("-- env JAVA_TOOL_OPTIONS=");
+  }
+
+  @Test
+  @Tag("soak")
+  void javasVariableIsNotBlamedForAFailedProgram() throws Exception {
+    javaToolOptions = "-ea";
+
+    Answer answer = Commands.answerOf(exec("blame --quiet", "exit 1"));
+
+    assertThat(answer.code()).isOne();
+    assertThat(answer.err()).doesNotContain("ended at its start");
+  }
+
   private Process exec(String options, String script) throws IOException {
     ProcessBuilder builder =
         Commands.process()
@@ -138,6 +163,9 @@ class ExecOnceTest {
             .toProcessBuilder();
     builder.environment().put("PRIMACY_URL", url);
     builder.environment().remove("JAVA_TOOL_OPTIONS"); // The JVM would announce it.
+    if (!javaToolOptions.isEmpty()) {
+      builder.environment().put("JAVA_TOOL_OPTIONS", javaToolOptions);
+    }
     Process process = builder.start();
     started.add(process);
     return process;

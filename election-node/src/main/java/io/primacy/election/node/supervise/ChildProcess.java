@@ -140,6 +140,14 @@ final class ChildProcess implements AutoCloseable {
     return server.wasAskedToEnd();
   }
 
+  /**
+   * Returns whether the node got as far as reporting to its supervisor. Call this after {@link
+   * #awaitRunId}.
+   */
+  boolean hasReported() {
+    return server.hasReported();
+  }
+
   @Override
   public void close() {
     server.close();

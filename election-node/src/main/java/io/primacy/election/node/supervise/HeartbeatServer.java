@@ -42,6 +42,7 @@ final class HeartbeatServer implements AutoCloseable {
   private volatile Optional<String> runId = Optional.empty(); // Written by the listener.
   private volatile Optional<String> node = Optional.empty(); // Written by the listener.
   private volatile boolean askedToEnd; // Written by the listener.
+  private volatile boolean hasReported; // Written by the listener.
 
   private HeartbeatServer(
       Path socket,
@@ -115,6 +116,11 @@ final class HeartbeatServer implements AutoCloseable {
     return askedToEnd;
   }
 
+  /** Returns whether the process has sent any message. Call this after {@link #awaitRunId}. */
+  boolean hasReported() {
+    return hasReported;
+  }
+
   @Override
   public void close() {
     try {
@@ -132,6 +138,7 @@ final class HeartbeatServer implements AutoCloseable {
       close();
       ShortLines lines = new ShortLines(in);
       for (String line = lines.next(); line != null; line = lines.next()) {
+        hasReported = true;
         handleMessage(line, channel);
       }
     } catch (IOException e) {

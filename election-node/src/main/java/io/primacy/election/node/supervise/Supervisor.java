@@ -33,6 +33,9 @@ public final class Supervisor {
 
   private static final Logger LOG = System.getLogger(Supervisor.class.getName());
 
+  /** Stays on with {@code exec --once --quiet}. */
+  private static final Logger CONFIG_LOG = System.getLogger("primacy.config");
+
   /**
    * A node that ends with one of these codes is not restarted: it was asked to end, or its command
    * line is wrong.
@@ -252,6 +255,10 @@ public final class Supervisor {
     String name = child.node().orElse(node.elections().node());
     runId.ifPresent(id -> runAndLogFailure(() -> sessionCloser.reap(name, id, child.pid())));
     events.accept(SupervisorEvents.died(child.pid(), code));
+    if (!child.hasReported()) {
+      JavaVariables.explainFailedStart(code, System.getenv())
+          .ifPresent(advice -> CONFIG_LOG.log(Level.ERROR, advice));
+    }
     return code;
   }
 
