@@ -31,8 +31,13 @@ final class HostVariables {
   /** Returns the settings without those keys. */
   Map<String, ?> removeFrom(Map<String, ?> settings) {
     Map<String, Object> remaining = new LinkedHashMap<>(settings);
-    remaining.keySet().removeIf(this::isForeign);
+    remaining.entrySet().removeIf(entry -> isForeign(entry.getKey()) && !isNestedSection(entry));
     return remaining;
+  }
+
+  /* A variable yields a single value, so a map comes from a file, even if it has the same name. */
+  private static boolean isNestedSection(Map.Entry<String, ?> entry) {
+    return entry.getValue() instanceof Map && ServiceConfigReader.isInSection(entry.getKey());
   }
 
   /** Returns a warning for each of those keys that looks like a misspelt section. */

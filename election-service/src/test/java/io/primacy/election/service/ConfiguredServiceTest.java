@@ -170,6 +170,14 @@ final class ConfiguredServiceTest {
   }
 
   @Test
+  void aVariableOfTheHostDoesNotHideANestedSection() {
+    Map<String, ?> settings = Map.of("primacy.election", Map.of("node", "n1"));
+
+    assertThat(new ServiceConfig(settings, store, Set.of("PRIMACY_ELECTION")).elections().node())
+        .isEqualTo("n1");
+  }
+
+  @Test
   void aCampaignWithoutTheSectionsGetsOneWarning() throws IOException {
     Elections elections = open(parse(NODE + LEDGER + SECTIONS));
     elections.election("ledger").campaign(Candidacy.plain());
