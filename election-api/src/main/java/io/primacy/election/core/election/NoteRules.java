@@ -3,6 +3,7 @@ package io.primacy.election.core.election;
 import io.primacy.election.Candidacy.Failback;
 import io.primacy.election.core.record.ElectionRecord;
 import io.primacy.election.core.record.ElectionRecord.Candidate;
+import io.primacy.election.core.record.ElectionRecord.Transition;
 import io.primacy.election.core.record.FailureNotes;
 import io.primacy.election.core.record.Notes;
 import io.primacy.election.internal.ElectionDetails;
@@ -51,10 +52,10 @@ record NoteRules(
             .withPolicy(after.epoch(), policyToPublish(after))
             .withCoolDownsOnlyOf(ineligible)
             .withCoolDown(node, incarnation, coolDownToPublish(after));
-    // Note the success only after a requested handover, for which an operator's command is waiting.
-    // Otherwise the next queued run would replace the note.
+    // Note the success only if an operator's command may be waiting for it. Otherwise the next
+    // queued run would replace the note.
     if (succeeded
-        && before.filter(record -> record.epoch() == epoch && wasRequested(record)).isPresent()) {
+        && before.filter(record -> record.epoch() == epoch && isAwaited(record)).isPresent()) {
       notes = notes.withFinished(epoch);
     }
     List<Candidate> candidates = new ArrayList<>(after.candidates());
@@ -158,6 +159,31 @@ record NoteRules(
 
   private static boolean wasRequested(ElectionRecord record) {
     return record.lastTransition().filter(last -> last.cause().answersRequest()).isPresent();
+  }
+
+  /* Returns whether an operator has made the current leader's predecessor give way. */
+  private static boolean isAwaited(ElectionRecord record) {
+    return wasRequested(record)
+        || endOfPredecessor(record)
+            .filter(
+                end ->
+                    end.cause().by().isPresent()
+                        || end.from().filter(record.directives()::isDrained).isPresent())
+            .isPresent();
+  }
+
+  /*
+   * Returns the change that ended the previous leadership. A leader that knows of no live successor
+   * releases the election, and the successor's claim is then a second change.
+   */
+  private static Optional<Transition> endOfPredecessor(ElectionRecord record) {
+    List<Transition> changes = record.transitions();
+    int last = changes.size() - 1;
+    if (last < 0 || changes.get(last).node().isEmpty()) {
+      return Optional.empty();
+    }
+    boolean wasVacant = last > 0 && changes.get(last - 1).node().isEmpty();
+    return Optional.of(changes.get(wasVacant ? last - 1 : last));
   }
 
   private Optional<CoolDown> coolDownToPublish(ElectionRecord record) {

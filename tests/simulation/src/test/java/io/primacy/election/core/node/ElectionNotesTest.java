@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.primacy.election.Actor;
 import io.primacy.election.Candidacy;
+import io.primacy.election.Directives.Directive;
 import io.primacy.election.ElectionView;
 import io.primacy.election.EndReason;
 import io.primacy.election.HandoverOutcome;
@@ -24,6 +25,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.logging.Level;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
@@ -291,6 +293,43 @@ class ElectionNotesTest extends ManualNodeFixture {
     joinAndLeave(Candidacy.plain().withEligible(false));
     ElectionDetails inUse = details();
     assertThat(inUse).isEqualTo(ElectionDetails.of(inUse.view()));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"drain, 0", "drain, 5000", "step-down, 5000"})
+  void aRunThatFollowsAnOperatorsCommandIsNotedAsFinished(String command, long queuedMillis) {
+    Node first = open("first", node.config().timing());
+    join(first);
+    // A leader that has not yet seen its successor alive leaves the election vacant.
+    if (queuedMillis > 0) {
+      join(node);
+      pass(queuedMillis);
+    }
+    if (command.equals("drain")) {
+      node.operations().set("ledger", Directive.drain("first", ALICE, 0));
+    } else {
+      boolean stays = true;
+      node.operations().stepDown("ledger", stays, Duration.ofHours(1), ALICE);
+    }
+    pass(3_000);
+
+    long token = runOnce(node);
+    assertThat(details().finished()).hasValue(token);
+
+    runOnce(open("later", node.config().timing()));
+    assertThat(details().finished()).as("nobody waits for the next run").hasValue(token);
+  }
+
+  private long runOnce(Node runner) {
+    LeaderElection election = runner.election("ledger");
+    if (election.leadership().isEmpty()) {
+      join(runner);
+    }
+    long token = election.leadership().orElseThrow().token().value();
+    election.change(Candidacy.plain().withAttributes(Map.of(ElectionDetails.SUCCEEDED, "true")));
+    election.withdraw();
+    pass(100);
+    return token;
   }
 
   private void joinAndLeave(Candidacy candidacy) {
