@@ -81,26 +81,87 @@ class OperatorCommandsTest {
     n1.election("ledger").awaitLeadership(LIMIT);
     campaign(n2, () -> {});
 
+    Answer answer =
+        confirmAfter(
+            () ->
+                assertEquals(
+                    HandoverOutcome.HANDED_OVER, get(n1.election("ledger").handOver("n2"))),
+            "step-down",
+            "ledger",
+            "--reason",
+            "test");
+
+    assertEquals(1, answer.code(), answer.out() + answer.err());
+    assertThat(answer.out()).contains("it is another node. ledger is led by n2");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"0, true", "60, true", "0, false"})
+  void aDrainSucceedsIfAllRunsEndBeforeTheConfirmation(String startTimeout, boolean hasSuccessor)
+      throws Exception {
+    Candidacy once = NodeCommand.markOnce(Candidacy.plain());
+    get(n1.election("ledger").campaign(once));
+    n1.election("ledger").awaitLeadership(LIMIT);
+    if (hasSuccessor) {
+      get(n2.election("ledger").campaign(once));
+    }
+    Runnable endRuns =
+        () -> {
+          get(n1.election("ledger").withdraw());
+          if (hasSuccessor) {
+            Await.await().until(() -> n2.election("ledger").leadership().isPresent());
+            get(n2.election("ledger").withdraw());
+          }
+        };
+
+    Answer answer =
+        confirmAfter(endRuns, "drain", "n1", "--start-timeout", startTimeout, "--reason", "test");
+
+    assertEquals(0, answer.code(), answer.out() + answer.err());
+  }
+
+  @Test
+  void aFailedHandoverOfADrillHasNoTimeWithoutALeader() throws Exception {
+    Contender disablesItsSuccessor =
+        new Contender() {
+          @Override
+          public void granted(Leadership leadership) {}
+
+          @Override
+          public void revoked(Leadership leadership, EndReason reason) {
+            if (reason != EndReason.CLOSED) {
+              get(n2.election("ledger").eligible(false));
+            }
+          }
+        };
+    get(n1.election("ledger").campaign(Candidacy.plain(), disablesItsSuccessor));
+    n1.election("ledger").awaitLeadership(LIMIT);
+    campaign(n2, () -> {});
+
+    Answer answer = run("drill", "ledger", "--reason", "test", "--yes", "--json");
+
+    assertEquals(1, answer.code(), answer.out() + answer.err());
+    assertThat(answer.out()).contains("\"without_leader_ms\":null");
+  }
+
+  /** Runs a command, and the action while its question is on the screen. */
+  private Answer confirmAfter(Runnable action, String... command) {
     InputStream before = System.in;
     System.setIn(
         new ByteArrayInputStream("y\n".getBytes(UTF_8)) {
           @Override
           public synchronized int read(byte[] into, int offset, int length) {
-            if (n1.election("ledger").leadership().isPresent()) {
-              assertEquals(HandoverOutcome.HANDED_OVER, get(n1.election("ledger").handOver("n2")));
+            if (pos == 0) {
+              action.run();
             }
             return super.read(into, offset, length);
           }
         });
-    Answer answer;
     try {
-      answer = run("step-down", "ledger", "--reason", "test");
+      return run(command);
     } finally {
       System.setIn(before);
     }
-
-    assertEquals(1, answer.code(), answer.out() + answer.err());
-    assertThat(answer.out()).contains("it is another node. ledger is led by n2");
   }
 
   @Test
