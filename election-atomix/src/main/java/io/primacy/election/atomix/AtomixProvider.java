@@ -1,6 +1,7 @@
 package io.primacy.election.atomix;
 
 import com.esotericsoftware.kryo.Kryo;
+import com.esotericsoftware.kryo.serializers.FieldSerializer;
 import com.google.common.collect.Maps;
 import io.atomix.utils.serializer.Serializer;
 import io.netty.handler.codec.ReplayingDecoder;
@@ -99,6 +100,20 @@ public final class AtomixProvider implements ElectionProvider {
       check(
           REFLECTED_CLASSES.stream()
               .filter(type -> !type.getModule().isOpen(type.getPackageName(), library)));
+      requireUnsafe();
+    }
+
+    /* Java plans to deny this by default (JEP 498), and offers no way to ask whether it does. */
+    private static void requireUnsafe() {
+      try {
+        var unused = new FieldSerializer<>(new Kryo(), AtomicBoolean.class);
+      } catch (UnsupportedOperationException e) {
+        throw new BackendException(
+            "Atomix's serializer needs the memory access of sun.misc.Unsafe, which this JVM denies."
+                + " Start the process with --sun-misc-unsafe-memory-access=allow (for ./primacy, in"
+                + " JDK_JAVA_OPTIONS, which also reaches a supervisor).",
+            e);
+      }
     }
 
     /** Throws if any class is inaccessible, naming the JVM flags that would open its package. */

@@ -12,6 +12,8 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledForJreRange;
+import org.junit.jupiter.api.condition.JRE;
 
 /** A missing JVM flag causes one error that names the flag, before any Atomix code runs. */
 @Tag("service")
@@ -37,6 +39,22 @@ final class JavaAccessTest {
     assertThat(process.getInputStream().readAllBytes())
         .asString(StandardCharsets.UTF_8)
         .contains("requires jdk.unsupported;");
+  }
+
+  @Test
+  @EnabledForJreRange(min = JRE.JAVA_23, disabledReason = "Older versions cannot deny Unsafe")
+  void theFlagThatAllowsUnsafeIsNamed() throws Exception {
+    JavaCommand command =
+        JavaCommand.of(WithoutTheFlag.class)
+            .options(
+                "--add-opens=java.base/java.util=ALL-UNNAMED",
+                "--add-opens=java.base/java.util.concurrent.atomic=ALL-UNNAMED",
+                "--sun-misc-unsafe-memory-access=deny");
+    Process process = command.toProcessBuilder().redirectErrorStream(true).start();
+
+    assertThat(process.getInputStream().readAllBytes())
+        .asString(StandardCharsets.UTF_8)
+        .contains("--sun-misc-unsafe-memory-access=allow");
   }
 
   @Test
