@@ -63,7 +63,13 @@ final class LogCheck {
         LogReplacement.recover(logDir, name);
         return new LogCheck(logDir, name).check();
       } catch (IOException e) {
-        throw new BackendException("The log in " + logDir + " cannot be read: " + e, e);
+        throw new BackendException(
+            "The log in "
+                + logDir
+                + " cannot be read: "
+                + e
+                + ". Check the disk, and that this user may read and write the log.",
+            e);
       }
     }
     return false;

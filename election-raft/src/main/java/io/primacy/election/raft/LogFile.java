@@ -70,7 +70,12 @@ final class LogFile {
       new LogFile(directory, DataDirectory.read(entries), metadata, newestFormat).recover();
     } catch (IOException e) {
       throw new BackendException(
-          "The log in " + directory + " cannot be read: " + e + ". Check the disk.", e);
+          "The log in "
+              + directory
+              + " cannot be read: "
+              + e
+              + ". Check the disk, and that this user may read and write the log.",
+          e);
     }
   }
 
