@@ -3,7 +3,6 @@ package io.primacy.election.node;
 import static io.primacy.testing.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.primacy.election.node.Commands.Answer;
 import io.primacy.election.tck.wire.FreePorts;
 import io.primacy.testing.JavaCommand;
 import io.primacy.testing.NeedsLinux;
@@ -43,13 +42,23 @@ class ForbiddenFileTest {
       for (String permissions : new String[] {"r--------", "---------"}) {
         Files.setPosixFilePermissions(file, PosixFilePermissions.fromString(permissions));
 
-        Answer answer = Commands.answerOf(node.toProcessBuilder().start());
-
-        assertThat(answer.code()).as(answer.err()).isEqualTo(78);
-        assertThat(answer.err()).contains(file.toString()).doesNotContain("bug", "damaged");
+        assertThat(outputOf(node))
+            .contains(file.toString(), "exit code 78")
+            .doesNotContain("bug", "damaged");
       }
       Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-------"));
     }
+  }
+
+  private String outputOf(JavaCommand node) throws Exception {
+    Path output = Files.createTempFile(directory, "output", "");
+    Process process = Processes.start(node.toList(), output);
+    try {
+      await("the process ends").until(() -> !process.isAlive());
+    } finally {
+      Processes.kill(process);
+    }
+    return Files.readString(output);
   }
 
   private JavaCommand node(String store, String setting) throws IOException {
@@ -62,13 +71,26 @@ class ForbiddenFileTest {
                 store, store, FreePorts.inRows(1, 2).get(0), setting, directory.resolve("n1"));
     Path config = Files.writeString(directory.resolve("n1.conf"), settings);
     JavaCommand node =
-        Commands.process(
+        JavaCommand.of(Application.class)
+            .options(
+                "-XX:TieredStopAtLevel=1",
+                "-Dprimacy.backends=" + System.getProperty("primacy.backends"),
                 "--add-opens=java.base/java.util=ALL-UNNAMED",
                 "--add-opens=java.base/java.util.concurrent.atomic=ALL-UNNAMED")
             .arguments("run", "--config", config.toString());
     return Platform.isRoot()
         ? node.wrappedIn("setpriv", "--bounding-set=" + OVERRIDES, "--inh-caps=" + OVERRIDES)
         : node;
+  }
+
+  /** Never calls {@code System.exit}, so it ends only if a failed start leaves no thread behind. */
+  static final class Application {
+
+    private Application() {}
+
+    public static void main(String[] arguments) {
+      System.err.println("exit code " + Main.commandLine(arguments).execute(arguments));
+    }
   }
 
   private void createLog(JavaCommand node) throws Exception {
