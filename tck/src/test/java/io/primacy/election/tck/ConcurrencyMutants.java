@@ -130,6 +130,7 @@ final class ConcurrencyMutants {
     private final Deque<CompletableFuture<Optional<StoredRecord>>> open = new ArrayDeque<>();
     private final StoreMutantHarness harness;
     private final ElectionBackend patient;
+    private boolean wasHeld;
 
     MatchingByOrder(ElectionBackend right, BackendContext context, StoreMutantHarness harness) {
       super(right, context);
@@ -150,7 +151,8 @@ final class ConcurrencyMutants {
     @Override
     public CompletionStage<Optional<StoredRecord>> read(RecordKey key) {
       // Under other faults, the client would notice the broken connection.
-      if (!harness.suffers(context.node(), Fault.HOLD_REQUESTS)) {
+      wasHeld |= harness.suffers(context.node(), Fault.HOLD_REQUESTS);
+      if (!wasHeld) {
         return right.read(key);
       }
       CompletableFuture<Optional<StoredRecord>> read = new CompletableFuture<>();

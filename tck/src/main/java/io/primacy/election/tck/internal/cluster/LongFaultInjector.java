@@ -26,6 +26,7 @@ public final class LongFaultInjector implements LongFaults {
   private Leniency leniency = Leniency.NONE;
   private final Map<Exit, Map<RecordKey, Long>> versions = new EnumMap<>(Exit.class);
   private @Nullable Client cutOffClient;
+  private Client.@Nullable Watch watch;
   private @Nullable Outage outage;
   private @Nullable Throwable failure;
   private volatile Pauses pauses = Pauses.NONE; // Written by the loop.
@@ -54,6 +55,7 @@ public final class LongFaultInjector implements LongFaults {
         // schedule.
         Duration callTimeout = harness.lease().dividedBy(4);
         cutOffClient = cluster.client(CUT_OFF_NODE, cluster.namespace(), callTimeout);
+        watch = cutOffClient.watch(KEY);
         outage = cluster.refuseConnections(CUT_OFF_NODE);
         pauses = Pauses.startingAt(connectionAttempts());
         keepReading(cutOffClient);
@@ -131,6 +133,15 @@ public final class LongFaultInjector implements LongFaults {
     outage.end();
     longestPause = pauses.longest();
     return cutOffClient;
+  }
+
+  @Override
+  public void requireHint(TckCluster rule) {
+    Client writer = rule.client("b", namespace(), rule.lease());
+    rule.settle(); // Lets the hints of the reconnection arrive.
+    int hintsBefore = requireNonNull(watch).count();
+    long version = writer.commitWhenPossible(KEY, 0, "after the outage");
+    watch.await(rule, hintsBefore, version, "a change after the long outage");
   }
 
   /** Ends all faults and closes the clients. */

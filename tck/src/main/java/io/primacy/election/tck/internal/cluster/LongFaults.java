@@ -45,4 +45,9 @@ public interface LongFaults {
 
   /** Ends the outage of the client that is cut off, and returns this client. */
   Client endOutage() throws Exception;
+
+  /**
+   * Fails unless a watch that this client opened before the outage gets a hint for a new change.
+   */
+  void requireHint(TckCluster rule);
 }

@@ -29,6 +29,8 @@ final class CallHistory {
   /** A version that no record has. Nodes expect it to get the current record from the conflict. */
   static final long IMPOSSIBLE_VERSION = 1L << 62;
 
+  static final Call.Write PROBE = new Call.Write(IMPOSSIBLE_VERSION, "", WritePurpose.OTHER);
+
   private final TckCluster cluster;
   private final List<Call> calls = new ArrayList<>(); // Guarded by this, like all that follow.
   // The calls that showed a higher version of their record than all before them.
@@ -80,8 +82,7 @@ final class CallHistory {
 
   /** Waits until the current version of a record is known, without changing the record. */
   void probe(Client client, RecordKey key) {
-    Call.Write probe = new Call.Write(IMPOSSIBLE_VERSION, "", WritePurpose.OTHER);
-    repeatUntilAnswered(key, () -> send(client, key, probe));
+    repeatUntilAnswered(key, () -> send(client, key, PROBE));
   }
 
   /** Repeats a write until it commits or conflicts. Either way, the record has then changed. */

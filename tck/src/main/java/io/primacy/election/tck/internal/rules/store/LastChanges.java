@@ -48,6 +48,8 @@ final class LastChanges {
 
     history.change(faulty, keys.get(0), WritePurpose.OTHER); // Its hint may still be on its way.
     Outage outage = cluster.disturb(faulty.name(), fault);
+    RecordKey later = new RecordKey("elections", fault + "-later");
+    HintReader openedDuringFault = new HintReader(cluster, history, faulty, later);
     List<CompletableFuture<Call>> writes = new ArrayList<>();
     for (int i = 1; i < RECORDS; i++) {
       Client writer = i % 2 == 1 ? faulty : healthy;
@@ -71,6 +73,9 @@ final class LastChanges {
       readers.forEach(reader -> reader.awaitNewest(situation));
       readers.forEach(HintReader::close);
     }
+    history.change(observer, later, WritePurpose.OTHER);
+    openedDuringFault.awaitNewest("after the fault " + fault + ", during which the watch began");
+    openedDuringFault.close();
   }
 
   private List<HintReader> watch(Client client, List<RecordKey> keys, CallHistory history) {
