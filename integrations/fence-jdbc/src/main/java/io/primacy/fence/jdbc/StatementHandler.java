@@ -78,7 +78,7 @@ final class StatementHandler implements InvocationHandler {
     }
     Object result =
         name.startsWith("execute")
-            ? guard.execute(takeSqlToExecute(arguments), call, this::hasChangedRows)
+            ? guard.execute(target, takeSqlToExecute(arguments), call, this::hasChangedRows)
             : call.run();
     return isUpdatable && result instanceof ResultSet rows
         ? wrapUpdatable(rows, proxy, guard)

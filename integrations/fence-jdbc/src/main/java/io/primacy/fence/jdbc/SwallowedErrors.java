@@ -16,8 +16,6 @@ final class SwallowedErrors {
 
   private static final Logger LOG = System.getLogger(FenceEntry.class.getName());
 
-  private static final String IN_FAILED_TRANSACTION = "25P02";
-
   /* Counted for each class of work, so that a frequent, harmless case does not hide another one. */
   private static final ClassValue<AtomicLong> COUNTS =
       new ClassValue<>() {
@@ -59,7 +57,7 @@ final class SwallowedErrors {
       }
       return state == ServerState.FAILED;
     } catch (SQLException e) {
-      return IN_FAILED_TRANSACTION.equals(e.getSQLState()); // The commit reports a lost connection.
+      return Jdbc.reportsAbortedTransaction(e); // The commit reports a lost connection.
     }
   }
 }
