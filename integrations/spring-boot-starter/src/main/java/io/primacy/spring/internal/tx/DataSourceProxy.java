@@ -103,8 +103,18 @@ final class DataSourceProxy implements MethodInterceptor {
       ReflectionUtils.doWithFields(
           target.getClass(),
           field -> field.set(proxy, field.get(target)),
-          field -> !Modifier.isStatic(field.getModifiers()) && field.trySetAccessible());
+          field -> isCopied(field.getModifiers()) && field.trySetAccessible());
     }
+  }
+
+  /*
+   * From version 26, Java warns about writing a final field, and will later forbid it (JEP 500). So
+   * one is copied only if the application can read it directly, and would otherwise find it empty.
+   * The common pools have no such field.
+   */
+  private static boolean isCopied(int modifiers) {
+    boolean isHidden = Modifier.isPrivate(modifiers) || Modifier.isProtected(modifiers);
+    return !Modifier.isStatic(modifiers) && !(Modifier.isFinal(modifiers) && isHidden);
   }
 
   @Override

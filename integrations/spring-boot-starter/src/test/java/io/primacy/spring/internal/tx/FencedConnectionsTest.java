@@ -241,6 +241,22 @@ final class FencedConnectionsTest {
   }
 
   @Test
+  void springBootsPoolMetricsSeeThePoolBehindTheProxy() throws Exception {
+    start(WithJpa.class);
+    DataSource pool = instance.bean(DataSource.class);
+    assertThat(pool).isInstanceOf(DataSourceProxy.Fenced.class);
+    MeterRegistry meters = instance.bean(MeterRegistry.class);
+    try (Connection borrowed = pool.getConnection()) {
+      assertThat(borrowed.isClosed()).isFalse();
+      assertThat(meters.get("jdbc.connections.active").gauge().value()).isEqualTo(1);
+      assertThat(meters.get("jdbc.connections.idle").gauge().value()).isNotNaN();
+      assertThat(meters.get("jdbc.connections.max").gauge().value()).isEqualTo(10);
+      assertThat(meters.get("hikaricp.connections.max").gauge().value()).isEqualTo(10);
+      assertThat(meters.get("hikaricp.connections.acquire").timer().count()).isPositive();
+    }
+  }
+
+  @Test
   void autocommitIsWarnedAboutOnceAndEndsWithTheLease(CapturedOutput output) throws Exception {
     start(server.dataSource(), true);
     insert();

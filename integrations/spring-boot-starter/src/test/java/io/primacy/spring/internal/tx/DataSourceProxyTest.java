@@ -1,0 +1,49 @@
+package io.primacy.spring.internal.tx;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.zaxxer.hikari.HikariDataSource;
+import java.lang.reflect.Modifier;
+import java.util.List;
+import javax.sql.DataSource;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.beans.BeanUtils;
+import org.springframework.jdbc.datasource.DriverManagerDataSource;
+import org.springframework.jdbc.datasource.LazyConnectionDataSourceProxy;
+import org.springframework.util.ReflectionUtils;
+
+/** Tests which fields of a data source its proxy gets. */
+final class DataSourceProxyTest {
+
+  static class Regional extends DriverManagerDataSource {
+    public final List<String> regions = List.of("north");
+    final List<String> tenants = List.of("shop");
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      classes = {
+        HikariDataSource.class,
+        DriverManagerDataSource.class,
+        LazyConnectionDataSourceProxy.class
+      })
+  void noFinalFieldOfALibraryIsWritten(Class<? extends DataSource> type) {
+    Object proxy = DataSourceProxy.of(BeanUtils.instantiateClass(type));
+    ReflectionUtils.doWithFields(
+        type,
+        field -> assertThat(field.get(proxy)).as(field.toString()).isNull(),
+        field ->
+            Modifier.isFinal(field.getModifiers())
+                && !Modifier.isStatic(field.getModifiers())
+                && field.trySetAccessible());
+  }
+
+  @Test
+  void theApplicationCanStillReadTheFieldsOfItsOwnDataSource() {
+    Regional proxy = (Regional) DataSourceProxy.of(new Regional());
+    assertThat(proxy.regions).containsExactly("north");
+    assertThat(proxy.tenants).containsExactly("shop");
+  }
+}
