@@ -38,21 +38,25 @@ final class ConnectionHandler implements InvocationHandler {
   private ConnectionHandler(
       Connection target,
       Supplier<@Nullable Caller> currentCaller,
+      UnreadableDrivers unreadableDrivers,
       boolean isSharedWithUnfencedCode) {
     this.target = target;
     this.currentCaller = currentCaller;
     this.isSharedWithUnfencedCode = isSharedWithUnfencedCode;
-    this.connectionGuard = new ConnectionGuard(target, currentCaller);
+    this.connectionGuard = new ConnectionGuard(target, currentCaller, unreadableDrivers);
   }
 
   /** Returns a proxy that guards the transactions of {@code target}. */
   static FencedConnection wrap(
       Connection target,
       Supplier<@Nullable Caller> currentCaller,
+      UnreadableDrivers unreadableDrivers,
       boolean isSharedWithUnfencedCode) {
     return (FencedConnection)
         Forwarding.proxyLike(
-            target, new ConnectionHandler(target, currentCaller, isSharedWithUnfencedCode));
+            target,
+            new ConnectionHandler(
+                target, currentCaller, unreadableDrivers, isSharedWithUnfencedCode));
   }
 
   @Override

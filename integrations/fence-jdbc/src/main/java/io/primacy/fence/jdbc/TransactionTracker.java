@@ -29,6 +29,8 @@ final class TransactionTracker {
     void run() throws SQLException;
   }
 
+  private final UnreadableDrivers unreadableDrivers;
+
   private Connection connection; // Changes only within runUnnoticedByPool().
   private GuardedTransaction current = new GuardedTransaction();
   // Whether SQL has opened a transaction while the driver is in autocommit mode.
@@ -41,11 +43,13 @@ final class TransactionTracker {
   // Whether a script or a procedure has just failed in MySQL, so that the driver lacks the state.
   private boolean isStateStale;
 
+  private boolean isDriverChecked;
   private boolean isDatabaseKnown;
   private @Nullable FenceTable table; // Null if the database cannot have a fence.
 
-  TransactionTracker(Connection connection) {
+  TransactionTracker(Connection connection, UnreadableDrivers unreadableDrivers) {
     this.connection = connection;
+    this.unreadableDrivers = unreadableDrivers;
   }
 
   Connection connection() {
@@ -92,7 +96,15 @@ final class TransactionTracker {
 
   private ServerState peekAtServer() {
     // Asking would make a lazy connection choose its database, although it has never been used.
-    return isDatabaseKnown || isDriverExposed ? ServerState.of(connection) : UNKNOWN;
+    if (!isDatabaseKnown && !isDriverExposed) {
+      return UNKNOWN;
+    }
+    ServerState state = ServerState.of(connection);
+    if (state == UNKNOWN && !isDriverChecked) {
+      isDriverChecked = true;
+      unreadableDrivers.check(connection);
+    }
+    return state;
   }
 
   /** Returns the server's state, and corrects what the calls and the SQL text have suggested. */
