@@ -144,6 +144,7 @@ final class ConnectionHandler implements InvocationHandler {
               ? connectionGuard.rollback(call)
               : connectionGuard.rollbackToSavepoint(call);
       case "setReadOnly" -> connectionGuard.setReadOnly((boolean) arguments[0], call);
+      case "isValid" -> connectionGuard.validate(call);
       case "close" -> connectionGuard.close(call);
       default -> call.run();
     };

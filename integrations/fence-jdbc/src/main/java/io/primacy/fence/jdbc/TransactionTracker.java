@@ -8,6 +8,7 @@ import static io.primacy.fence.jdbc.StatementKind.MODE;
 import static io.primacy.fence.jdbc.StatementKind.OTHER;
 
 import io.primacy.fence.jdbc.FencedConnection.Caller;
+import io.primacy.fence.jdbc.Forwarding.Call;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.SQLFeatureNotSupportedException;
@@ -40,7 +41,7 @@ final class TransactionTracker {
   private boolean isDriverExposed;
   // Whether a failure or an implicit commit may have ended the current transaction in MySQL.
   private boolean mayHaveEndedSilently;
-  // Whether a script or a procedure has just failed in MySQL, so that the driver lacks the state.
+  // Whether the driver lacks the state in MySQL, after a failed script or procedure, or a ping.
   private boolean isStateStale;
 
   private boolean isDriverChecked;
@@ -131,6 +132,14 @@ final class TransactionTracker {
       current.recordUnseenBeginning();
     }
     return state;
+  }
+
+  /** Runs {@code isValid}, which makes MySQL Connector/J forget that a transaction is open. */
+  @Nullable Object ping(Call isValid) throws Throwable {
+    boolean wasOpen = peekAtServer() == OPEN;
+    Object result = isValid.run();
+    isStateStale |= wasOpen && peekAtServer() == IDLE;
+    return result;
   }
 
   /* Costs a round trip, and is needed because a driver may only be guessing. */
