@@ -41,7 +41,7 @@ class LauncherTest {
         #!/bin/sh
         case " $* " in
           *' -version '*) echo 'openjdk version "17.0.1"' >&2 ;;
-          *' -Xshare:dump '*) touch "${3#*=}"; printf '%s\\n' "$@" >"${0%/java/bin/java}/dump" ;;
+          *' -Xshare:dump '*) touch "${3#*=}"; printf '%s\\n' "$@" $JAVA_TOOL_OPTIONS >"${0%/java/bin/java}/dump" ;;
           *' io.primacy.election.node.Main '*) printf '%s\\n' "$@" >"${0%/java/bin/java}/options" ;;
         esac
         """);
@@ -115,6 +115,7 @@ class LauncherTest {
           JAVA_TOOL_OPTIONS='-XX:VMOptionsFile="with space"'             | false
           JAVA_TOOL_OPTIONS=-XX:Flags=flags                              | false
           JDK_JAVA_OPTIONS=@nested                                       | false
+          depth=full JDK_JAVA_OPTIONS=@long                              | false
           PRIMACY_SUPERVISOR_OPTS=@nested                                | false
           JAVA_TOOL_OPTIONS=                                             | true
           JAVA_TOOL_OPTIONS='-XX:+UseContainerSupport -XX:+PrintGC'      | true
@@ -127,6 +128,7 @@ class LauncherTest {
     Files.writeString(directory.resolve("with space"), "-ea\r\n-XX:+UseG1GC\r\n");
     Files.writeString(directory.resolve("flags"), "+UseG1GC");
     Files.writeString(directory.resolve("nested"), "# It's here:\n'-XX:VMOptionsFile=with space'");
+    Files.writeString(directory.resolve("long"), "-cp " + "a.jar:".repeat(9_000) + " -XX:+UseG1GC");
     Files.writeString(directory.resolve("comment"), "-ea # -XX:+UseG1GC");
     Files.writeString(directory.resolve("endless"), "@endless");
 
@@ -138,14 +140,23 @@ class LauncherTest {
 
   @Test
   @Tag("slow")
-  void theClassDataArchiveIsWrittenWithTheUsersCollector() throws Exception {
+  void theSharedClassDataArchiveIsWrittenWithoutTheUsersCollector() throws Exception {
     Path dump = directory.resolve("dump");
     assertThat(Files.readAllLines(dump)).contains("-XX:+UseG1GC");
     Files.delete(directory.resolve("cache/classes.txt"));
 
     run("env", "JAVA_TOOL_OPTIONS=-XX:+UseZGC", "bash", launcher.toString(), "--create-archive");
 
-    assertThat(Files.readAllLines(dump)).doesNotContain("-XX:+UseG1GC");
+    assertThat(Files.readAllLines(dump)).contains("-XX:+UseG1GC").doesNotContain("-XX:+UseZGC");
+  }
+
+  @Test
+  @Tag("slow")
+  void optionsThatTuneTheDefaultCollectorKeepIt() throws Exception {
+    String tuning = "PRIMACY_OPTS='-XX:+UseStringDeduplication -XX:MaxGCPauseMillis=100'";
+
+    assertThat(optionsWith(tuning, launcher.toString(), "status"))
+        .doesNotContain("-XX:+UseSerialGC", "-XX:+UseTransparentHugePages");
   }
 
   @Test
