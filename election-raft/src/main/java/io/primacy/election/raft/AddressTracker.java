@@ -1,6 +1,6 @@
 package io.primacy.election.raft;
 
-import io.primacy.election.raft.AddressClaim.Answer;
+import io.primacy.election.raft.AddressConflict.Answer;
 import io.primacy.election.spi.BackendException;
 import io.primacy.election.spi.TimeSource;
 import io.primacy.election.spi.embedded.OwnAddress;
@@ -29,7 +29,7 @@ final class AddressTracker {
   private final TimeSource time;
   private final Consumer<InetAddress> listenForClients;
   private final AtomicBoolean checking = new AtomicBoolean();
-  private final AtomicReference<Optional<AddressClaim>> claim =
+  private final AtomicReference<Optional<AddressConflict>> conflict =
       new AtomicReference<>(Optional.empty());
   private volatile Optional<OwnAddress> current = Optional.empty();
 
@@ -84,21 +84,21 @@ final class AddressTracker {
    *
    * @throws UnknownHostException if the voter has to wait for its address
    */
-  void requireUnclaimed(OwnAddress address) throws UnknownHostException, InterruptedException {
+  void requireNoConflict(OwnAddress address) throws UnknownHostException, InterruptedException {
     if (listensWhereAdvertised(address)) {
       return;
     }
     String host = address.advertised().getHostAddress();
     Answer answer = probeHost(host);
     long now = time.nanoTime();
-    if (claim
-        .updateAndGet(before -> AddressClaim.afterProbe(before, host, answer, now))
+    if (conflict
+        .updateAndGet(before -> AddressConflict.afterProbe(before, host, answer, now))
         .isPresent()) {
       throw new UnknownHostException(
           "its address "
               + host
               + " leads to another process, or did in the last "
-              + AddressClaim.TTL.toMinutes()
+              + AddressConflict.TTL.toMinutes()
               + " minutes. If another machine has replaced this one, stop this"
               + " voter for good. Otherwise wait for DNS, or correct"
               + " primacy.election.raft.members");
@@ -149,7 +149,7 @@ final class AddressTracker {
       if (!resolved.equals(addressInUse) && (!hasLeader || isLocal(resolved))) {
         leave.run();
       } else if (!hasLeader) {
-        requireUnclaimed(addressInUse);
+        requireNoConflict(addressInUse);
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();

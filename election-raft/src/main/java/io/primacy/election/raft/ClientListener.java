@@ -51,7 +51,7 @@ final class ClientListener implements AutoCloseable {
   private final int port;
   private final String cluster;
   private final ClientService voter;
-  private final ConnectionGuard guard;
+  private final HandshakeLimiter limiter;
   private final Set<ClientConnection> connections = ConcurrentHashMap.newKeySet();
   private final Map<InetAddress, Usage> usage = new HashMap<>(); // Guarded by this.
   private final Usage total = new Usage(); // Guarded by this.
@@ -63,11 +63,11 @@ final class ClientListener implements AutoCloseable {
     private long memory;
   }
 
-  ClientListener(int port, String cluster, ClientService voter, ConnectionGuard guard) {
+  ClientListener(int port, String cluster, ClientService voter, HandshakeLimiter limiter) {
     this.port = port;
     this.cluster = cluster;
     this.voter = voter;
-    this.guard = guard;
+    this.limiter = limiter;
   }
 
   /**
@@ -82,7 +82,7 @@ final class ClientListener implements AutoCloseable {
     ServerSocket socket = bind(address);
     try {
       RaftThreads.daemon(
-              "raft-clients", () -> guard.acceptUntilClosed(socket, socket::accept, this::greet))
+              "raft-clients", () -> limiter.acceptUntilClosed(socket, socket::accept, this::greet))
           .start();
     } catch (OutOfMemoryError noThread) {
       Util.close(socket); // Frees the port for the voter's next attempt.
@@ -140,7 +140,7 @@ final class ClientListener implements AutoCloseable {
       try {
         client.serve();
       } catch (ProtocolException e) {
-        guard.refuse(socket, e);
+        limiter.refuse(socket, e);
       } catch (IOException e) {
         LOG.log(Level.DEBUG, "The connection to a client ended: " + e);
       } finally {
@@ -161,7 +161,7 @@ final class ClientListener implements AutoCloseable {
           plainSocket,
           voter,
           share,
-          reason -> guard.report(socket, "Refused a write", reason));
+          reason -> limiter.report(socket, "Refused a write", reason));
     } catch (IOException | RuntimeException e) {
       share.releaseAll();
       throw e;

@@ -58,7 +58,7 @@ public final class ParallelTcp extends TCP {
   private final Map<Address, Outbox> outboxes = new ConcurrentHashMap<>(); // One for each member.
   private volatile @Nullable ExecutorService senders;
   private volatile Consumer<Throwable> threadFailureListener = error -> {};
-  private volatile @Nullable ConnectionGuard guard;
+  private volatile @Nullable HandshakeLimiter limiter;
   private volatile Optional<RaftTls> raftTls = Optional.empty();
 
   public ParallelTcp() {
@@ -78,11 +78,11 @@ public final class ParallelTcp extends TCP {
    * Checks each connection before JGroups gets it, and accepts only members. Must be called before
    * the channel connects.
    *
-   * @param tlsConfig the same TLS configuration as the guard's
+   * @param tlsConfig the same TLS configuration as the limiter's
    */
-  void guardWith(ConnectionGuard connectionGuard, Optional<RaftTls> tlsConfig) {
+  void limitHandshakesWith(HandshakeLimiter handshakeLimiter, Optional<RaftTls> tlsConfig) {
     raftTls = tlsConfig;
-    guard = connectionGuard;
+    limiter = handshakeLimiter;
   }
 
   @Override
@@ -128,8 +128,10 @@ public final class ParallelTcp extends TCP {
 
   @Override
   public SocketFactory getSocketFactory() {
-    ConnectionGuard connectionGuard = guard;
-    return connectionGuard == null ? super.getSocketFactory() : new GuardedSockets(connectionGuard);
+    HandshakeLimiter handshakeLimiter = limiter;
+    return handshakeLimiter == null
+        ? super.getSocketFactory()
+        : new LimitedSockets(handshakeLimiter);
   }
 
   /**
@@ -237,8 +239,8 @@ public final class ParallelTcp extends TCP {
    * Accepts a voter's connection. If both sides connect at the same time, the connection from the
    * higher address wins, as in JGroups.
    */
-  private Runnable greet(Socket socket, ConnectionGuard connectionGuard) throws IOException {
-    if (!(socket instanceof SSLSocket) && !connectionGuard.isMember(socket.getInetAddress())) {
+  private Runnable greet(Socket socket, HandshakeLimiter handshakeLimiter) throws IOException {
+    if (!(socket instanceof SSLSocket) && !handshakeLimiter.isMember(socket.getInetAddress())) {
       throw new IOException(
           "it is not from a member's address, and without TLS there is no other way to"
               + " identify it");
@@ -281,14 +283,14 @@ public final class ParallelTcp extends TCP {
 
   /**
    * Creates sockets with TLS, if it is configured, and a server socket that passes its connections
-   * to the guard.
+   * to the limiter.
    */
-  private final class GuardedSockets extends DefaultSocketFactory {
+  private final class LimitedSockets extends DefaultSocketFactory {
 
-    private final ConnectionGuard connectionGuard;
+    private final HandshakeLimiter handshakeLimiter;
 
-    GuardedSockets(ConnectionGuard connectionGuard) {
-      this.connectionGuard = connectionGuard;
+    LimitedSockets(HandshakeLimiter handshakeLimiter) {
+      this.handshakeLimiter = handshakeLimiter;
     }
 
     @Override
@@ -299,11 +301,13 @@ public final class ParallelTcp extends TCP {
     @Override
     public ServerSocket createServerSocket(String service) throws IOException {
       return new ServerSocket() {
-        /** Never returns a socket, because the guard's threads hand the connections to JGroups. */
+        /**
+         * Never returns a socket, because the limiter's threads hand the connections to JGroups.
+         */
         @Override
         public Socket accept() throws IOException {
-          throw connectionGuard.acceptUntilClosed(
-              this, super::accept, (socket, plainSocket) -> greet(socket, connectionGuard));
+          throw handshakeLimiter.acceptUntilClosed(
+              this, super::accept, (socket, plainSocket) -> greet(socket, handshakeLimiter));
         }
       };
     }

@@ -55,7 +55,7 @@ final class RaftGroup {
   private final LogApplier applier;
   private final DurableLog log;
   private final Admission admission;
-  private final ConnectionGuard guard;
+  private final HandshakeLimiter limiter;
   private final Optional<RaftTls> tls;
   private final UnaryOperator<List<Protocol>> stackCustomizer;
   private final Runnable leaderMayHaveChanged;
@@ -89,7 +89,7 @@ final class RaftGroup {
       LogApplier applier,
       DurableLog log,
       Admission admission,
-      ConnectionGuard guard,
+      HandshakeLimiter limiter,
       Optional<RaftTls> tls,
       UnaryOperator<List<Protocol>> stackCustomizer,
       Runnable leaderMayHaveChanged) {
@@ -101,7 +101,7 @@ final class RaftGroup {
     this.applier = applier;
     this.log = log;
     this.admission = admission;
-    this.guard = guard;
+    this.limiter = limiter;
     this.tls = tls;
     this.stackCustomizer = stackCustomizer;
     this.leaderMayHaveChanged = leaderMayHaveChanged;
@@ -392,7 +392,7 @@ final class RaftGroup {
 
   private Joined join(Inbox inbox) throws Exception {
     OwnAddress address = addressTracker.update();
-    addressTracker.requireUnclaimed(address);
+    addressTracker.requireNoConflict(address);
     if (!applier.isComplete()) {
       log.replayInto(applier);
       applier.markComplete();
@@ -415,7 +415,7 @@ final class RaftGroup {
             error ->
                 joinAgain(
                     "a thread of JGroups has ended (" + error + ")", error, inbox.leaveSignal));
-        transport.guardWith(guard, tls);
+        transport.limitHandshakesWith(limiter, tls);
       }
       Joined current = new Joined(channel, raft, election, inbox.leaveSignal);
       joined = current;

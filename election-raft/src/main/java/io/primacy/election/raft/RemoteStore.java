@@ -189,10 +189,10 @@ final class RemoteStore implements RecordStore {
   @Override
   public CompletableFuture<List<VoterStatus>> voters() {
     CompletableFuture<ReplicatedRecords.Reading> report =
-        read(context.clientOnly() ? VoterReport.FRESH_PATH : VoterReport.RECENT_PATH);
+        read(context.clientOnly() ? VoterStatesRecord.FRESH_PATH : VoterStatesRecord.RECENT_PATH);
     Registration timer = loop.schedule(tenthsOfCallTimeout(6), () -> report.cancel(false));
     return report
-        .thenApply(reading -> reading.record().flatMap(VoterReport::decode))
+        .thenApply(reading -> reading.record().flatMap(VoterStatesRecord::decode))
         .exceptionally(unanswered -> Optional.empty())
         .thenCompose(
             reported -> {

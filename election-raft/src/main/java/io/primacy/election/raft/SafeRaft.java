@@ -71,7 +71,8 @@ final class SafeRaft extends RAFT {
   private long resentAt; // Used by the library's runner only.
   private long caughtUpAt; // Used by the library's runner only.
   private final Map<Address, Stall> stalls = new HashMap<>(); // Used by the library's runner only.
-  private final Map<Address, Transfer> transfers = new HashMap<>(); // Used by the runner only.
+  private final Map<Address, InFlightEntries> inFlight =
+      new HashMap<>(); // Used by the runner only.
   private @Nullable CommitTable trackedCommitTable; // Used by the library's runner only.
   private volatile Optional<ClusterId> proposedClusterId =
       Optional.empty(); // Sent, but not appended yet.
@@ -398,12 +399,12 @@ final class SafeRaft extends RAFT {
     if (trackedCommitTable
         != commit_table) { // A new commit table means that a new leadership has begun.
       stalls.clear();
-      transfers.clear();
+      inFlight.clear();
       trackedCommitTable = commit_table;
     }
     long now = System.nanoTime();
-    Transfer transfer = transfers.get(follower);
-    if (transfer != null && transfer.isInFlight(state, now)) {
+    InFlightEntries sent = inFlight.get(follower);
+    if (sent != null && sent.isInFlight(state, now)) {
       return;
     }
     boolean isSnapshot = needsSnapshot(state);
@@ -450,17 +451,19 @@ final class SafeRaft extends RAFT {
         state != null && state.commitIndex() == from - 1 ? log_impl.get(from - 1) : null;
     super.resend(follower, common != null && common.length() > 0 ? from - 1 : from, to);
     if (state != null) {
-      transfers.put(
-          follower, new Transfer(state, from, to, durableLog.sizeOf(from, to), System.nanoTime()));
+      inFlight.put(
+          follower,
+          new InFlightEntries(state, from, to, durableLog.sizeOf(from, to), System.nanoTime()));
     }
   }
 
   private void sendSnapshot(Address follower, CommitTable.Entry state) {
     try {
       sendSnapshotTo(follower);
-      transfers.put(
+      inFlight.put(
           follower,
-          new Transfer(state, 0, commit_index, durableLog.snapshotSize(), System.nanoTime()));
+          new InFlightEntries(
+              state, 0, commit_index, durableLog.snapshotSize(), System.nanoTime()));
     } catch (Exception e) {
       log.error("%s: cannot send a snapshot to %s: %s", local_addr, follower, e);
     }

@@ -5,7 +5,7 @@
  * <h2>Corrections to JGroups and JGroups-raft</h2>
  *
  * <ul>
- *   <li>Raft's rules: {@code SafeRaft}, {@code SafeElection}, {@code Transfer}, {@code
+ *   <li>Raft's rules: {@code SafeRaft}, {@code SafeElection}, {@code InFlightEntries}, {@code
  *       NoDuplicates}
  *   <li>Voters that have lost their log: {@code Admission}, {@code TermSurvey}, {@code LateVoters}
  *   <li>Logs of another cluster: {@code ClusterId}, {@code LogOrigin}, {@code ClusterFilter},
@@ -31,8 +31,8 @@
  *   <li>The voter's side: {@code ClientListener}, {@code ClientService}
  *   <li>Messages: {@code Wire}, {@code VoterState}
  *   <li>Virtual records, which a voter generates on request: {@code Listing}, {@code StorageUsage},
- *       {@code VoterReport}
- *   <li>Access to both ports: {@code ConnectionGuard}, {@code RaftTls}
+ *       {@code VoterStatesRecord}
+ *   <li>Access to both ports: {@code HandshakeLimiter}, {@code RaftTls}
  * </ul>
  *
  * <h2>The store</h2>
@@ -41,7 +41,7 @@
  *   <li>Entry points and setup: {@code RaftProvider}, {@code RaftSettings}, {@code RaftBackend},
  *       {@code RecordStore}, {@code RaftThreads}, {@code JgroupsVersion}
  *   <li>A running voter: {@code Voter}, {@code RaftGroup}, {@code PendingWrites}, {@code
- *       AddressTracker}, {@code AddressClaim}
+ *       AddressTracker}, {@code AddressConflict}
  *   <li>The state of the other voters: {@code VoterSurvey}, {@code VoterProbe}
  * </ul>
  */

@@ -176,7 +176,8 @@ final class ParallelTcpTest {
     tcp.setPeerAddrReadTimeout(EVENTUALLY_MILLIS);
     tcp.setBindAddress(host).setBindPort(FreePorts.one());
     Duration limit = Duration.ofMillis(EVENTUALLY_MILLIS);
-    tcp.guardWith(new ConnectionGuard(List.of(), Optional.empty(), limit, loop), Optional.empty());
+    tcp.limitHandshakesWith(
+        new HandshakeLimiter(List.of(), Optional.empty(), limit, loop), Optional.empty());
     try (JChannel channel = new JChannel(List.of(tcp));
         Socket connection = new Socket()) {
       channel.connect("test");

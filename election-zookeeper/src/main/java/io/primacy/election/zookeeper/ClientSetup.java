@@ -34,8 +34,8 @@ record ClientSetup(
   }
 
   /**
-   * Returns how long to wait for a {@link ServerSurvey}. This is less than the call timeout, so
-   * that a call still has time to finish if a server does not respond.
+   * Returns how long to wait for a {@link RoleSurvey}. This is less than the call timeout, so that
+   * a call still has time to finish if a server does not respond.
    */
   Duration surveyTimeout() {
     return context.callTimeout().multipliedBy(3).dividedBy(4);

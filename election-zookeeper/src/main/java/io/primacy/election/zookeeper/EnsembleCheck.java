@@ -81,7 +81,7 @@ final class EnsembleCheck {
   record Connection(
       ZookeeperSession session,
       InetSocketAddress server,
-      ServerSurvey survey,
+      RoleSurvey survey,
       Runnable onAccepted,
       Consumer<String> onRefused) {
 
@@ -173,7 +173,7 @@ final class EnsembleCheck {
     }
 
     private void perform(Action action) {
-      ServerSurvey survey = connection.survey();
+      RoleSurvey survey = connection.survey();
       switch (action) {
         case ASK_SERVER -> queryRole(survey::roleOf);
         case ASK_SERVER_LATER -> loop.schedule(lease, () -> queryRole(survey::roleOf));
@@ -228,7 +228,7 @@ final class EnsembleCheck {
     }
 
     private String prefixWithServer(String text) {
-      return ServerSurvey.hostAndPort(connection.server()) + " " + text;
+      return RoleSurvey.hostAndPort(connection.server()) + " " + text;
     }
 
     private String missingNamespaceMessage() {

@@ -39,7 +39,7 @@ record TlsProbe(ClientSetup setup, Consumer<String> onSlowHandshake) {
       for (InetSocketAddress server : setup.servers()) {
         Optional<String> problem = handshake(server, tls);
         if (problem.isPresent()) {
-          return problem.map(description -> ServerSurvey.hostAndPort(server) + " " + description);
+          return problem.map(description -> RoleSurvey.hostAndPort(server) + " " + description);
         }
       }
       return Optional.empty();
@@ -84,7 +84,7 @@ record TlsProbe(ClientSetup setup, Consumer<String> onSlowHandshake) {
           ("A TLS handshake with %s takes more than the %s ms that ZooKeeper's client allows for"
                   + " connecting. Reduce the load on that server and on this machine, or raise"
                   + " primacy.election.zookeeper.session-timeout.")
-              .formatted(ServerSurvey.hostAndPort(server), connectTimeout.toMillis()));
+              .formatted(RoleSurvey.hostAndPort(server), connectTimeout.toMillis()));
     }
   }
 

@@ -34,8 +34,7 @@
  * <ul>
  *   <li>The decision, a pure function: {@code EnsembleRules}, {@code EnsembleState}, {@code
  *       ServerAnswer}
- *   <li>Its requests and effects: {@code EnsembleCheck}, {@code ServerSurvey}, {@code
- *       NamespaceWatch}
+ *   <li>Its requests and effects: {@code EnsembleCheck}, {@code RoleSurvey}, {@code NamespaceWatch}
  * </ul>
  */
 @NullMarked

@@ -38,7 +38,7 @@ public final class AcceptCommand implements Callable<Integer> {
   @Override
   public Integer call() {
     Actor actor = confirmation.actor(options);
-    try (OperatorSession operator = options.openForRecovery()) {
+    try (NamespaceConnection operator = options.openForRecovery()) {
       Optional<String> state =
           operator.await(
               "show whether it needs a recovery",

@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class Catalog {
 
-  private final OperatorSession operator;
+  private final NamespaceConnection operator;
   private final CommandConfig commandConfig;
   private final String namespace;
   private Optional<StoreContents> contents;
@@ -38,7 +38,8 @@ final class Catalog {
    *
    * @param contents the store's listing, if it has already been read
    */
-  Catalog(OperatorSession operator, CommandConfig commandConfig, Optional<StoreContents> contents) {
+  Catalog(
+      NamespaceConnection operator, CommandConfig commandConfig, Optional<StoreContents> contents) {
     this.operator = operator;
     this.commandConfig = commandConfig;
     this.namespace = commandConfig.store().namespace();

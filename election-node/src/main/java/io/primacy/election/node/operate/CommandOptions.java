@@ -146,15 +146,15 @@ public final class CommandOptions {
   }
 
   /** Opens the namespace that contains locks. If several do, the operator must have chosen one. */
-  OperatorSession openWithLocks() {
+  NamespaceConnection openWithLocks() {
     Namespaces all = namespaces();
-    OperatorSession operator = all.openWithLocks();
+    NamespaceConnection operator = all.openWithLocks();
     setNamespaceForSuggestions(operator.config().namespace(), all);
     return operator;
   }
 
   /** Connects to the elections of one namespace, without joining them. */
-  OperatorSession open() {
+  NamespaceConnection open() {
     return namespaces().openWithElections();
   }
 
@@ -172,7 +172,7 @@ public final class CommandOptions {
   }
 
   /** Like {@link #open}, for a store that may refuse to list its namespaces and elections. */
-  OperatorSession openForRecovery() {
+  NamespaceConnection openForRecovery() {
     return Namespaces.openForRecovery(loadConfig(), Duration.ofSeconds(wait));
   }
 

@@ -31,7 +31,7 @@ abstract class DirectiveCommand implements Callable<Integer> {
   @Override
   public final Integer call() {
     checkArguments();
-    try (OperatorSession operator = open()) {
+    try (NamespaceConnection operator = open()) {
       execute(operator);
     }
     if (!unreadable.isEmpty()) {
@@ -44,7 +44,7 @@ abstract class DirectiveCommand implements Callable<Integer> {
    * Reads elections, skipping unreadable records. The command still changes the readable elections,
    * and reports the unreadable ones at the end.
    */
-  final List<ElectionView> readElections(OperatorSession operator, List<String> elections) {
+  final List<ElectionView> readElections(NamespaceConnection operator, List<String> elections) {
     return operator.views(elections, this::recordUnreadable);
   }
 
@@ -52,7 +52,7 @@ abstract class DirectiveCommand implements Callable<Integer> {
     unreadable.put(damaged.key(), String.valueOf(damaged.getMessage()));
   }
 
-  OperatorSession open() {
+  NamespaceConnection open() {
     return options.open();
   }
 
@@ -63,7 +63,7 @@ abstract class DirectiveCommand implements Callable<Integer> {
    * @return whether all names are known
    */
   final boolean warnIfNeverSeen(
-      OperatorSession operator, Optional<String> node, List<ElectionView> views) {
+      NamespaceConnection operator, Optional<String> node, List<ElectionView> views) {
     warning = operator.catalog().neverSeenMessage(node, views);
     warning.ifPresent(
         message ->
@@ -80,20 +80,20 @@ abstract class DirectiveCommand implements Callable<Integer> {
    * Lets a subclass clear further state along with a directive, such as a cool-down. Returns a
    * phrase for each change, and also adds the changes to {@code json}.
    */
-  List<String> clearRelatedState(OperatorSession operator, String election, ObjectNode json) {
+  List<String> clearRelatedState(NamespaceConnection operator, String election, ObjectNode json) {
     return List.of();
   }
 
   /** Validates the arguments, as far as that is possible without the configuration. */
   void checkArguments() {}
 
-  abstract void execute(OperatorSession operator);
+  abstract void execute(NamespaceConnection operator);
 
   final Actor actor() {
     return confirmation.actor(options);
   }
 
-  final void set(OperatorSession operator, List<String> elections, Directive directive) {
+  final void set(NamespaceConnection operator, List<String> elections, Directive directive) {
     for (String election : elections) {
       try {
         operator.awaitChange("change " + election, operator.operations().set(election, directive));
@@ -110,7 +110,7 @@ abstract class DirectiveCommand implements Callable<Integer> {
   }
 
   final void clear(
-      OperatorSession operator,
+      NamespaceConnection operator,
       List<String> elections,
       Directive.Kind kind,
       Optional<String> node) {

@@ -45,13 +45,13 @@ public final class DirectiveCommands {
       }
     }
 
-    private List<String> names(OperatorSession operator) {
+    private List<String> names(NamespaceConnection operator) {
       return election == null
           ? operator.catalog().electionNames()
           : List.of(operator.catalog().requireElectionOrNew(election));
     }
 
-    private OperatorSession open(CommandOptions options) {
+    private NamespaceConnection open(CommandOptions options) {
       return election == null ? options.open() : options.namespaces().openSingle();
     }
   }
@@ -91,7 +91,7 @@ public final class DirectiveCommands {
     private @Nullable String until;
 
     @Override
-    OperatorSession open() {
+    NamespaceConnection open() {
       return selection.open(options);
     }
 
@@ -102,7 +102,7 @@ public final class DirectiveCommands {
     }
 
     @Override
-    void execute(OperatorSession operator) {
+    void execute(NamespaceConnection operator) {
       List<String> elections = selection.names(operator);
       List<ElectionView> views = readElections(operator, elections);
       Optional<String> targetNode =
@@ -177,7 +177,7 @@ public final class DirectiveCommands {
     private @Nullable String node;
 
     @Override
-    OperatorSession open() {
+    NamespaceConnection open() {
       return selection.open(options);
     }
 
@@ -187,7 +187,7 @@ public final class DirectiveCommands {
     }
 
     @Override
-    void execute(OperatorSession operator) {
+    void execute(NamespaceConnection operator) {
       List<String> elections = selection.names(operator);
       List<ElectionView> views = readElections(operator, elections);
       Optional<String> targetNode =
@@ -199,7 +199,7 @@ public final class DirectiveCommands {
     }
 
     @Override
-    List<String> clearRelatedState(OperatorSession operator, String election, ObjectNode json) {
+    List<String> clearRelatedState(NamespaceConnection operator, String election, ObjectNode json) {
       Administration store = operator.administration();
       ElectionDetails details = operator.await("read " + election, store.details(election));
       Set<String> coolingNodes = details.coolDowns().keySet();
@@ -259,7 +259,7 @@ public final class DirectiveCommands {
     }
 
     @Override
-    void execute(OperatorSession operator) {
+    void execute(NamespaceConnection operator) {
       ElectionView view = operator.view(operator.catalog().requireElection(election));
       if (node == null) {
         warnIfNeverSeen(operator, Optional.empty(), List.of(view));
@@ -316,7 +316,7 @@ public final class DirectiveCommands {
     }
 
     @Override
-    void execute(OperatorSession operator) {
+    void execute(NamespaceConnection operator) {
       List<String> elections = List.of(operator.catalog().requireElection(election));
       List<ElectionView> views = operator.views(elections);
       String nodeName = operator.catalog().requireNode(node, views);
@@ -346,7 +346,7 @@ public final class DirectiveCommands {
     private @Nullable String node;
 
     @Override
-    void execute(OperatorSession operator) {
+    void execute(NamespaceConnection operator) {
       List<ElectionView> views = readElections(operator, operator.catalog().electionNames());
       String nodeName =
           operator.catalog().requireNodeOrNew(operator.catalog().nodeOrConfigured(node), views);

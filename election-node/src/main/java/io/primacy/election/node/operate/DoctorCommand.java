@@ -23,7 +23,7 @@ public final class DoctorCommand implements Callable<Integer> {
 
   @Override
   public Integer call() {
-    try (OperatorSession operator = options.namespacesForDiagnosis().openSingle()) {
+    try (NamespaceConnection operator = options.namespacesForDiagnosis().openSingle()) {
       List<Finding> findings = new Diagnosis(operator).findings();
       boolean healthy = findings.stream().noneMatch(each -> each.verdict() == Verdict.BAD);
       StringBuilder text = new StringBuilder();

@@ -37,7 +37,7 @@ public final class ExplainCommand implements Callable<Integer> {
 
   @Override
   public Integer call() {
-    try (OperatorSession operator = options.open()) {
+    try (NamespaceConnection operator = options.open()) {
       SuccessionPreview preview = operator.preview(operator.catalog().requireElection(election));
       List<String> sentences = new Explanation(preview, operator.config().timing()).sentences();
       var object = Json.object().put("election", election);

@@ -25,7 +25,7 @@ public final class HandoverCommands {
    * IdleLeader}.
    */
   private static Optional<SuccessionPreview> previewIfIdleNodeCompetes(
-      OperatorSession operator, ElectionView view) {
+      NamespaceConnection operator, ElectionView view) {
     // Avoid operator.preview, which fails on an unreadable session. That must not prevent a
     // handover.
     return IdleLeader.hasIdleCompetitor(view)
@@ -57,7 +57,7 @@ public final class HandoverCommands {
     @Override
     public Integer call() throws InterruptedException {
       waiter.check(options);
-      try (OperatorSession operator = options.open()) {
+      try (NamespaceConnection operator = options.open()) {
         ElectionView view = operator.view(operator.catalog().requireElection(election));
         String targetNode = operator.catalog().requireNode(target, List.of(view));
         Actor actor = confirmation.actor(options);
@@ -134,7 +134,7 @@ public final class HandoverCommands {
         throw options.usageError(
             "--cool-down " + coolDown + ": write 0 to " + MAX_COOL_DOWN_SECONDS + " seconds.");
       }
-      try (OperatorSession operator = options.open()) {
+      try (NamespaceConnection operator = options.open()) {
         ElectionView view = operator.view(operator.catalog().requireElection(election));
         Actor actor = confirmation.actor(options);
         if (view.leader().isEmpty()) {
@@ -184,7 +184,7 @@ public final class HandoverCommands {
   /** Prints the outcome and the resulting leader, and returns the exit code. */
   private static int print(
       CommandOptions options,
-      OperatorSession operator,
+      NamespaceConnection operator,
       String election,
       HandoverOutcome outcome,
       Optional<WorkStart> start) {

@@ -40,7 +40,7 @@ public final class HistoryCommand implements Callable<Integer> {
 
   @Override
   public Integer call() {
-    try (OperatorSession operator = options.open()) {
+    try (NamespaceConnection operator = options.open()) {
       String name = operator.catalog().requireElection(election);
       ElectionDetails details =
           operator.await(

@@ -32,7 +32,7 @@ final class LockSets {
    * @throws CommandException if the store has never seen it, so that a mistyped name does not look
    *     like a set without holders
    */
-  static LockSetView read(OperatorSession operator, String set) {
+  static LockSetView read(NamespaceConnection operator, String set) {
     LockSetView view;
     try {
       view =

@@ -39,14 +39,14 @@ public final class LocksCommand implements Callable<Integer> {
 
   @Override
   public Integer call() {
-    try (OperatorSession operator = options.openWithLocks()) {
+    try (NamespaceConnection operator = options.openWithLocks()) {
       if (set == null) {
         listSets(operator);
       } else {
         LockSetView stored = LockSets.read(operator, set);
         // Reread the sessions, because a single read may not show whether a node still renews.
         Map<String, NodeView> sessions =
-            operator.snapshots().sessions(stored.sessions().keySet(), OperatorSession::rethrow);
+            operator.snapshots().sessions(stored.sessions().keySet(), NamespaceConnection::rethrow);
         LockReport report =
             new LockReport(
                 operator.config().namespace(),
@@ -58,7 +58,7 @@ public final class LocksCommand implements Callable<Integer> {
     }
   }
 
-  private void listSets(OperatorSession operator) {
+  private void listSets(NamespaceConnection operator) {
     String namespace = operator.config().namespace();
     List<String> sets =
         operator

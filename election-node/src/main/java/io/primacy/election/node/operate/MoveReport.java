@@ -19,7 +19,7 @@ import java.util.function.Supplier;
 record MoveReport(String text, ObjectNode json, Verdict verdict, Optional<StoreMove.Phase> phase) {
 
   /** Reads the state of the move. Returns empty if the command is not configured for a move. */
-  static Optional<MoveReport> read(OperatorSession operator, Supplier<VoterReport> voters) {
+  static Optional<MoveReport> read(NamespaceConnection operator, Supplier<VoterReport> voters) {
     try {
       return operator.pendingMove().map(MoveReport::of);
     } catch (CommandException e) {

@@ -26,7 +26,7 @@ final class RecordSizes {
    * Returns a finding for each election whose record is nearly full. Reads the raw records, because
    * a view has neither the size nor the lines that newer releases have written.
    */
-  static List<Finding> check(OperatorSession operator, List<ElectionView> views) {
+  static List<Finding> check(NamespaceConnection operator, List<ElectionView> views) {
     List<Finding> findings = new ArrayList<>();
     ElectionBackend store = operator.backends().store();
     try {

@@ -62,7 +62,7 @@ public final class RecoveryCommands {
 
     @Override
     public Integer call() {
-      try (OperatorSession operator = options.namespaces().openWithElectionsOrLocks()) {
+      try (NamespaceConnection operator = options.namespaces().openWithElectionsOrLocks()) {
         Clock clock = Clock.systemUTC();
         List<ElectionView> views = operator.views(operator.catalog().electionNames());
         String nodeName = operator.catalog().requireSeenNode(node, views);
@@ -164,7 +164,7 @@ public final class RecoveryCommands {
         throw options.usageError("Write either one ELECTION, --session NODE or --locks RECORD.");
       }
       Actor actor = confirmation.actor(options);
-      try (OperatorSession operator =
+      try (NamespaceConnection operator =
           locks == null
               ? options.namespaces().openWithElectionsOrLocks()
               : options.openWithLocks()) {
@@ -218,7 +218,8 @@ public final class RecoveryCommands {
           : session + " can open a new session.";
     }
 
-    private DamagedRecordException findDamagedLockRecord(OperatorSession operator, String record) {
+    private DamagedRecordException findDamagedLockRecord(
+        NamespaceConnection operator, String record) {
       Optional<String> set = LockSets.setNameOf(record);
       if (set.isEmpty()) {
         throw options.usageError(
@@ -244,7 +245,7 @@ public final class RecoveryCommands {
           ExitCode.NO, "The record locks/" + record + " is not damaged. Nothing was changed.");
     }
 
-    private DamagedRecordException findDamaged(OperatorSession operator) {
+    private DamagedRecordException findDamaged(NamespaceConnection operator) {
       try {
         if (session == null) {
           // Accept any election that exists: each shard has one, which no configuration lists.

@@ -33,7 +33,7 @@ public final class RetireCommand implements Callable<Integer> {
 
   @Override
   public Integer call() {
-    try (OperatorSession operator = options.open()) {
+    try (NamespaceConnection operator = options.open()) {
       Actor actor = confirmation.actor(options);
       // Do not require the configuration file to list the election, because an unused one has
       // usually been removed from it.

@@ -64,7 +64,7 @@ public final class ServeCommand implements Callable<Integer> {
       throw options.usageError("--port " + port + ": write a number from 1 to " + MAX_PORT + ".");
     }
     HttpConfig http = new HttpConfig(bind, port, hostNames);
-    try (OperatorSession operator = options.namespaces().openSingle()) {
+    try (NamespaceConnection operator = options.namespaces().openSingle()) {
       if (operator.catalog().electionNames().isEmpty()) {
         options.warn(operator.catalog().noElectionsMessage());
       }
@@ -86,7 +86,7 @@ public final class ServeCommand implements Callable<Integer> {
     }
   }
 
-  private Registration open(HttpConfig http, OperatorSession operator) {
+  private Registration open(HttpConfig http, NamespaceConnection operator) {
     try {
       return StatusPageServer.open(
           http,
@@ -106,7 +106,8 @@ public final class ServeCommand implements Callable<Integer> {
     }
   }
 
-  private synchronized CompletionStage<List<String>> cachedElectionNames(OperatorSession operator) {
+  private synchronized CompletionStage<List<String>> cachedElectionNames(
+      NamespaceConnection operator) {
     long now = System.nanoTime();
     if (cachedNames == null || now - listedAt >= LIST_INTERVAL.toNanos()) {
       cachedNames = operator.catalog().listAgain();

@@ -33,7 +33,7 @@ record VoterReport(List<VoterGroup> groups) {
    *
    * @throws CommandException if the store cannot be asked
    */
-  static VoterReport read(OperatorSession operator) {
+  static VoterReport read(NamespaceConnection operator) {
     String action = "report its voters";
     Operations store = operator.operations();
     List<VoterGroup> groups = operator.await(action, store.voters());
@@ -48,7 +48,7 @@ record VoterReport(List<VoterGroup> groups) {
   }
 
   /** Like {@link #read}, but reports the voters as unknown instead of failing the command. */
-  static VoterReport readIfPossible(OperatorSession operator) {
+  static VoterReport readIfPossible(NamespaceConnection operator) {
     try {
       return read(operator);
     } catch (CommandException e) {
@@ -67,8 +67,8 @@ record VoterReport(List<VoterGroup> groups) {
   }
 
   /**
-   * Reads the voters over a new connection, without an {@link OperatorSession}. This also works for
-   * a store that runs on separate servers.
+   * Reads the voters over a new connection, without a {@link NamespaceConnection}. This also works
+   * for a store that runs on separate servers.
    */
   static VoterReport probe(ElectionsConfig store) {
     if (store.provider().servers(store.settings()).isEmpty()) {

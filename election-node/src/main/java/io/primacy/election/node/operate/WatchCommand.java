@@ -71,7 +71,7 @@ public final class WatchCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws InterruptedException {
-    try (OperatorSession operator = options.open()) {
+    try (NamespaceConnection operator = options.open()) {
       List<String> names =
           elections.isEmpty()
               ? operator.catalog().electionNames()
@@ -84,7 +84,7 @@ public final class WatchCommand implements Callable<Integer> {
     }
   }
 
-  private void watchLoop(OperatorSession operator) throws InterruptedException {
+  private void watchLoop(NamespaceConnection operator) throws InterruptedException {
     Snapshots snapshots = operator.snapshots();
     long startNanos = System.nanoTime();
     long deadline =
@@ -117,7 +117,7 @@ public final class WatchCommand implements Callable<Integer> {
     }
   }
 
-  private synchronized void observe(OperatorSession operator, String election) {
+  private synchronized void observe(NamespaceConnection operator, String election) {
     if (observed.add(election)) {
       operator.elections().election(election).observe(changes::add);
     }

@@ -210,7 +210,7 @@ record WorkStart(
      */
     Optional<WorkStart> await(
         CommandOptions options,
-        OperatorSession operator,
+        NamespaceConnection operator,
         ElectionView before,
         Optional<String> target)
         throws InterruptedException {
@@ -221,7 +221,7 @@ record WorkStart(
     /** Waits for the work of the first leadership after a token. */
     Optional<WorkStart> await(
         CommandOptions options,
-        OperatorSession operator,
+        NamespaceConnection operator,
         String election,
         long token,
         Optional<String> target)

@@ -7,7 +7,7 @@
  * <ul>
  *   <li>The store: {@code CommandOptions}, {@code StoreOptions}, {@code StoreUrl}
  *   <li>Its namespaces: {@code Namespaces}, {@code StoreListing}, {@code StoreContents}
- *   <li>One namespace: {@code OperatorSession}, {@code Catalog}, {@code Snapshots}
+ *   <li>One namespace: {@code NamespaceConnection}, {@code Catalog}, {@code Snapshots}
  * </ul>
  *
  * <h2>What it concludes</h2>

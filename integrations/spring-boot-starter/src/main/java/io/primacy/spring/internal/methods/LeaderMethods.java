@@ -8,7 +8,7 @@ import io.primacy.election.NotLeadingException;
 import io.primacy.election.internal.LogWriter;
 import io.primacy.spring.LeaderOnly;
 import io.primacy.spring.LeadershipEvent;
-import io.primacy.spring.internal.methods.Admission.Source;
+import io.primacy.spring.internal.methods.LeadershipStage.Source;
 import io.primacy.spring.internal.methods.RunningWork.Call;
 import io.primacy.spring.internal.methods.RunningWork.Ticket;
 import java.lang.reflect.Method;

@@ -1,6 +1,6 @@
 package io.primacy.spring.internal.methods;
 
-import io.primacy.spring.internal.methods.Admission.Source;
+import io.primacy.spring.internal.methods.LeadershipStage.Source;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.time.Duration;

@@ -3,7 +3,7 @@ package io.primacy.spring.internal.methods;
 import io.primacy.election.Leadership;
 import io.primacy.election.internal.LogWriter;
 import io.primacy.election.internal.Plural;
-import io.primacy.spring.internal.methods.Admission.Source;
+import io.primacy.spring.internal.methods.LeadershipStage.Source;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.lang.reflect.Method;
@@ -23,14 +23,14 @@ import org.jspecify.annotations.Nullable;
 /**
  * Tracks the {@code @LeaderOnly} calls, futures and job runs of one leadership, so that a handover
  * can wait for them or interrupt them. New work must first pass the {@link Gate}, which admits,
- * delays or refuses it, depending on the leadership's stage ({@link Admission}) and the kind of
- * caller ({@link Source}).
+ * delays or refuses it, depending on the {@link LeadershipStage} and the kind of caller ({@link
+ * Source}).
  *
  * <p>A handover waits in two steps. First it waits for the <em>early</em> work: what was already
  * running, and the futures and {@code @Async} calls that this starts. During that step ({@link
- * Admission#DRAINING}), the gate still admits calls from other threads, because the early work may
- * depend on them. Only those calls are <em>late</em>. They might never stop coming, so in the
- * second step the gate holds back new calls, and the handover waits for the rest.
+ * LeadershipStage#DRAINING}), the gate still admits calls from other threads, because the early
+ * work may depend on them. Only those calls are <em>late</em>. They might never stop coming, so in
+ * the second step the gate holds back new calls, and the handover waits for the rest.
  */
 public final class RunningWork {
 
@@ -156,7 +156,7 @@ public final class RunningWork {
 
   /** Returns whether no call will be admitted any more, although work may still be running. */
   boolean isOver() {
-    return gate.stage() == Admission.CLOSED || !leadership.isHeld();
+    return gate.stage() == LeadershipStage.CLOSED || !leadership.isHeld();
   }
 
   /** Returns the innermost call that this thread runs, in any election. */
@@ -180,7 +180,7 @@ public final class RunningWork {
         return addCall(name, ticket.early);
       }
     }
-    return gate.admit(name, source, stage -> addCall(name, stage != Admission.DRAINING));
+    return gate.admit(name, source, stage -> addCall(name, stage != LeadershipStage.DRAINING));
   }
 
   private synchronized Call addCall(Object name, boolean early) {
@@ -201,7 +201,7 @@ public final class RunningWork {
     // An interrupted call must not wait at the gate, because the handover is waiting for that call
     // to end. So it uses Source.OWN, which gets an immediate verdict.
     Supplier<Source> effectiveSource = caller == null ? source : () -> Source.OWN;
-    return gate.admit(name, effectiveSource, stage -> addTicket(stage != Admission.DRAINING));
+    return gate.admit(name, effectiveSource, stage -> addTicket(stage != LeadershipStage.DRAINING));
   }
 
   private synchronized Ticket addTicket(boolean early) {

@@ -2,7 +2,7 @@ package io.primacy.spring.internal.methods;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.primacy.spring.internal.methods.Admission.Source;
+import io.primacy.spring.internal.methods.LeadershipStage.Source;
 import java.time.Duration;
 import java.util.stream.LongStream;
 import org.junit.jupiter.params.ParameterizedTest;

@@ -10,7 +10,7 @@ import io.primacy.election.Leadership;
 import io.primacy.election.internal.LogWriter;
 import io.primacy.election.tck.sim.SimulatedStore;
 import io.primacy.election.tck.sim.VirtualTime;
-import io.primacy.spring.internal.methods.Admission.Source;
+import io.primacy.spring.internal.methods.LeadershipStage.Source;
 import io.primacy.spring.internal.methods.StartAttempt.Patience;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
@@ -31,7 +31,7 @@ final class RunningWorkTest {
   void aFutureThatAMethodReturnsAfterItsInterruptIsCancelled() throws Exception {
     RunningWork work =
         new RunningWork(lead(), new StartAttempt(0, 0, Patience.ENDLESS), new LogWriter());
-    work.gate().enter(Admission.OPEN);
+    work.gate().enter(LeadershipStage.OPEN);
     CompletableFuture<String> future = new CompletableFuture<>();
 
     RunningWork.Call call = requireNonNull(work.begin("run", () -> Source.OWN, null));

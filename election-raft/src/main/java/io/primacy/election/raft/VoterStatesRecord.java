@@ -17,7 +17,7 @@ import java.util.Optional;
  * of storing it. A client then needs to reach only one voter. A voter of an earlier release answers
  * that there is no such record.
  */
-final class VoterReport {
+final class VoterStatesRecord {
 
   /** The path of an uncached report, for operator commands, which act on the result. */
   static final String FRESH_PATH = "primacy/voters.report/fresh";
@@ -28,7 +28,7 @@ final class VoterReport {
    */
   static final String RECENT_PATH = "primacy/voters.report/recent";
 
-  private VoterReport() {}
+  private VoterStatesRecord() {}
 
   static StoredRecord encode(List<VoterStatus> voters) {
     ByteArrayOutputStream bytes = new ByteArrayOutputStream();

@@ -13,7 +13,7 @@ import io.primacy.spring.LeadershipEvent;
  * its work item. If the thread is a polling loop, throwing would end the loop, and running the call
  * would expose half-loaded state.
  */
-enum Admission {
+enum LeadershipStage {
 
   /** The listeners of {@link LeadershipEvent.Granted} are running. */
   STARTING,

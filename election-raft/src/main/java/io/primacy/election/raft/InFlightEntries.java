@@ -12,17 +12,17 @@ import org.jgroups.raft.util.CommitTable;
  *     view
  * @param first the index of the first entry sent; 0 for a snapshot, which fits any log
  * @param last the index of the last entry that is included
- * @param sentAt when the transfer began, by {@link System#nanoTime}
+ * @param sentAt when the entries were sent, by {@link System#nanoTime}
  */
-record Transfer(CommitTable.Entry follower, long first, long last, long bytes, long sentAt) {
+record InFlightEntries(CommitTable.Entry follower, long first, long last, long bytes, long sentAt) {
 
   /**
-   * The slowest link that is assumed, half a megabit per second. A transfer that takes longer is
+   * The slowest link that is assumed, half a megabit per second. Entries that take longer are
    * overdue, because the follower may have discarded the message.
    */
   private static final long MIN_BYTES_PER_SECOND = 64 * 1024;
 
-  /** Returns whether this transfer is neither acknowledged, rejected nor overdue. */
+  /** Returns whether these entries are neither acknowledged, rejected nor overdue. */
   boolean isInFlight(CommitTable.Entry state, long now) {
     return state.equals(follower)
         && state.matchIndex() < last

@@ -6,7 +6,7 @@ import io.primacy.election.VoterStatus;
 import io.primacy.election.VoterStatus.State;
 import io.primacy.election.spi.Environment;
 import io.primacy.election.spi.EventLoop;
-import io.primacy.election.zookeeper.ServerSurvey.Answer;
+import io.primacy.election.zookeeper.RoleSurvey.Answer;
 import io.primacy.testing.ThreadShortage;
 import java.time.Duration;
 import java.util.List;
@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-final class ServerSurveyTest {
+final class RoleSurveyTest {
 
   @ParameterizedTest
   @CsvSource({
@@ -31,7 +31,7 @@ final class ServerSurveyTest {
     List<Answer> answers =
         Stream.of(modes.split(" ")).map(mode -> new Answer("zk", true, "Mode: " + mode)).toList();
 
-    assertThat(ServerSurvey.toVoterStatus(answers))
+    assertThat(RoleSurvey.toVoterStatus(answers))
         .map(voter -> voter.state().name())
         .containsExactly(expected.split(" "));
   }
@@ -41,14 +41,14 @@ final class ServerSurveyTest {
     try (EventLoop loop = Environment.system().newLoop("survey");
         ThreadShortage shortage = new ThreadShortage()) {
       var survey =
-          new ServerSurvey(
+          new RoleSurvey(
               ZookeeperSettings.addresses("127.0.0.1:1"),
               new ZKClientConfig(),
               Duration.ofMinutes(1),
               loop);
       shortage.begin();
 
-      assertThat(CompletableFuture.completedFuture(survey).thenCompose(ServerSurvey::run).join())
+      assertThat(CompletableFuture.completedFuture(survey).thenCompose(RoleSurvey::run).join())
           .map(VoterStatus::state)
           .containsExactly(State.UNKNOWN);
     }
@@ -59,7 +59,7 @@ final class ServerSurveyTest {
     Answer refusal =
         new Answer("zk", true, "srvr is not executed because it is not in the whitelist.");
 
-    assertThat(ServerSurvey.toVoterStatus(List.of(refusal)))
+    assertThat(RoleSurvey.toVoterStatus(List.of(refusal)))
         .map(VoterStatus::state)
         .containsExactly(State.UNKNOWN);
   }

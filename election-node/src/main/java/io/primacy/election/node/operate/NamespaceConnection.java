@@ -44,11 +44,11 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A command's connection to the elections of one namespace, with a timeout on each call. It is
- * unrelated to a node's session: a command holds no lease and is never a candidate. "The file"
- * below is the command's configuration file. The {@link Catalog} lists what the namespace contains.
+ * A command's connection to the elections of one namespace, with a timeout on each call. A command
+ * holds no lease and is never a candidate. "The file" below is the command's configuration file.
+ * The {@link Catalog} lists what the namespace contains.
  */
-final class OperatorSession implements AutoCloseable {
+final class NamespaceConnection implements AutoCloseable {
 
   /**
    * How many call timeouts to wait for a change. The operation itself should time out first,
@@ -74,7 +74,7 @@ final class OperatorSession implements AutoCloseable {
    *
    * @param contents the store's listing, if it has already been read
    */
-  OperatorSession(
+  NamespaceConnection(
       CommandConfig commandConfig, Duration storeTimeout, Optional<StoreContents> contents) {
     this.commandConfig = commandConfig;
     this.storeTimeout = storeTimeout;
@@ -82,16 +82,16 @@ final class OperatorSession implements AutoCloseable {
     this.elections = Elections.open(commandConfig.store());
   }
 
-  /** Returns this session. If the namespace has no elections, closes it and throws instead. */
-  OperatorSession requiringElections() {
+  /** Returns this connection. If the namespace has no elections, closes it and throws instead. */
+  NamespaceConnection requiringElections() {
     return requiring(() -> !catalog.electionNames().isEmpty());
   }
 
-  OperatorSession requiringElectionsOrLocks() {
+  NamespaceConnection requiringElectionsOrLocks() {
     return requiring(() -> !catalog.electionNames().isEmpty() || catalog.usesOnlyLocks());
   }
 
-  private OperatorSession requiring(BooleanSupplier hasWork) {
+  private NamespaceConnection requiring(BooleanSupplier hasWork) {
     try {
       if (!hasWork.getAsBoolean()) {
         throw refused(catalog.noElectionsMessage());
@@ -182,7 +182,7 @@ final class OperatorSession implements AutoCloseable {
 
       @Override
       public <T> T await(CompletionStage<T> reads) {
-        return OperatorSession.this.await("read the elections", FULL_SCAN_TIMEOUT, reads);
+        return NamespaceConnection.this.await("read the elections", FULL_SCAN_TIMEOUT, reads);
       }
     };
   }
@@ -194,7 +194,7 @@ final class OperatorSession implements AutoCloseable {
    */
   List<SuccessionPreview> previews(List<String> wanted) {
     ClusterSnapshot snapshot = snapshots().elections(wanted);
-    snapshot.damaged().forEach(OperatorSession::rethrow);
+    snapshot.damaged().forEach(NamespaceConnection::rethrow);
     return snapshot.elections().stream().map(SuccessionPreview::new).toList();
   }
 
@@ -228,7 +228,7 @@ final class OperatorSession implements AutoCloseable {
    * @throws DamagedRecordException if a record cannot be read
    */
   List<ElectionView> views(Collection<String> wanted) {
-    return views(wanted, OperatorSession::rethrow);
+    return views(wanted, NamespaceConnection::rethrow);
   }
 
   static void rethrow(DamagedRecordException damaged) {

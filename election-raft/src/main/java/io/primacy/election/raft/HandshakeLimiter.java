@@ -31,9 +31,9 @@ import java.util.concurrent.TimeUnit;
  * timeout, so a slow one does not delay others. Concurrent checks are limited per address, and
  * there is also a total limit from which members' addresses are exempt.
  */
-final class ConnectionGuard {
+final class HandshakeLimiter {
 
-  private static final Logger LOG = System.getLogger(ConnectionGuard.class.getName());
+  private static final Logger LOG = System.getLogger(HandshakeLimiter.class.getName());
   private static final int MAX_CHECKS = 128;
   private static final int MAX_CHECKS_PER_ADDRESS = 32;
   private static final int ACCEPT_BACKOFF_MILLIS = 100;
@@ -71,13 +71,13 @@ final class ConnectionGuard {
   }
 
   /**
-   * Creates a guard, and resolves the members' host names.
+   * Creates a limiter, and resolves the members' host names.
    *
    * @param tls if present, the TLS configuration that each connection must use
    * @param handshakeTimeout the timeout for the TLS handshake and the greeting together
    * @param loop closes a socket when its timeout expires
    */
-  ConnectionGuard(
+  HandshakeLimiter(
       Collection<VoterAddress> members,
       Optional<RaftTls> tls,
       Duration handshakeTimeout,
@@ -127,7 +127,7 @@ final class ConnectionGuard {
   /** Refuses all connections from now on, and closes those that are being checked. */
   void close() {
     closed.countDown();
-    socketsBeingChecked.forEach(ConnectionGuard::close);
+    socketsBeingChecked.forEach(HandshakeLimiter::close);
   }
 
   /** Checks a connection that was just accepted. Does not wait. */

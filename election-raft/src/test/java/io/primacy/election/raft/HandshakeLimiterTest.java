@@ -21,13 +21,13 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** The thread that accepts connections. It is never replaced. */
-final class ConnectionGuardTest {
+final class HandshakeLimiterTest {
 
   private static final int EVENTUALLY_MILLIS = 120_000;
 
   private final EventLoop loop = Environment.system().newLoop("test");
-  private final ConnectionGuard guard =
-      new ConnectionGuard(List.of(), Optional.empty(), Duration.ofMinutes(1), loop);
+  private final HandshakeLimiter limiter =
+      new HandshakeLimiter(List.of(), Optional.empty(), Duration.ofMinutes(1), loop);
   private ServerSocket listening;
 
   @BeforeEach
@@ -75,11 +75,11 @@ final class ConnectionGuardTest {
     }
   }
 
-  private void accept(ConnectionGuard.Source source, CountDownLatch greeted) {
+  private void accept(HandshakeLimiter.Source source, CountDownLatch greeted) {
     Thread accepting =
         new Thread(
             () ->
-                guard.acceptUntilClosed(
+                limiter.acceptUntilClosed(
                     listening,
                     source,
                     (socket, connection) -> {

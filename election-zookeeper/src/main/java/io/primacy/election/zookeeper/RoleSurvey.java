@@ -28,14 +28,14 @@ import org.apache.zookeeper.common.X509Exception;
  *
  * @param timeout how long a server has to answer
  */
-record ServerSurvey(
+record RoleSurvey(
     List<InetSocketAddress> servers, ZKClientConfig config, Duration timeout, EventLoop loop) {
 
   private static final String NO_THREAD_MESSAGE = "this process cannot create a thread to ask it";
   private static final Pattern MODE = Pattern.compile("(?m)^Mode: (\\S+)");
   private static final int MAX_RESPONSE_BYTES = 4096;
 
-  ServerSurvey {
+  RoleSurvey {
     servers = servers.stream().distinct().toList();
   }
 
