@@ -3,9 +3,6 @@ package io.primacy.election.internal;
 /**
  * The kinds of records, as in {@code NAMESPACE/KIND/NAME}. These values are persisted, so they must
  * never change.
- *
- * <p>Keep this class to compile-time constants: stores use them too, and a store's class loader
- * cannot see this package.
  */
 public final class RecordKinds {
 

@@ -11,7 +11,8 @@ import java.util.List;
  * @param isMarked whether a recovery has replaced the owner with a mark, which earlier releases
  *     interpret as another server
  * @param isPromoted whether this server is known to be a promoted or restored copy of the owner
- * @param names the owners whose commits this server is known to have; the first is its own name.
+ * @param names the owners whose commits this server is known to have; the first is the name under
+ *     which it would own the tables. That is its own name, or in MySQL its cluster's if it has one.
  *     May be empty if the storage is trusted
  * @param difference describes, for an error message, how this server differs from the owner, if it
  *     does
