@@ -42,7 +42,7 @@ public record Candidacy(
   private static final int MAX_ATTRIBUTES = 16;
   private static final int MAX_VALUE_LENGTH = 200;
 
-  private static final Candidacy PLAIN = new Candidacy(0, true, Map.of());
+  private static final Candidacy PLAIN = new Candidacy(0, /* eligible= */ true, Map.of());
 
   public Candidacy {
     requirePriority(priority);

@@ -134,8 +134,8 @@ final class ConfigReader {
         provider,
         settings,
         oldStore,
-        false,
-        true);
+        /* clientOnly= */ false,
+        /* closesAtShutdown= */ true);
   }
 
   private Choice chooseProvider() {

@@ -188,7 +188,7 @@ public final class ElectionsConfig {
    * rights.
    */
   public ElectionsConfig asClientOnly() {
-    return with(timing, true, false);
+    return with(timing, /* isClientOnly= */ true, /* closesItself= */ false);
   }
 
   /**
@@ -196,7 +196,7 @@ public final class ElectionsConfig {
    * itself when the JVM shuts down. By default, {@link Elections} registers its own shutdown hook.
    */
   public ElectionsConfig closedByApplication() {
-    return with(timing, clientOnly, false);
+    return with(timing, clientOnly, /* closesItself= */ false);
   }
 
   /**

@@ -67,6 +67,16 @@ public record JobRun(
       long tookMillis,
       long missed,
       long settledAt) {
-    this(node, token, startedAt, result, tookMillis, missed, settledAt, "", 0, false);
+    this(
+        node,
+        token,
+        startedAt,
+        result,
+        tookMillis,
+        missed,
+        settledAt,
+        "",
+        0,
+        /* interrupted= */ false);
   }
 }

@@ -17,13 +17,15 @@ public final class NotLeadingException extends RuntimeException {
    */
   public static NotLeadingException without(String election) {
     return new NotLeadingException(
-        "This node does not lead '" + election + "'; the action did not run.", false);
+        "This node does not lead '" + election + "'; the action did not run.",
+        /* actionRan= */ false);
   }
 
   /** Creates the exception for a leadership that ended before the action began. */
   public static NotLeadingException before(String election, FencingToken token) {
     return new NotLeadingException(
-        "Leadership " + token + " of '" + election + "' is over; the action did not run.", false);
+        "Leadership " + token + " of '" + election + "' is over; the action did not run.",
+        /* actionRan= */ false);
   }
 
   /** Creates the exception for a leadership that ended while the action ran. */
@@ -35,7 +37,7 @@ public final class NotLeadingException extends RuntimeException {
             + election
             + "' ended while the action ran. Only a resource that checks the token rejects its"
             + " late writes.",
-        true);
+        /* actionRan= */ true);
   }
 
   /**
@@ -50,7 +52,7 @@ public final class NotLeadingException extends RuntimeException {
             + "' and token "
             + token
             + " can no longer write.",
-        true);
+        /* actionRan= */ true);
   }
 
   /** Returns whether the action ran, at least in part. */

@@ -73,7 +73,7 @@ public record ShardGroup(
     requirePositiveUpTo("The number of shards", count, MOST_SHARDS);
     Map<String, Integer> weights =
         IntStream.range(0, count).boxed().collect(Collectors.toMap(String::valueOf, shard -> 1));
-    return new ShardGroup(name, weights, true, 1, "", Duration.ofMinutes(1), 8);
+    return new ShardGroup(name, weights, /* numbered= */ true, 1, "", Duration.ofMinutes(1), 8);
   }
 
   /**
@@ -83,7 +83,7 @@ public record ShardGroup(
    * @param weights the relative cost of each shard
    */
   public static ShardGroup named(String name, Map<String, Integer> weights) {
-    return new ShardGroup(name, weights, false, 1, "", Duration.ofMinutes(1), 8);
+    return new ShardGroup(name, weights, /* numbered= */ false, 1, "", Duration.ofMinutes(1), 8);
   }
 
   /**

@@ -49,7 +49,7 @@ public record ElectionDetails(
         Optional.empty(),
         Map.of(),
         Optional.empty(),
-        false,
+        /* onDemand= */ false,
         view.token().isPresent() || !view.candidates().isEmpty(),
         OptionalLong.empty(),
         Map.of(),

@@ -49,7 +49,7 @@ public record BackendContext(
       Duration callTimeout,
       Duration lease,
       Environment environment) {
-    this(namespace, node, settings, callTimeout, lease, environment, false);
+    this(namespace, node, settings, callTimeout, lease, environment, /* clientOnly= */ false);
   }
 
   /* Stores convert these durations to the units of their client libraries, which would overflow. */

@@ -68,7 +68,7 @@ public final class Calls {
       Function<BackendException, T> unanswered) {
     CompletableFuture<T> call = new CompletableFuture<>();
     End end = trackWithTimeout(call, request, unanswered);
-    call.whenComplete((value, error) -> source.cancel(false));
+    call.whenComplete((value, error) -> source.cancel(/* mayInterruptIfRunning= */ false));
     source.whenComplete(
         (value, error) -> {
           if (error == null) {

@@ -88,7 +88,14 @@ public final class Setting<T> {
   public static Setting<String> text(String name, String meaning) {
     Parser<String> parser = Parser.joining(SettingForms::text);
     return new Setting<>(
-        name, meaning, "write a text that is not empty", parser, null, true, false, Kind.TEXT);
+        name,
+        meaning,
+        "write a text that is not empty",
+        parser,
+        null,
+        /* required= */ true,
+        /* secret= */ false,
+        Kind.TEXT);
   }
 
   /**
@@ -121,7 +128,14 @@ public final class Setting<T> {
   public static Setting<List<String>> command(String name, String meaning) {
     Parser<List<String>> parser = new Parser<>(SettingForms::list, SettingForms::command);
     return new Setting<>(
-        name, meaning, SettingForms.COMMAND_HINT, parser, null, true, false, Kind.VALUE);
+        name,
+        meaning,
+        SettingForms.COMMAND_HINT,
+        parser,
+        null,
+        /* required= */ true,
+        /* secret= */ false,
+        Kind.VALUE);
   }
 
   /**
@@ -135,7 +149,14 @@ public final class Setting<T> {
   public static <T> Setting<T> of(
       String name, String meaning, String form, Function<String, T> parser) {
     return new Setting<>(
-        name, meaning, form, Parser.joining(parser), null, true, false, Kind.VALUE);
+        name,
+        meaning,
+        form,
+        Parser.joining(parser),
+        null,
+        /* required= */ true,
+        /* secret= */ false,
+        Kind.VALUE);
   }
 
   /**
@@ -149,19 +170,19 @@ public final class Setting<T> {
         "write a text",
         Parser.joining(SettingForms::text),
         null,
-        false,
-        false,
+        /* required= */ false,
+        /* secret= */ false,
         Kind.PASS_THROUGH);
   }
 
   /** Returns a copy of this setting with a default value. */
   public Setting<T> withDefault(T value) {
-    return new Setting<>(name, meaning, form, parser, value, false, secret, kind);
+    return new Setting<>(name, meaning, form, parser, value, /* required= */ false, secret, kind);
   }
 
   /** Returns a copy of this setting that may be left out. */
   public Setting<T> optional() {
-    return new Setting<>(name, meaning, form, parser, null, false, secret, kind);
+    return new Setting<>(name, meaning, form, parser, null, /* required= */ false, secret, kind);
   }
 
   /**
@@ -169,7 +190,8 @@ public final class Setting<T> {
    * are ever printed.
    */
   public Setting<T> secret() {
-    return new Setting<>(name, meaning, form, parser, defaultValue, required, true, kind);
+    return new Setting<>(
+        name, meaning, form, parser, defaultValue, required, /* secret= */ true, kind);
   }
 
   /**

@@ -156,11 +156,12 @@ public final class Settings {
                 .computeIfAbsent(element.group(1), list -> new TreeMap<>())
                 .put(Integer.valueOf(element.group(2)), value);
           } else {
-            written.put(key, new Written(List.of(value), false));
+            written.put(key, new Written(List.of(value), /* isList= */ false));
           }
         });
     lists.forEach(
-        (key, values) -> written.put(key, new Written(List.copyOf(values.values()), true)));
+        (key, values) ->
+            written.put(key, new Written(List.copyOf(values.values()), /* isList= */ true)));
     return written;
   }
 

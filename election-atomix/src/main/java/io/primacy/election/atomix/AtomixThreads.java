@@ -16,6 +16,6 @@ final class AtomixThreads {
 
   /** Returns a factory for numbered daemon threads. Netty logs the failures of their tasks. */
   static ThreadFactory pool(String name) {
-    return new DefaultThreadFactory(name, true);
+    return new DefaultThreadFactory(name, /* daemon= */ true);
   }
 }

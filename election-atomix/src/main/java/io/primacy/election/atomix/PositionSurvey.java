@@ -82,7 +82,8 @@ final class PositionSurvey {
     if (stopped) {
       return;
     }
-    Duration delay = backoff.begin(System.nanoTime(), false); // A new voter has no lease.
+    Duration delay =
+        backoff.begin(System.nanoTime(), /* mayHaveLease= */ false); // A new voter has no lease.
     loop.schedule(delay, this::runRound);
     int others = network.membership().otherVoters().size();
     earlyQueriesLeft = others;

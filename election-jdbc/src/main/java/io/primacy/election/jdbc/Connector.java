@@ -96,7 +96,7 @@ public final class Connector<C extends SqlConnection> implements Callable<Record
       if (dialect.isWrongLogin(e)) {
         lastLoginFailure = explained;
         long now = System.nanoTime();
-        nextLoginNanos = now + backoff.begin(e, false, now).toNanos();
+        nextLoginNanos = now + backoff.begin(e, /* mayHaveLease= */ false, now).toNanos();
       }
       throw recordOpenFailure(explained);
     } catch (RuntimeException e) {

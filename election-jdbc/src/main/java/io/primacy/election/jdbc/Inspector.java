@@ -159,7 +159,8 @@ final class Inspector {
     }
     Set<String> previous = new HashSet<>(servers.previous());
     previous.add(Predecessors.UNKNOWN);
-    return new Servers(servers.id(), servers.name(), previous, Set.of(), List.of(), true);
+    return new Servers(
+        servers.id(), servers.name(), previous, Set.of(), List.of(), /* mayBeReplica= */ true);
   }
 
   private ServerState requireTables() throws SQLException {

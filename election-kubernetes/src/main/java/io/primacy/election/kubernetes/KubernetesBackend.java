@@ -97,7 +97,7 @@ final class KubernetesBackend implements ElectionBackend {
         "read " + key,
         unwrapped(records.read(path(key), deadline())),
         found -> {
-          found.ifPresent(record -> notifyEndpoint(key, record.value(), false));
+          found.ifPresent(record -> notifyEndpoint(key, record.value(), /* isOwnWrite= */ false));
           return found;
         },
         failure -> {
@@ -113,9 +113,11 @@ final class KubernetesBackend implements ElectionBackend {
         outcome -> {
           if (outcome instanceof WriteOutcome.Committed) {
             changeWatch.expectEvent(records.latestResourceVersion());
-            notifyEndpoint(key, value, true);
+            notifyEndpoint(key, value, /* isOwnWrite= */ true);
           } else if (outcome instanceof WriteOutcome.Conflict conflict) {
-            conflict.current().ifPresent(record -> notifyEndpoint(key, record.value(), false));
+            conflict
+                .current()
+                .ifPresent(record -> notifyEndpoint(key, record.value(), /* isOwnWrite= */ false));
           }
           return outcome;
         },

@@ -66,7 +66,7 @@ final class Drivers {
     }
     try {
       Object created =
-          Class.forName(className, true, Drivers.class.getClassLoader())
+          Class.forName(className, /* initialize= */ true, Drivers.class.getClassLoader())
               .getDeclaredConstructor()
               .newInstance();
       return created instanceof DataSource source ? Optional.of(source) : Optional.empty();
@@ -203,7 +203,10 @@ final class Drivers {
           Drivers.class.getClassLoader(), Thread.currentThread().getContextClassLoader()
         }) {
       try {
-        Object created = Class.forName(name, true, loader).getDeclaredConstructor().newInstance();
+        Object created =
+            Class.forName(name, /* initialize= */ true, loader)
+                .getDeclaredConstructor()
+                .newInstance();
         if (created instanceof Driver driver) {
           return Optional.of(driver);
         }

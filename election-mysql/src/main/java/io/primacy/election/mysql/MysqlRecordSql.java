@@ -64,7 +64,8 @@ final class MysqlRecordSql implements RecordSql {
   @Override
   public Found read(Collection<String> paths) throws SQLException {
     // This store never relies on a synchronous standby, so areReplicated is false.
-    return new Found(read(database, database.sameServerCondition(), paths), false);
+    return new Found(
+        read(database, database.sameServerCondition(), paths), /* areReplicated= */ false);
   }
 
   /**

@@ -62,7 +62,7 @@ final class SchemaLookup implements AutoCloseable {
         return;
       } catch (SQLException | RuntimeException e) {
         // No lease depends on this query (false), so the delay may grow.
-        backoff.await(e, false, () -> closed);
+        backoff.await(e, /* mayHaveLease= */ false, () -> closed);
       }
     }
   }

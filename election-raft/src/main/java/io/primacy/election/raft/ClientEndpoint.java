@@ -42,7 +42,7 @@ record ClientEndpoint(String host, int port) {
     try {
       socket.connect(address(), timeoutMillis);
       if (socket.getLocalSocketAddress().equals(socket.getRemoteSocketAddress())) {
-        socket.setSoLinger(true, 0); // Otherwise the port stays in use for a minute.
+        socket.setSoLinger(/* on= */ true, 0); // Otherwise the port stays in use for a minute.
         throw new ConnectException("Connection refused (the socket connected to itself)");
       }
       return socket;

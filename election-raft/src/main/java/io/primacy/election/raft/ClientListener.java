@@ -557,7 +557,7 @@ final class ClientListener implements AutoCloseable {
             memory.release(reservedBytes);
           });
       if (eldest != null) {
-        eldest.cancel(false);
+        eldest.cancel(/* mayInterruptIfRunning= */ false);
       }
     }
 
@@ -566,7 +566,7 @@ final class ClientListener implements AutoCloseable {
       synchronized (calls) {
         pending = List.copyOf(calls.values());
       }
-      pending.forEach(call -> call.cancel(false));
+      pending.forEach(call -> call.cancel(/* mayInterruptIfRunning= */ false));
     }
 
     private void reserveMemory(int bytes) throws IOException {

@@ -257,7 +257,7 @@ final class LogFile {
     try (FileChannel file =
         FileChannel.open(directory.resolve(ENTRIES), StandardOpenOption.WRITE)) {
       file.truncate(position);
-      file.force(true);
+      file.force(/* metaData= */ true);
     }
   }
 

@@ -78,7 +78,7 @@ record Metadata(long commitIndex, long term, @Nullable Address vote, boolean has
               + " vote");
     }
     if (bytes.length == 0) {
-      return new Metadata(0, 0, null, false);
+      return new Metadata(0, 0, null, /* hasChecksum= */ false);
     }
     ByteBuffer in = ByteBuffer.wrap(bytes);
     return new Metadata(in.getLong(), in.getLong(), readVote(in), hasChecksum);
@@ -86,7 +86,8 @@ record Metadata(long commitIndex, long term, @Nullable Address vote, boolean has
 
   /** Writes the whole file at once. */
   void write(RandomAccessFile file) throws IOException {
-    ByteArrayDataOutputStream encoded = new ByteArrayDataOutputStream(64, true);
+    ByteArrayDataOutputStream encoded =
+        new ByteArrayDataOutputStream(64, /* grow_exponentially= */ true);
     Util.writeAddress(vote, encoded);
     ByteBuffer out = ByteBuffer.allocate(SIZE);
     out.putLong(commitIndex).putLong(term);

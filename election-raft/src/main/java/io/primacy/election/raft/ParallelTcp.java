@@ -252,7 +252,7 @@ public final class ParallelTcp extends TCP {
       if (socket instanceof SSLSocket) {
         // Close without lingering, as JGroups does for its own connections. Otherwise closing waits
         // until a hung voter reads.
-        socket.setSoLinger(true, 0);
+        socket.setSoLinger(/* on= */ true, 0);
       }
       Address from = connection.peerAddress();
       if (!server.hasConnection(from) || server.localAddress().compareTo(from) < 0) {
@@ -317,7 +317,7 @@ public final class ParallelTcp extends TCP {
   private final class ObservedThreads extends LazyThreadFactory {
 
     ObservedThreads() {
-      super("jgroups", false, true);
+      super("jgroups", /* createDaemons= */ false, /* use_numbering= */ true);
     }
 
     @Override

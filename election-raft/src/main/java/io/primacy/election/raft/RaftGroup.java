@@ -328,7 +328,7 @@ final class RaftGroup {
   }
 
   private static void append(SafeRaft raft, byte[] command) {
-    raft.setAsync(command, 0, command.length, Options.create(true))
+    raft.setAsync(command, 0, command.length, Options.create(/* ignore_retval= */ true))
         .exceptionally(
             error -> {
               LOG.log(Level.DEBUG, "A command was not committed by this leader: " + error);

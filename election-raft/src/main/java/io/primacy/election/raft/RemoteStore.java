@@ -123,13 +123,13 @@ final class RemoteStore implements RecordStore {
   @Override
   public CompletableFuture<WriteResult> write(
       RequestId id, String path, long expected, byte[] value) {
-    return submit(id, path, expected, value, true);
+    return submit(id, path, expected, value, /* mayBeRenewal= */ true);
   }
 
   @Override
   public CompletableFuture<WriteResult> writeAudited(
       RequestId id, String path, long expected, byte[] value) {
-    return submit(id, path, expected, value, false);
+    return submit(id, path, expected, value, /* mayBeRenewal= */ false);
   }
 
   private CompletableFuture<WriteResult> submit(
@@ -190,7 +190,9 @@ final class RemoteStore implements RecordStore {
   public CompletableFuture<List<VoterStatus>> voters() {
     CompletableFuture<ReplicatedRecords.Reading> report =
         read(context.clientOnly() ? VoterStatesRecord.FRESH_PATH : VoterStatesRecord.RECENT_PATH);
-    Registration timer = loop.schedule(tenthsOfCallTimeout(6), () -> report.cancel(false));
+    Registration timer =
+        loop.schedule(
+            tenthsOfCallTimeout(6), () -> report.cancel(/* mayInterruptIfRunning= */ false));
     return report
         .thenApply(reading -> reading.record().flatMap(VoterStatesRecord::decode))
         .exceptionally(unanswered -> Optional.empty())
@@ -236,7 +238,7 @@ final class RemoteStore implements RecordStore {
       reads.values().forEach(read -> pending.add(read.result));
     }
     watchers.clear();
-    pending.forEach(result -> result.cancel(false));
+    pending.forEach(result -> result.cancel(/* mayInterruptIfRunning= */ false));
     connector.close();
     loop.close();
   }

@@ -230,7 +230,7 @@ final class SafeRaft extends RAFT {
     if (internal || failed) {
       throw new IllegalStateException(failed ? "The log has failed" : "Members do not change");
     }
-    return super.setAsync(buffer, offset, length, false, options);
+    return super.setAsync(buffer, offset, length, /* internal= */ false, options);
   }
 
   @Override
@@ -351,7 +351,13 @@ final class SafeRaft extends RAFT {
     all.add(
         0,
         new DownRequest(
-            new CompletableFuture<>(), write, 0, write.length, false, Options.create(true), false));
+            new CompletableFuture<>(),
+            write,
+            0,
+            write.length,
+            /* internal= */ false,
+            Options.create(/* ignore_retval= */ true),
+            /* readOnly= */ false));
     return all;
   }
 
@@ -573,7 +579,7 @@ final class SafeRaft extends RAFT {
       if (entries != null && entries.size() > 0) {
         accepted = compareAndAppend(previousIndex, previousTerm, List.of(entries.toArray()));
       }
-      safeRaft.commitLogTo(Math.min(leaderCommit, verifiedIndex), false);
+      safeRaft.commitLogTo(Math.min(leaderCommit, verifiedIndex), /* serializeResponse= */ false);
       // If an entry is missing, the leader continues after the last compared entry.
       return new AppendResult(
           accepted ? AppendResult.Result.OK : AppendResult.Result.FAIL_ENTRY_NOT_FOUND,
@@ -591,7 +597,7 @@ final class SafeRaft extends RAFT {
       if (known) {
         // Later entries may have been acknowledged, so they must not be dropped (§7).
         verifiedIndex = Math.max(verifiedIndex, snapshotIndex);
-        safeRaft.commitLogTo(snapshotIndex, false);
+        safeRaft.commitLogTo(snapshotIndex, /* serializeResponse= */ false);
         safeRaft.acknowledge(leader, verifiedIndex);
       } else {
         super.handleInstallSnapshotRequest(message, leader, snapshotIndex, term);

@@ -16,7 +16,7 @@ final class VoterChannel extends JChannel {
    * @param protocols from bottom to top
    */
   VoterChannel(List<Protocol> protocols) throws Exception {
-    super(false);
+    super(/* create_protocol_stack= */ false);
     prot_stack = new ProtocolStack().setChannel(this);
     for (Protocol protocol : protocols) {
       prot_stack.addProtocol(protocol);

@@ -134,7 +134,13 @@ final class ComponentRunner implements LeaderWork {
         log.write(() -> LOG.log(Level.WARNING, warning));
       }
       if (!awaitReturn(call, stopLimit(activation), activation)) {
-        abandon(call, component, activation, reports, "did not return from start", true);
+        abandon(
+            call,
+            component,
+            activation,
+            reports,
+            "did not return from start",
+            /* starting= */ true);
         throwUnlessCancelled(
             activation, startTimeoutMessage(component, limit) + ", and did not return", null);
         return;
@@ -210,7 +216,7 @@ final class ComponentRunner implements LeaderWork {
         String problem =
             "did not stop "
                 + (late ? "within " + limit.toMillis() + " ms" : "before the lease ended");
-        abandon(call, component, activation, reports, problem, false);
+        abandon(call, component, activation, reports, problem, /* starting= */ false);
         return;
       }
     }

@@ -13,21 +13,21 @@ import java.util.Optional;
 public enum LeaderState {
 
   /** The leader renews its session. */
-  LEADS(true),
+  LEADS(/* leads= */ true),
 
   /** The leadership was transferred, and the next leader has not confirmed it yet. */
-  TAKES_OVER(true),
+  TAKES_OVER(/* leads= */ true),
 
   /**
    * The leader has stopped renewing its session. Another node will take over, if one is eligible.
    */
-  SILENT(false),
+  SILENT(/* leads= */ false),
 
   /** The leader's session has ended. Another node will take over, if one is eligible. */
-  ENDED(false),
+  ENDED(/* leads= */ false),
 
   /** The record names no leader. */
-  NONE(false);
+  NONE(/* leads= */ false);
 
   private final boolean leads;
 

@@ -31,7 +31,15 @@ record LifecycleStateMachine(
     boolean mayLead) {
 
   static final LifecycleStateMachine INITIAL =
-      new LifecycleStateMachine(0, false, false, false, false, false, 0, false);
+      new LifecycleStateMachine(
+          0,
+          /* held= */ false,
+          /* started= */ false,
+          /* ending= */ false,
+          /* failed= */ false,
+          /* backsOff= */ false,
+          0,
+          /* mayLead= */ false);
 
   LifecycleState.Phase phase() {
     if (failed || stuck > 0) {
@@ -59,7 +67,14 @@ record LifecycleStateMachine(
     if (input instanceof Input.Elected elected) {
       return elected.token() > token
           ? new LifecycleStateMachine(
-              elected.token(), true, false, false, false, false, stuck, false)
+              elected.token(),
+              /* held= */ true,
+              /* started= */ false,
+              /* ending= */ false,
+              /* failed= */ false,
+              /* backsOff= */ false,
+              stuck,
+              /* mayLead= */ false)
           : this;
     }
     return input instanceof Input.OfLeadership event && event.token() == token
@@ -69,22 +84,27 @@ record LifecycleStateMachine(
 
   private LifecycleStateMachine onLeadershipEvent(Input.OfLeadership input) {
     if (input instanceof Input.Stopped) {
-      return with(false, false, false, failed);
+      return with(/* nowHeld= */ false, /* nowStarted= */ false, /* nowEnding= */ false, failed);
     }
     if (!held) {
       return this;
     }
     if (input instanceof Input.Over) {
-      return with(false, started, true, failed);
+      return with(/* nowHeld= */ false, started, /* nowEnding= */ true, failed);
     }
     if (ending) {
       return this;
     }
     if (input instanceof Input.Started) {
-      return with(true, true, false, false);
+      return with(
+          /* nowHeld= */ true,
+          /* nowStarted= */ true,
+          /* nowEnding= */ false,
+          /* nowFailed= */ false);
     }
     // The input is Asked or StartFailed. In both cases the components begin to stop.
-    return with(true, started, true, input instanceof Input.StartFailed);
+    return with(
+        /* nowHeld= */ true, started, /* nowEnding= */ true, input instanceof Input.StartFailed);
   }
 
   /*

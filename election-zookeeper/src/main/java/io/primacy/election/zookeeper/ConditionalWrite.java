@@ -267,7 +267,8 @@ final class ConditionalWrite {
   private void completeAsCommitted(long version, int dataVersion, long markId) {
     connection.onWriteCommitted();
     // The record fits into a response (true), since this process has just written it.
-    versions.remember(path, new CachedVersion(version, dataVersion, markId, true));
+    versions.remember(
+        path, new CachedVersion(version, dataVersion, markId, /* fitsInResponse= */ true));
     call.complete(new WriteOutcome.Committed(version));
   }
 

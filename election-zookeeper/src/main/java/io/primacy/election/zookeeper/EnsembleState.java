@@ -24,7 +24,10 @@ record EnsembleState(
       new EnsembleState(
           Phase.ENDED,
           Optional.empty(),
-          new History(false, false, true),
+          new History(
+              /* usedMember= */ false,
+              /* usedStandalone= */ false,
+              /* lastServerWasMember= */ true),
           Optional.empty(),
           Optional.empty());
 

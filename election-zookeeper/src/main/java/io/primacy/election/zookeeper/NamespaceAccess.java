@@ -88,7 +88,7 @@ final class NamespaceAccess {
     connection.whenConnected(
         call,
         session -> {
-          check(session.zooKeeper(), localSessionPath, call, false)
+          check(session.zooKeeper(), localSessionPath, call, /* identityAdded= */ false)
               .thenCompose(
                   findings ->
                       findings.isEmpty()
@@ -161,7 +161,9 @@ final class NamespaceAccess {
                   : forEachInBatches(
                           toRestrict,
                           znode -> setAcl(zooKeeper, znode, restrictedAcl(znode, writers)))
-                      .thenCompose(changed -> check(zooKeeper, localSessionPath, call, true));
+                      .thenCompose(
+                          changed ->
+                              check(zooKeeper, localSessionPath, call, /* identityAdded= */ true));
             });
   }
 
@@ -333,7 +335,7 @@ final class NamespaceAccess {
     CompletableFuture<List<String>> response = new CompletableFuture<>();
     zooKeeper.getChildren(
         path,
-        false,
+        /* watch= */ false,
         (int rc, String requestPath, Object context, List<String> names) ->
             complete(response, rc, path, names, List.of()),
         null);
@@ -347,7 +349,8 @@ final class NamespaceAccess {
         znode.path,
         acl,
         znode.stat.getAversion(),
-        (rc, requestPath, context, stat) -> complete(response, rc, znode.path, true, false),
+        (rc, requestPath, context, stat) ->
+            complete(response, rc, znode.path, /* result= */ true, /* resultIfChanged= */ false),
         null);
     return response;
   }

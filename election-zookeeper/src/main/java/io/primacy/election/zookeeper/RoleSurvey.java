@@ -123,7 +123,8 @@ record RoleSurvey(
   private CompletableFuture<Answer> queryWithTimeout(InetSocketAddress server) {
     CompletableFuture<Answer> answer = query(server);
     loop.schedule(
-        timeout, () -> answer.complete(new Answer(hostAndPort(server), false, "timed out")));
+        timeout,
+        () -> answer.complete(new Answer(hostAndPort(server), /* reached= */ false, "timed out")));
     return answer;
   }
 
@@ -133,17 +134,17 @@ record RoleSurvey(
     Runnable request =
         () -> {
           try {
-            answer.complete(new Answer(name, true, sendSrvr(server)));
+            answer.complete(new Answer(name, /* reached= */ true, sendSrvr(server)));
           } catch (UnknownHostException e) {
-            answer.complete(new Answer(name, false, "its name has no address"));
+            answer.complete(new Answer(name, /* reached= */ false, "its name has no address"));
           } catch (IOException | X509Exception | RuntimeException e) {
-            answer.complete(new Answer(name, false, String.valueOf(e.getMessage())));
+            answer.complete(new Answer(name, /* reached= */ false, String.valueOf(e.getMessage())));
           }
         };
     try {
       ZookeeperThreads.daemon("zookeeper-survey", request).start();
     } catch (OutOfMemoryError noThread) {
-      answer.complete(new Answer(name, false, NO_THREAD_MESSAGE));
+      answer.complete(new Answer(name, /* reached= */ false, NO_THREAD_MESSAGE));
     }
     return answer;
   }

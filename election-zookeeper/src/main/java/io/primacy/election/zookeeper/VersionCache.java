@@ -16,7 +16,7 @@ final class VersionCache {
   private static final int MAX_VERSIONS = 32_768;
 
   private final Map<String, CachedVersion> versions = // Guarded by itself.
-      new LinkedHashMap<>(16, 0.75f, true) {
+      new LinkedHashMap<>(16, 0.75f, /* accessOrder= */ true) {
         private static final long serialVersionUID = 1L;
 
         @Override
@@ -39,7 +39,11 @@ final class VersionCache {
       versions.put(
           path,
           new CachedVersion(
-              entry.version(), entry.dataVersion(), entry.markId(), false, entry.trusted()));
+              entry.version(),
+              entry.dataVersion(),
+              entry.markId(),
+              /* fitsInResponse= */ false,
+              entry.trusted()));
       return entry.fitsInResponse() ? Size.FITS : Size.MAY_BE_TOO_LARGE;
     }
   }
@@ -73,7 +77,7 @@ final class VersionCache {
                   entry.dataVersion(),
                   entry.markId(),
                   entry.fitsInResponse(),
-                  false));
+                  /* trusted= */ false));
     }
   }
 
@@ -99,7 +103,7 @@ final class VersionCache {
 
     /** Creates a trusted entry for a version that the connected server has just returned. */
     CachedVersion(long version, int dataVersion, long markId, boolean fitsInResponse) {
-      this(version, dataVersion, markId, fitsInResponse, true);
+      this(version, dataVersion, markId, fitsInResponse, /* trusted= */ true);
     }
   }
 }

@@ -129,7 +129,7 @@ final class ZookeeperSession {
     reads.onSingleReadSent();
     zooKeeper.exists(
         path,
-        false,
+        /* watch= */ false,
         (int rc, String requestPath, Object context, Stat stat) -> {
           try {
             reads.onSingleReadFinished();
@@ -152,7 +152,7 @@ final class ZookeeperSession {
     reads.onSingleReadSent();
     zooKeeper.getData(
         path,
-        false,
+        /* watch= */ false,
         (int rc, String requestPath, Object context, byte[] data, Stat stat) -> {
           try {
             reads.onSingleReadFinished();
@@ -183,7 +183,7 @@ final class ZookeeperSession {
   }
 
   private void catchUpIfNeeded() {
-    if (!caughtUp && catchingUp.compareAndSet(false, true)) {
+    if (!caughtUp && catchingUp.compareAndSet(/* expectedValue= */ false, /* newValue= */ true)) {
       catchUp(() -> catchingUp.set(false), code -> catchingUp.set(false));
     }
   }
@@ -278,7 +278,7 @@ final class ZookeeperSession {
     zooKeeper.removeAllWatches(
         path,
         WatcherType.Any,
-        true,
+        /* local= */ true,
         (rc, requestPath, context) -> dispatchResult(rc, () -> {}, onFailure),
         null);
   }

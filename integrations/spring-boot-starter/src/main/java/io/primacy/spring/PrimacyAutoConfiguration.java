@@ -162,7 +162,8 @@ public class PrimacyAutoConfiguration {
     return new LeaderOnlyProcessor(
         lifecycle,
         owners,
-        environment.getProperty("spring.aop.proxy-target-class", Boolean.class, true));
+        environment.getProperty(
+            "spring.aop.proxy-target-class", Boolean.class, /* defaultValue= */ true));
   }
 
   @Bean

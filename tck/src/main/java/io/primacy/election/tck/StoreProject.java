@@ -90,7 +90,12 @@ record StoreProject(
             .collect(joining());
     boolean hasContainers = originalPom.contains("org.testcontainers");
     return new StoreProject(
-            example, "io.primacy.example", false, hasContainers, version, repositories)
+            example,
+            "io.primacy.example",
+            /* isBlocking= */ false,
+            hasContainers,
+            version,
+            repositories)
         .render(template)
         .replace("\n  <dependencies>", "\n" + managed + "  <dependencies>")
         .replace("    <!-- Add the client library of the store here. -->\n", libraries)

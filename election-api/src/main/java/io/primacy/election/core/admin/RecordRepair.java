@@ -94,7 +94,7 @@ final class RecordRepair {
         .store()
         .read(
             key,
-            false,
+            /* urgent= */ false,
             found -> {
               // Null means that the read failed. A missing record is an empty Optional.
               if (found == null) {
@@ -150,7 +150,7 @@ final class RecordRepair {
     if (key.kind().equals(RecordKinds.SESSIONS)) {
       long highestUsed = Math.max(version, largestValue(text, "incarnation", maxPlausible));
       return new SessionRecord(
-              highestUsed, highestUsed + 1, SessionRecord.NO_RUN, 0, leaseMillis, false)
+              highestUsed, highestUsed + 1, SessionRecord.NO_RUN, 0, leaseMillis, /* open= */ false)
           .withNote(SessionRecord.AT, Long.toString(wallMillis))
           .withNote("repaired-by", by.name())
           .withNote("reason", by.reason())
@@ -191,7 +191,7 @@ final class RecordRepair {
             key,
             version,
             replacement,
-            false,
+            /* urgent= */ false,
             outcome -> {
               if (outcome instanceof WriteOutcome.Committed) {
                 onSuccess.run();

@@ -727,7 +727,7 @@ public record ElectionRules(
     }
     if (holder.incarnation() > localNode.incarnation()) {
       // Another process has taken over this node's session; the next renewal detects it.
-      return new Peer.Status.PossiblyLeading(Timer.NEVER, false);
+      return new Peer.Status.PossiblyLeading(Timer.NEVER, /* renewalPostpones= */ false);
     }
     // The holder is an earlier session of this node. The current session proves that the earlier
     // one has ended, unless the session record was deleted in between: then the earlier process may
@@ -738,7 +738,7 @@ public record ElectionRules(
             : safety.expiresAt(localNode.openedAtNanos(), holder.leaseMillis(), timing);
     return now - until >= 0
         ? new Peer.Status.Gone()
-        : new Peer.Status.PossiblyLeading(until, false);
+        : new Peer.Status.PossiblyLeading(until, /* renewalPostpones= */ false);
   }
 
   private long nextEpoch(ElectionState state, ElectionRecord record) {

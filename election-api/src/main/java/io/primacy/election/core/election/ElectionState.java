@@ -64,7 +64,7 @@ record ElectionState(
   static final ElectionState INITIAL =
       new ElectionState(
           Optional.empty(),
-          false,
+          /* seen= */ false,
           0,
           Optional.empty(),
           Optional.empty(),
@@ -142,7 +142,7 @@ record ElectionState(
       boolean late) {
 
     Transfer(String cause, Optional<String> target, Optional<Actor> by) {
-      this(cause, target, by, Optional.empty(), false);
+      this(cause, target, by, Optional.empty(), /* late= */ false);
     }
 
     /**
@@ -275,7 +275,10 @@ record ElectionState(
     return with(
         draft ->
             draft.transfer =
-                transfer.map(t -> new Transfer(t.cause(), t.target(), t.by(), t.request(), true)));
+                transfer.map(
+                    t ->
+                        new Transfer(
+                            t.cause(), t.target(), t.by(), t.request(), /* late= */ true)));
   }
 
   /** Marks the epoch as used, so that this process never leads it or a lower one from now on. */

@@ -59,7 +59,7 @@ record HandoverRules(ElectionRules rules) {
 
       @Override
       public Waiting withFreshRecord() {
-        return new Waiting(request, requestedAt, until, true, obstacle);
+        return new Waiting(request, requestedAt, until, /* recordIsFresh= */ true, obstacle);
       }
     }
 
@@ -81,7 +81,7 @@ record HandoverRules(ElectionRules rules) {
 
       @Override
       public Stopping withLateWork() {
-        return new Stopping(request, target, epoch, oldLeader, until, true);
+        return new Stopping(request, target, epoch, oldLeader, until, /* late= */ true);
       }
 
       /** Returns the transfer that the leader writes after its work has stopped. */
@@ -93,7 +93,7 @@ record HandoverRules(ElectionRules rules) {
               case WITHDRAW -> Cause.WITHDRAW;
             };
         Optional<String> id = request.by().map(operator -> request.id());
-        return new Transfer(cause, target, request.by(), id, false);
+        return new Transfer(cause, target, request.by(), id, /* late= */ false);
       }
     }
 
@@ -110,7 +110,7 @@ record HandoverRules(ElectionRules rules) {
 
   static Handover.Waiting accept(HandoverRequest request, Timing timing, long now) {
     long until = now + timing.lease().toNanos(); // Every live node renews its session by then.
-    return new Handover.Waiting(request, now, until, false, Optional.empty());
+    return new Handover.Waiting(request, now, until, /* recordIsFresh= */ false, Optional.empty());
   }
 
   Handover next(Handover handover, ElectionState state) {
@@ -118,10 +118,10 @@ record HandoverRules(ElectionRules rules) {
       return start(waiting, state);
     }
     if (handover instanceof Handover.Stopping stopping) {
-      return trackProgress(stopping, false, state);
+      return trackProgress(stopping, /* wasNamed= */ false, state);
     }
     if (handover instanceof Handover.Named named) {
-      return trackProgress(named.before(), true, state);
+      return trackProgress(named.before(), /* wasNamed= */ true, state);
     }
     return handover;
   }
@@ -167,7 +167,7 @@ record HandoverRules(ElectionRules rules) {
         state.leadership().epoch(),
         self,
         rules.now() + timing.drainLimit().plus(timing.lease().multipliedBy(2)).toNanos(),
-        false);
+        /* late= */ false);
   }
 
   /** Returns whether the operator has cancelled this request. */

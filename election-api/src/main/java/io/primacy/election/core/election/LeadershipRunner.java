@@ -183,7 +183,9 @@ public final class LeadershipRunner {
   void stop(EndReason reason) {
     HeldLeadership leadership = requireNonNull(held, "stopped while leading");
     if (isStuck() && leadership.tryTakeGrant()) {
-      reportStopped(leadership, false); // Its work will never start, so there is nothing to drain.
+      reportStopped(
+          leadership,
+          /* late= */ false); // Its work will never start, so there is nothing to drain.
       return;
     }
     if (reason == EndReason.CONTENDER_FAILED) {
@@ -200,7 +202,7 @@ public final class LeadershipRunner {
   }
 
   private void callStop(HeldLeadership leadership, EndReason reason) {
-    Timer timer = context.timer(() -> listener.stopped(true));
+    Timer timer = context.timer(() -> listener.stopped(/* late= */ true));
     timer.set(context.now() + context.timing().drainLimit().toNanos());
     drainTimer = timer;
     EndReason reported = leadership.setEndReasonIfAbsent(reason);

@@ -74,7 +74,7 @@ final class StoredJobs implements JobHistory, RecordClient.Listener<JobsRecord> 
     this.key = new RecordKey(RecordKinds.JOBS, election);
     this.node = node;
     this.context = context;
-    this.record = new RecordClient<>(key, JobsRecord.FORMAT, context, false, this);
+    this.record = new RecordClient<>(key, JobsRecord.FORMAT, context, /* urgent= */ false, this);
   }
 
   // ---- For all threads

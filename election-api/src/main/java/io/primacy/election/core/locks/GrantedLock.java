@@ -187,12 +187,12 @@ final class GrantedLock implements HeldLock {
 
     @Override
     public void abandon() {
-      remove(true);
+      remove(/* abandons= */ true);
     }
 
     @Override
     public void close() {
-      remove(false);
+      remove(/* abandons= */ false);
     }
 
     private void remove(boolean abandons) {

@@ -86,7 +86,8 @@ final class LockBucket implements RecordClient.Listener<LockRecord> {
     this.context = scope.context();
     this.turns = turns;
     this.record =
-        new RecordClient<>(LockRecord.key(set, number), LockRecord.FORMAT, context, false, this);
+        new RecordClient<>(
+            LockRecord.key(set, number), LockRecord.FORMAT, context, /* urgent= */ false, this);
     this.watch = new BucketWatch(record, scope, this::decideSoon);
     this.retryTimer = context.timer(decideTask);
   }

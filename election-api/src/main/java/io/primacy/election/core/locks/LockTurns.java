@@ -31,7 +31,9 @@ final class LockTurns implements RecordClient.Listener<TurnRecord> {
 
   LockTurns(String set, CoreContext context) {
     this.context = context;
-    this.record = new RecordClient<>(TurnRecord.key(set), TurnRecord.FORMAT, context, false, this);
+    this.record =
+        new RecordClient<>(
+            TurnRecord.key(set), TurnRecord.FORMAT, context, /* urgent= */ false, this);
     this.runStartedAt = context.now();
     this.lastRequestAt = runStartedAt - context.timing().callTimeout().toNanos();
   }

@@ -53,7 +53,7 @@ final class Call {
      * limit is enforced even if a backend breaks its contract and never answers.
      */
     Limit withTimeoutMultipliedBy(int factor) {
-      return new Limit(length.multipliedBy(factor), time, loop, false);
+      return new Limit(length.multipliedBy(factor), time, loop, /* trustsBackend= */ false);
     }
 
     /** Runs the work as one call. Like a backend, reports a failure without wrapping it. */

@@ -18,7 +18,8 @@ record MoveContext(BackendContext backend, MoveSafety safety, Call.Limit calls) 
         backend,
         safety,
         // With trustsBackend = true, a call's first request relies on the backend's own timeout.
-        new Call.Limit(backend.callTimeout(), backend.environment().time(), loop, true));
+        new Call.Limit(
+            backend.callTimeout(), backend.environment().time(), loop, /* trustsBackend= */ true));
   }
 
   /**

@@ -70,14 +70,16 @@ public final class Mover {
   /** See {@link Operations#pendingMove}. It changes nothing. */
   public CompletableFuture<StoreMove> inspect() {
     return translateFailure(
-        readStage(false)
+        readStage(/* forWriting= */ false)
             .thenCompose(
                 stage ->
                     switch (stage) {
                       case UNPAIRED, PAIRED ->
-                          scan(false).thenApply(found -> view(StoreMove.Phase.PREPARING, found));
+                          scan(/* latest= */ false)
+                              .thenApply(found -> view(StoreMove.Phase.PREPARING, found));
                       case UNDER_WAY ->
-                          scan(false).thenApply(found -> view(StoreMove.Phase.MOVING, found));
+                          scan(/* latest= */ false)
+                              .thenApply(found -> view(StoreMove.Phase.MOVING, found));
                       case ARRIVED ->
                           completedFuture(
                               view(StoreMove.Phase.MOVED, new SourceScan(Map.of(), "")));
@@ -110,7 +112,7 @@ public final class Mover {
     if (stepsLeft == 0) {
       return failedFuture(new BackendException("other processes keep changing " + StoreState.KEY));
     }
-    return readStage(true)
+    return readStage(/* forWriting= */ true)
         .thenCompose(
             stage ->
                 switch (stage) {
@@ -127,7 +129,7 @@ public final class Mover {
   private CompletableFuture<Stage> readStage(boolean forWriting) {
     return withRetries(
         call ->
-            (forWriting ? oldStore.confirm(call) : oldStore.load(call, false))
+            (forWriting ? oldStore.confirm(call) : oldStore.load(call, /* forWriting= */ false))
                 .thenCompose(read -> stores.checkOldStore(call, forWriting))
                 .thenCompose(checked -> stores.checkNewStore(call, forWriting)));
   }
@@ -139,12 +141,12 @@ public final class Mover {
    */
   private CompletableFuture<Void> leaveOldStore(Request request) {
     boolean force = request.force;
-    return scan(true)
+    return scan(/* latest= */ true)
         .thenCompose(first -> createPlaceholders(requireMovable(first, force), force))
         .thenCompose(reserved -> withRetries(this::probe))
         .thenCompose(
             probe ->
-                scan(true)
+                scan(/* latest= */ true)
                     .thenApply(
                         second ->
                             Math.max(

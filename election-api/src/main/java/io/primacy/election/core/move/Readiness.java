@@ -102,7 +102,7 @@ final class Readiness {
 
   private CompletableFuture<Stage> checkNewStore(Call call) {
     return stores
-        .checkNewStore(call, true)
+        .checkNewStore(call, /* forWriting= */ true)
         .thenCompose(
             stage ->
                 stage == Stage.PAIRED && hasUnguardedPeer

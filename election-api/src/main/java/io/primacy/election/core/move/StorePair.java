@@ -74,7 +74,7 @@ record StorePair(TrackedStore oldStore, TrackedStore newStore, MoveContext conte
    * @param forWriting whether to reserve the store, if it is unused
    */
   CompletableFuture<Stage> checkNewStore(Call call, boolean forWriting) {
-    return (forWriting ? newStore.confirm(call) : newStore.load(call, false))
+    return (forWriting ? newStore.confirm(call) : newStore.load(call, /* forWriting= */ false))
         .thenCompose(
             found ->
                 stageWith(found) == Stage.UNPAIRED

@@ -108,7 +108,7 @@ public record ElectionRecord(
   public record Holder(String node, long incarnation, long leaseMillis, boolean confirmed) {
 
     public Holder(String node, long incarnation, long leaseMillis) {
-      this(node, incarnation, leaseMillis, true);
+      this(node, incarnation, leaseMillis, /* confirmed= */ true);
     }
   }
 
@@ -303,7 +303,7 @@ public record ElectionRecord(
     return with(
         draft -> {
           draft.answerOnLeaderChange(HandoverOutcome.OVERTAKEN);
-          draft.setLeader(leader, newEpoch, cause, true);
+          draft.setLeader(leader, newEpoch, cause, /* confirmed= */ true);
         });
   }
 
@@ -313,7 +313,7 @@ public record ElectionRecord(
     return with(
         draft -> {
           draft.answerOnLeaderChange(answer);
-          draft.setLeader(leader, newEpoch, cause, false);
+          draft.setLeader(leader, newEpoch, cause, /* confirmed= */ false);
           if (cause.word().equals(Cause.FAILBACK)) {
             draft.failbacks = appendBounded(failbacks, cause.wallMillis(), Failback.MOST_MOVES);
           }
@@ -325,7 +325,10 @@ public record ElectionRecord(
     return with(
         draft ->
             draft.holder =
-                holder.map(h -> new Holder(h.node(), h.incarnation(), h.leaseMillis(), true)));
+                holder.map(
+                    h ->
+                        new Holder(
+                            h.node(), h.incarnation(), h.leaseMillis(), /* confirmed= */ true)));
   }
 
   /** Returns a copy without a leader. */

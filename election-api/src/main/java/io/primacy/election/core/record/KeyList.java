@@ -28,7 +28,7 @@ public record KeyList(long version, boolean closed, Set<String> keys) {
   public static final List<RecordKey> ALL =
       IntStream.range(0, 16).mapToObj(n -> new RecordKey(RecordKinds.MOVES, "keys-" + n)).toList();
 
-  public static final KeyList EMPTY = new KeyList(0, false, Set.of());
+  public static final KeyList EMPTY = new KeyList(0, /* closed= */ false, Set.of());
 
   private static final String CLOSED = "closed";
 
@@ -51,7 +51,7 @@ public record KeyList(long version, boolean closed, Set<String> keys) {
   }
 
   public KeyList close() {
-    return new KeyList(version, true, keys);
+    return new KeyList(version, /* closed= */ true, keys);
   }
 
   /** Returns whether a store accepts this list, even after it has been closed. */

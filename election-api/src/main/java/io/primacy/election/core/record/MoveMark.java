@@ -32,11 +32,11 @@ public record MoveMark(boolean forwards, String placeholder, byte[] content) {
       Pattern.compile("(" + MOVED + "|" + RESERVED + ")\nplaceholder=(\\p{XDigit}{0,16})\n");
 
   public static MoveMark placeholder(String id) {
-    return new MoveMark(false, id, new byte[0]);
+    return new MoveMark(/* forwards= */ false, id, new byte[0]);
   }
 
   public static MoveMark forwarding(String placeholder, byte[] content) {
-    return new MoveMark(true, placeholder, content);
+    return new MoveMark(/* forwards= */ true, placeholder, content);
   }
 
   /** Parses a stored record as a mark. Returns empty if the record is ordinary or absent. */

@@ -129,7 +129,7 @@ public record Notes(List<Line> lines) {
   }
 
   public Notes withFinished(long epoch) {
-    return withFlag(FINISHED, epoch, true);
+    return withFlag(FINISHED, epoch, /* set= */ true);
   }
 
   /**
@@ -158,7 +158,8 @@ public record Notes(List<Line> lines) {
    * a candidate, or has just lost its last one.
    */
   public Notes withUse(long epoch, boolean hasCandidates) {
-    return withFlag(USED, 0, epoch == 0 && !hasCandidates).withFlag(UNUSED, epoch, false);
+    return withFlag(USED, 0, epoch == 0 && !hasCandidates)
+        .withFlag(UNUSED, epoch, /* set= */ false);
   }
 
   /**

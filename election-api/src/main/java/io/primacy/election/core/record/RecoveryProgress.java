@@ -104,7 +104,15 @@ public record RecoveryProgress(
 
   public RecoveryProgress withLoss() {
     return new RecoveryProgress(
-        id, server, serverName, previousServers, cause, rememberedVersion, evidence, floor, true);
+        id,
+        server,
+        serverName,
+        previousServers,
+        cause,
+        rememberedVersion,
+        evidence,
+        floor,
+        /* hasLoss= */ true);
   }
 
   public byte[] encode() {

@@ -135,7 +135,7 @@ public record SessionRecord(
 
   /** Returns the record of a node that has not had a session yet. */
   public static SessionRecord fresh(long leaseMillis) {
-    return new SessionRecord(0, 0, NO_RUN, 0, leaseMillis, false);
+    return new SessionRecord(0, 0, NO_RUN, 0, leaseMillis, /* open= */ false);
   }
 
   /** Returns a closed copy that covers an incarnation which is proven to have ended. */
@@ -169,7 +169,7 @@ public record SessionRecord(
         run,
         sequence,
         leaseMillis,
-        false,
+        /* open= */ false,
         notes,
         unknownLines);
   }

@@ -41,7 +41,7 @@ record ForcedRecovery(Set<Long> earlierFloorTimes, boolean hasBegun) {
         .flatMap(RecoveryProgress::floor)
         .map(Floor::wallMillis)
         .ifPresent(floors::add);
-    return new ForcedRecovery(floors, false).afterInspection(first);
+    return new ForcedRecovery(floors, /* hasBegun= */ false).afterInspection(first);
   }
 
   /** Returns the state after a further inspection. */

@@ -73,7 +73,7 @@ public record SuspectRecords(
             session.run(),
             session.sequence(),
             session.leaseMillis(),
-            false,
+            /* open= */ false,
             at == null ? Map.of() : Map.of(SessionRecord.AT, at),
             List.of());
   }

@@ -42,7 +42,8 @@ public record Peer(
   /** The count is capped, because it would overflow after some years. */
   private static final int MAX_COUNTED_RENEWALS = 1_000;
 
-  public static final Peer UNSEEN = new Peer(false, 0, Optional.empty(), 0, 0, 0, 0, false);
+  public static final Peer UNSEEN =
+      new Peer(/* seen= */ false, 0, Optional.empty(), 0, 0, 0, 0, /* damaged= */ false);
 
   /** Whether a leader may still lead. */
   public sealed interface Status {
@@ -84,7 +85,7 @@ public record Peer(
             && content.get().incarnation() == session.get().incarnation();
     boolean open = content.filter(SessionRecord::open).isPresent();
     return new Peer(
-        true,
+        /* seen= */ true,
         newVersion,
         content,
         now,
@@ -92,7 +93,7 @@ public record Peer(
         renewed ? 1 + Math.min(MAX_COUNTED_RENEWALS, renewals) : 0,
         // A closed record may have been written by another node, so it is no sign of life.
         open || !seen ? now : lastWriteSeenAt,
-        false);
+        /* damaged= */ false);
   }
 
   public Peer withDamage() {
@@ -104,7 +105,7 @@ public record Peer(
         firstIncarnationSince,
         renewals,
         lastWriteSeenAt,
-        true);
+        /* damaged= */ true);
   }
 
   /**
@@ -119,14 +120,17 @@ public record Peer(
       return new Status.Gone();
     }
     if (damaged) {
-      return new Status.PossiblyLeading(Timer.NEVER, true); // Until the record is repaired.
+      return new Status.PossiblyLeading(
+          Timer.NEVER, /* renewalPostpones= */ true); // Until the record is repaired.
     }
     SessionRecord found = session.orElseGet(() -> SessionRecord.fresh(holder.leaseMillis()));
     if (session.isPresent() && found.firstIncarnation() > holder.incarnation()) {
       // An operator deleted the record that this holder renewed. The holder cannot renew the new
       // record, so one lease is enough to wait.
       long until = safety.expiresAt(firstIncarnationSince, holder.leaseMillis(), timing);
-      return now - until >= 0 ? new Status.Gone() : new Status.PossiblyLeading(until, false);
+      return now - until >= 0
+          ? new Status.Gone()
+          : new Status.PossiblyLeading(until, /* renewalPostpones= */ false);
     }
     boolean isHoldersSession = found.incarnation() == holder.incarnation();
     long lease =
@@ -136,7 +140,7 @@ public record Peer(
     long until = safety.expiresAt(versionSince, lease, timing);
     return now - until >= 0
         ? new Status.Expired(version, found.closedFor(holder.incarnation()))
-        : new Status.PossiblyLeading(until, true);
+        : new Status.PossiblyLeading(until, /* renewalPostpones= */ true);
   }
 
   /**

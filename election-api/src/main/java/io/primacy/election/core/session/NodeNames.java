@@ -92,7 +92,7 @@ final class NodeNames {
         .store()
         .read(
             key(number),
-            true,
+            /* urgent= */ true,
             answer -> {
               // A null answer means that the read has failed.
               if (searching && answer != null) {
@@ -120,7 +120,7 @@ final class NodeNames {
       read(number + 1);
       return;
     }
-    names.tailMap(number, false).clear();
+    names.tailMap(number, /* inclusive= */ false).clear();
     lowestFree(now).ifPresentOrElse(this::finish, this::scheduleRetry);
   }
 
@@ -170,16 +170,16 @@ final class NodeNames {
    */
   private record Name(Peer session, boolean inUse) {
 
-    static final Name UNSEEN = new Name(Peer.UNSEEN, false);
+    static final Name UNSEEN = new Name(Peer.UNSEEN, /* inUse= */ false);
 
     Name afterRead(Optional<StoredRecord> record, long now) {
       if (record.isEmpty()) {
-        return new Name(session.after(0, Optional.empty(), now), false);
+        return new Name(session.after(0, Optional.empty(), now), /* inUse= */ false);
       }
       Optional<SessionRecord> content =
           SessionRecord.FORMAT.refusingBlocked().decoder().tryDecode(record.get().value());
       if (content.isEmpty()) {
-        return new Name(Peer.UNSEEN, true);
+        return new Name(Peer.UNSEEN, /* inUse= */ true);
       }
       long version = record.get().version();
       boolean renewed = session.seen() && version != session.version();

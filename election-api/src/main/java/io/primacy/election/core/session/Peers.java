@@ -151,7 +151,7 @@ public final class Peers {
               new RecordKey(RecordKinds.SESSIONS, node),
               SessionRecord.FORMAT,
               context,
-              false,
+              /* urgent= */ false,
               this);
       record.follow();
     }

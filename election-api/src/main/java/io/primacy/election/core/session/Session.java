@@ -135,7 +135,7 @@ public final class Session implements RecordClient.Listener<SessionRecord> {
         new RecordKey(RecordKinds.SESSIONS, name),
         SessionRecord.FORMAT.refusingBlocked(),
         context,
-        true,
+        /* urgent= */ true,
         this);
   }
 
@@ -303,11 +303,11 @@ public final class Session implements RecordClient.Listener<SessionRecord> {
       hasSentOpen = true;
       sessionLease.rememberPrevious(seen.session());
       seen.session().ifPresent(pace::mergeHistory);
-      write(opening.session(), true, opening.leaseMillis());
+      write(opening.session(), /* staysOpen= */ true, opening.leaseMillis());
     } else if (decision instanceof Decision.Renew renewal) {
-      write(renewal.session(), true, renewal.leaseMillis());
+      write(renewal.session(), /* staysOpen= */ true, renewal.leaseMillis());
     } else if (decision instanceof Decision.Close closing) {
-      write(closing.session(), false, closing.leaseMillis());
+      write(closing.session(), /* staysOpen= */ false, closing.leaseMillis());
     }
     return true;
   }

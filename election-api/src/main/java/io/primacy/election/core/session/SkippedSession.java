@@ -42,7 +42,7 @@ final class SkippedSession {
                     .store()
                     .read(
                         key,
-                        false,
+                        /* urgent= */ false,
                         answer -> {
                           // A null answer means that the read has failed.
                           if (answer == null) {
@@ -94,7 +94,7 @@ final class SkippedSession {
               seen.version(),
               closed,
               WritePurpose.SWEEP_SESSION,
-              false,
+              /* urgent= */ false,
               this::handleCloseOutcome);
     }
   }

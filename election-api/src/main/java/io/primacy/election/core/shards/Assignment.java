@@ -122,7 +122,7 @@ final class Assignment {
       Set<String> failed) {
     Assignment rule = new Assignment(members, weights);
     Map<String, Place> prepared = new TreeMap<>(before);
-    assign(members, weights, before, failed, true)
+    assign(members, weights, before, failed, /* rebalance= */ true)
         .forEach(
             (shard, next) ->
                 prepared.computeIfPresent(

@@ -141,7 +141,7 @@ public final class ShardGroupContext implements GroupContext {
 
     FollowedPlan(RecordKey key, PlanListener listener) {
       this.listener = listener;
-      this.record = new RecordClient<>(key, PLAN, context, false, this);
+      this.record = new RecordClient<>(key, PLAN, context, /* urgent= */ false, this);
     }
 
     @Override

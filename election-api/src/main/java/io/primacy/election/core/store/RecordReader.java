@@ -123,7 +123,7 @@ public abstract class RecordReader {
   }
 
   public void read() {
-    read(false);
+    read(/* followsHint= */ false);
   }
 
   private void read(boolean followsHint) {

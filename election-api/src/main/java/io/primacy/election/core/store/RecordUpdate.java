@@ -94,7 +94,8 @@ public final class RecordUpdate<T> {
       Change<T> change,
       Consumer<Found<T>> onSuccess,
       Consumer<ElectionException> onFailure) {
-    new RecordUpdate<>(key, format, context, change, false, onSuccess, onFailure).read();
+    new RecordUpdate<>(key, format, context, change, /* readOnly= */ false, onSuccess, onFailure)
+        .read();
   }
 
   /** Reads a record without changing it. One of the two consumers is called. */
@@ -105,7 +106,13 @@ public final class RecordUpdate<T> {
       Consumer<Found<T>> onSuccess,
       Consumer<ElectionException> onFailure) {
     new RecordUpdate<>(
-            key, format, context, current -> Optional.empty(), true, onSuccess, onFailure)
+            key,
+            format,
+            context,
+            current -> Optional.empty(),
+            /* readOnly= */ true,
+            onSuccess,
+            onFailure)
         .read();
   }
 
@@ -117,7 +124,7 @@ public final class RecordUpdate<T> {
         .store()
         .read(
             key,
-            false,
+            /* urgent= */ false,
             found -> {
               Optional<String> refusal =
                   found == null ? context.store().failures().refusalToRead(key) : Optional.empty();
@@ -134,7 +141,7 @@ public final class RecordUpdate<T> {
                         .or(() -> lastFailure);
                 scheduleRetry();
               } else {
-                apply(found, false);
+                apply(found, /* conflict= */ false);
               }
             });
   }
@@ -183,12 +190,12 @@ public final class RecordUpdate<T> {
             key,
             version,
             value,
-            false,
+            /* urgent= */ false,
             outcome -> {
               if (outcome instanceof WriteOutcome.Committed committed) {
                 onSuccess.accept(new Found<>(committed.version(), content));
               } else if (outcome instanceof WriteOutcome.Conflict conflict) {
-                apply(conflict.current(), true);
+                apply(conflict.current(), /* conflict= */ true);
               } else if (outcome instanceof WriteOutcome.Unknown unknown) {
                 String reason = context.advice().complete(StoreFailures.reasonOf(unknown.cause()));
                 lastFailure = Optional.of(reason);

@@ -80,7 +80,7 @@ public final class StoreFailures {
   }
 
   void recordReadFailure(RecordKey key, String reason) {
-    rememberFailedRead(failure(key, "read", reason, false));
+    rememberFailedRead(failure(key, "read", reason, /* refused= */ false));
   }
 
   private Failure failure(RecordKey key, String access, String reason, boolean refused) {
@@ -140,7 +140,7 @@ public final class StoreFailures {
   void recordOverdueRenewal(RecordKey key, long waitedNanos) {
     if (failedRenewal == null) {
       String reason = "the store did not answer within " + waitedNanos / 1_000_000 + " ms";
-      failedRenewal = failure(key, "written", reason, false);
+      failedRenewal = failure(key, "written", reason, /* refused= */ false);
     }
   }
 

@@ -355,7 +355,9 @@ public final class ApplicationDataSource {
 
   private static @Nullable DataSource unwrap(DataSource outer, String type) {
     try {
-      Class<?> known = Class.forName(type, false, ApplicationDataSource.class.getClassLoader());
+      Class<?> known =
+          Class.forName(
+              type, /* initialize= */ false, ApplicationDataSource.class.getClassLoader());
       return !known.isInstance(outer) && outer.unwrap(known) instanceof DataSource found
           ? found
           : null;

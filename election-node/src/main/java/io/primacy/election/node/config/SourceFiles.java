@@ -129,7 +129,7 @@ final class SourceFiles implements ConfigIncluder, ConfigIncluderFile {
   }
 
   static SourceFiles of(Path main) {
-    return new SourceFiles(main, false);
+    return new SourceFiles(main, /* emulatesFirstRelease= */ false);
   }
 
   /**
@@ -137,7 +137,7 @@ final class SourceFiles implements ConfigIncluder, ConfigIncluderFile {
    * directory.
    */
   static SourceFiles asFirstRelease(Path main) {
-    return new SourceFiles(main, true);
+    return new SourceFiles(main, /* emulatesFirstRelease= */ true);
   }
 
   /** Returns whether the first release would have ignored one of the included files. */

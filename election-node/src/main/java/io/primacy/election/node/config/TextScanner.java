@@ -75,15 +75,15 @@ final class TextScanner {
   }
 
   private void scanMembers() {
-    while (skipBlanks(true)) {
+    while (skipBlanks(/* acrossLines= */ true)) {
       char next = text.charAt(position);
       Frame frame = frames.peek();
       if (next == '}' || next == ']') {
         closeBracket(next);
       } else if (frame != null && frame.isList()) {
-        scanValue(frame.fullKey(), true, false);
+        scanValue(frame.fullKey(), /* isElement= */ true, /* isAppended= */ false);
       } else if (next == '{') {
-        openBracket(fullKey(""), false);
+        openBracket(fullKey(""), /* isList= */ false);
       } else if (!scanInclude()) {
         scanMember();
       }
@@ -118,11 +118,19 @@ final class TextScanner {
     String key = fullKey(isAppended ? name.substring(0, name.length() - 1).strip() : name);
     char next = position < text.length() ? text.charAt(position) : '\n';
     if (next == '{') {
-      openBracket(key, false);
-      values.add(new Value(key, startLine, Shape.OBJECT, "", false, false, false));
+      openBracket(key, /* isList= */ false);
+      values.add(
+          new Value(
+              key,
+              startLine,
+              Shape.OBJECT,
+              "",
+              /* isElement= */ false,
+              /* isAppended= */ false,
+              /* isCutByComment= */ false));
     } else if (next == '=' || next == ':') {
       position++;
-      scanValue(key, false, isAppended);
+      scanValue(key, /* isElement= */ false, isAppended);
     } else {
       recordSyntaxError(startLine, missingValueMessage(name, start, startLine));
       if (position == start) {
@@ -162,7 +170,7 @@ final class TextScanner {
 
   private void scanValue(String key, boolean isElement, boolean isAppended) {
     int startLine = line;
-    boolean hasMoreText = skipBlanks(false);
+    boolean hasMoreText = skipBlanks(/* acrossLines= */ false);
     if (!hasMoreText || text.charAt(position) == '\n') {
       String next = peekNextLine();
       boolean isEmpty =
@@ -181,7 +189,7 @@ final class TextScanner {
       if (next.startsWith("- ")) {
         recordSyntaxError(startLine, "this line has no value. " + YAML_ADVICE);
       }
-      skipBlanks(true);
+      skipBlanks(/* acrossLines= */ true);
     }
     char next = text.charAt(position);
     if (text.startsWith("{{", position)) {
@@ -199,7 +207,7 @@ final class TextScanner {
               "",
               isElement,
               isAppended,
-              false));
+              /* isCutByComment= */ false));
       openBracket(key, next == '[');
     } else if (next == ',' || next == '}' || next == ']') {
       recordSyntaxError(startLine, "a key in this line has no value. " + EMPTY_VALUE_ADVICE);
@@ -273,7 +281,14 @@ final class TextScanner {
         && (text.charAt(position) == '{' || text.charAt(position) == '[')) {
       boolean isList = text.charAt(position) == '[';
       values.add(
-          new Value(key, line, isList ? Shape.LIST : Shape.OBJECT, "", isElement, true, false));
+          new Value(
+              key,
+              line,
+              isList ? Shape.LIST : Shape.OBJECT,
+              "",
+              isElement,
+              /* isAppended= */ true,
+              /* isCutByComment= */ false));
       openBracket(key, isList);
     }
   }
@@ -365,9 +380,11 @@ final class TextScanner {
     }
     position++;
     // The value continues, as in [a] ${others}.
-    if (frame != null && skipBlanks(false) && "${[\"".indexOf(text.charAt(position)) >= 0) {
+    if (frame != null
+        && skipBlanks(/* acrossLines= */ false)
+        && "${[\"".indexOf(text.charAt(position)) >= 0) {
       Frame outer = frames.peek();
-      scanValue(frame.fullKey(), outer != null && outer.isList(), true);
+      scanValue(frame.fullKey(), outer != null && outer.isList(), /* isAppended= */ true);
     }
   }
 
@@ -422,7 +439,7 @@ final class TextScanner {
     int before = position;
     int lineBefore = line;
     int startBefore = lineStart;
-    boolean found = skipBlanks(true);
+    boolean found = skipBlanks(/* acrossLines= */ true);
     String next = found ? lookAhead() : "";
     nextIndentation = indentation();
     position = before;

@@ -78,7 +78,14 @@ record WrittenText(List<Value> values, List<Include> includes, Optional<SyntaxEr
       boolean isCutByComment) {
 
     static Value keyOnly(String key, int line) {
-      return new Value(key, line, Shape.TEXT, "", false, false, false);
+      return new Value(
+          key,
+          line,
+          Shape.TEXT,
+          "",
+          /* isElement= */ false,
+          /* isAppended= */ false,
+          /* isCutByComment= */ false);
     }
   }
 

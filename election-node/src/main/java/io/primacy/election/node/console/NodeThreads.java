@@ -16,7 +16,7 @@ public final class NodeThreads {
 
   /** Creates a daemon thread without starting it. */
   public static Thread daemon(String name, Runnable task) {
-    return configure(new Thread(task), name, true);
+    return configure(new Thread(task), name, /* daemon= */ true);
   }
 
   /** Starts a daemon thread. */
@@ -28,7 +28,7 @@ public final class NodeThreads {
 
   /** Registers a shutdown hook, and returns it so that it can be removed. */
   public static Thread onShutdown(Runnable task) {
-    Thread hook = configure(new Thread(task), "stop", false);
+    Thread hook = configure(new Thread(task), "stop", /* daemon= */ false);
     Runtime.getRuntime().addShutdownHook(hook);
     return hook;
   }

@@ -61,7 +61,9 @@ public final class RetryingOutput extends OutputStream {
                     name,
                     cause.getMessage());
     return new PrintStream(
-        new RetryingOutput(new FileOutputStream(descriptor), log), true, Charset.defaultCharset());
+        new RetryingOutput(new FileOutputStream(descriptor), log),
+        /* autoFlush= */ true,
+        Charset.defaultCharset());
   }
 
   @Override

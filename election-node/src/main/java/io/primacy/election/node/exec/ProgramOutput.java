@@ -63,7 +63,7 @@ final class ProgramOutput {
   }
 
   private void report(IOException cause) {
-    if (reported.compareAndSet(false, true)) {
+    if (reported.compareAndSet(/* expectedValue= */ false, /* newValue= */ true)) {
       onWriteFailure.accept(cause);
     }
   }

@@ -29,7 +29,7 @@ record WaitRules(String election, OnceOptions options) {
   record Progress(long startedAt, long now, long lastAcceptedAt, boolean sawRecovery) {
 
     static Progress startingAt(long now) {
-      return new Progress(now, now, now, false);
+      return new Progress(now, now, now, /* sawRecovery= */ false);
     }
 
     Progress after(SessionView session, long at) {

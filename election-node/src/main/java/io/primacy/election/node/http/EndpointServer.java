@@ -209,7 +209,8 @@ final class EndpointServer implements AutoCloseable {
         headers.put(HttpHeader.CONTENT_LENGTH, body.length);
       }
       boolean empty = WITHOUT_BODY.contains(method);
-      response.write(true, empty ? BufferUtil.EMPTY_BUFFER : ByteBuffer.wrap(body), callback);
+      response.write(
+          /* last= */ true, empty ? BufferUtil.EMPTY_BUFFER : ByteBuffer.wrap(body), callback);
     }
 
     private Endpoint.Response route(Request request) {

@@ -36,7 +36,8 @@ public final class StatusPageServer {
     Endpoint.Response page = StatusPage.load();
     Endpoint cluster =
         request -> Endpoint.Response.json(Endpoint.Response.OK, Json.object(snapshot.document()));
-    Endpoint live = request -> Endpoint.Response.yesOrNo(true, Json.object().put("yes", true));
+    Endpoint live =
+        request -> Endpoint.Response.yesOrNo(/* yes= */ true, Json.object().put("yes", true));
     return EndpointServer.open(
             http, elections.node(), Map.of("", request -> page, "cluster", cluster, "live", live))
         ::close;

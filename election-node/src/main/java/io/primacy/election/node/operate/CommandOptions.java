@@ -235,7 +235,7 @@ public final class CommandOptions {
   void warn(String message) {
     PrintWriter err =
         spec == null
-            ? new PrintWriter(System.err, false, Charset.defaultCharset())
+            ? new PrintWriter(System.err, /* autoFlush= */ false, Charset.defaultCharset())
             : spec.commandLine().getErr();
     err.println(Table.wrapped("Warning: " + addNamespaceToSuggestions(message), 2));
     err.flush();

@@ -18,7 +18,7 @@ record MajorityCheck(boolean harmless, String sentence) {
   static MajorityCheck of(VoterGroup group, String node) {
     if (group.voters().isEmpty()) {
       return new MajorityCheck(
-          false,
+          /* harmless= */ false,
           VoterTexts.summary(group)
               + ". Check yourself that a majority would remain, and then add --ignore-voters.");
     }
@@ -31,7 +31,8 @@ record MajorityCheck(boolean harmless, String sentence) {
             : matching;
     if (possiblyThisNode.isEmpty()) {
       return new MajorityCheck(
-          true, node + " is not a voter" + VoterTexts.describeProblems(group) + ".");
+          /* harmless= */ true,
+          node + " is not a voter" + VoterTexts.describeProblems(group) + ".");
     }
     int lost = possiblyThisNode.stream().anyMatch(MajorityCheck::isUpToDate) ? 1 : 0;
     boolean mayBeVoter = matching.isEmpty();
@@ -46,10 +47,10 @@ record MajorityCheck(boolean harmless, String sentence) {
                 group.majority() == 1 ? "is" : "are",
                 VoterTexts.describeProblems(group));
     if (remaining >= group.majority()) {
-      return new MajorityCheck(true, explanation);
+      return new MajorityCheck(/* harmless= */ true, explanation);
     }
     return new MajorityCheck(
-        false,
+        /* harmless= */ false,
         mayBeVoter || !group.isKnown()
             ? explanation + " Cannot tell whether a majority would remain."
             : explanation + " All leaders would stop.");

@@ -32,7 +32,7 @@ record ShardStopCheck(ShardGroupSnapshot group, String node) {
         ? Optional.of(
             new StopVerdict(
                 group.name(),
-                true,
+                /* harmless= */ true,
                 group.name()
                     + ": no shard works, and the last starts of "
                     + node
@@ -68,7 +68,7 @@ record ShardStopCheck(ShardGroupSnapshot group, String node) {
             .toList();
     if (!orphans.isEmpty()) {
       return verdict(
-          false,
+          /* harmless= */ false,
           orphans.size()
               + " would have no owner, because "
               + (orphans.size() == 1 ? "it has" : "they have")
@@ -78,7 +78,7 @@ record ShardStopCheck(ShardGroupSnapshot group, String node) {
     }
     if (group.countOwnedBy(node) > failing.size() && isLastHealthyWorker()) {
       return verdict(
-          false,
+          /* harmless= */ false,
           node
               + " is the last healthy worker. A health check fails on "
               + String.join(", ", otherMembers().stream().map(Candidate::node).toList())
@@ -87,10 +87,10 @@ record ShardStopCheck(ShardGroupSnapshot group, String node) {
               + " first");
     }
     if (atRisk > 0) {
-      return verdict(true, "other nodes would take over all but " + atRisk);
+      return verdict(/* harmless= */ true, "other nodes would take over all but " + atRisk);
     }
     return verdict(
-        true,
+        /* harmless= */ true,
         failing.isEmpty()
             ? "other nodes would follow " + node + " at once"
             : "the start of "

@@ -53,7 +53,8 @@ record VoterReport(List<VoterGroup> groups) {
       return read(operator);
     } catch (CommandException e) {
       return new VoterReport(
-          List.of(new VoterGroup(operator.config().provider().name(), true, List.of())));
+          List.of(
+              new VoterGroup(operator.config().provider().name(), /* inUse= */ true, List.of())));
     }
   }
 
@@ -83,7 +84,8 @@ record VoterReport(List<VoterGroup> groups) {
     try {
       return new VoterReport(
           List.of(
-              new VoterGroup(store.provider().name(), true, StoreProbe.voters(backend, store))));
+              new VoterGroup(
+                  store.provider().name(), /* inUse= */ true, StoreProbe.voters(backend, store))));
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       return NONE;

@@ -93,7 +93,10 @@ public final class WatchCommand implements Callable<Integer> {
     long nextListing = startNanos + LIST_INTERVAL.toNanos();
     for (long now = startNanos; now - deadline < 0; now = System.nanoTime()) {
       if (now - nextPoll >= 0) {
-        printChanges(snapshots, shown.values().stream().map(WatchedElection::view).toList(), false);
+        printChanges(
+            snapshots,
+            shown.values().stream().map(WatchedElection::view).toList(),
+            /* fromObserver= */ false);
         long delayNanos =
             Math.min(
                 (System.nanoTime() - now) * POLL_DELAY_FACTOR,
@@ -112,7 +115,7 @@ public final class WatchCommand implements Callable<Integer> {
       ElectionView change =
           changes.poll(Math.min(deadline - now, nextPoll - now), TimeUnit.NANOSECONDS);
       if (change != null) {
-        printChanges(snapshots, List.of(change), true);
+        printChanges(snapshots, List.of(change), /* fromObserver= */ true);
       }
     }
   }

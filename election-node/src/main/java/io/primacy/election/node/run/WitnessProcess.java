@@ -140,7 +140,8 @@ public final class WitnessProcess {
   private CompletionStage<List<VoterGroup>> askForVoters() {
     return backend
         .voters()
-        .thenApply(all -> List.of(new VoterGroup(config.provider().name(), true, all)));
+        .thenApply(
+            all -> List.of(new VoterGroup(config.provider().name(), /* inUse= */ true, all)));
   }
 
   /**

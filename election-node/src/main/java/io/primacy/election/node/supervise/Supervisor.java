@@ -97,14 +97,14 @@ public final class Supervisor {
       List<String> arguments,
       Optional<ProcessGroup> programGroup)
       throws InterruptedException {
-    return run(node, events, arguments, programGroup, true);
+    return run(node, events, arguments, programGroup, /* shouldRestart= */ true);
   }
 
   /** Like {@link #run}, but without restarts: a new node would run its program a second time. */
   public static int runOnce(
       NodeConfig node, EventSink events, List<String> arguments, ProcessGroup programGroup)
       throws InterruptedException {
-    return run(node, events, arguments, Optional.of(programGroup), false);
+    return run(node, events, arguments, Optional.of(programGroup), /* shouldRestart= */ false);
   }
 
   private static int run(

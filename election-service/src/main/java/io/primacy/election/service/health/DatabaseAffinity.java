@@ -51,7 +51,8 @@ public final class DatabaseAffinity implements AutoCloseable {
     this.listener = listener;
     this.watched = config.servers().stream().map(Watched::new).toList();
     this.since = now();
-    this.latestStatus = new HealthCheck.Status(NAME, false, decision.describe(statuses()), since);
+    this.latestStatus =
+        new HealthCheck.Status(NAME, /* healthy= */ false, decision.describe(statuses()), since);
   }
 
   /**
@@ -209,7 +210,7 @@ public final class DatabaseAffinity implements AutoCloseable {
     }
 
     /** The decision before any server has responded. */
-    static final Decision UNKNOWN = new Decision(Gate.UNKNOWN, false);
+    static final Decision UNKNOWN = new Decision(Gate.UNKNOWN, /* near= */ false);
 
     /**
      * The last known state of a server.

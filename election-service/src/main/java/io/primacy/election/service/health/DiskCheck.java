@@ -76,7 +76,7 @@ final class DiskCheck implements DescribedCheck {
             StandardOpenOption.WRITE,
             StandardOpenOption.TRUNCATE_EXISTING)) {
       channel.write(ByteBuffer.allocate(PROBE_BYTES));
-      channel.force(true);
+      channel.force(/* metaData= */ true);
     } finally {
       Files.deleteIfExists(file);
     }

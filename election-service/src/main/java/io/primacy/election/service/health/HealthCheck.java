@@ -43,12 +43,12 @@ public interface HealthCheck extends AutoCloseable {
 
     /** Returns a result that lets this node lead, as far as the check can tell. */
     public static Result healthy(String detail) {
-      return new Result(true, detail);
+      return new Result(/* healthy= */ true, detail);
     }
 
     /** Returns a result that marks this node as unfit to lead, for the given reason. */
     public static Result unhealthy(String detail) {
-      return new Result(false, detail);
+      return new Result(/* healthy= */ false, detail);
     }
   }
 

@@ -92,7 +92,7 @@ public final class HealthMonitor implements AutoCloseable {
 
     Watched(NamedCheck named) {
       this.named = named;
-      this.status = new HealthCheck.Status(named.name(), false, NO_ANSWER, since);
+      this.status = new HealthCheck.Status(named.name(), /* healthy= */ false, NO_ANSWER, since);
       this.executor = environment.newCallbacks("health-" + named.name());
       this.prober =
           new Prober<>(

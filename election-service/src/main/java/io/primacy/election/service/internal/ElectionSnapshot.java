@@ -43,7 +43,8 @@ public record ElectionSnapshot(
   /** Returns a snapshot of an election of which only the view is known. */
   public static ElectionSnapshot of(
       ElectionView view, Map<String, NodeView> sessions, Instant readAt) {
-    return new ElectionSnapshot(ElectionDetails.of(view), true, Map.of(), sessions, readAt);
+    return new ElectionSnapshot(
+        ElectionDetails.of(view), /* named= */ true, Map.of(), sessions, readAt);
   }
 
   public ElectionView view() {

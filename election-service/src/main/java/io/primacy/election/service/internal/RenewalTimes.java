@@ -58,13 +58,28 @@ public final class RenewalTimes {
     Seen updated;
     if (before == null) {
       boolean plausible = age >= -TOLERANCE_MILLIS && age < lease;
-      updated = new Seen(session.version(), nanos, nanos, 0, plausible, false, false);
+      updated =
+          new Seen(
+              session.version(),
+              nanos,
+              nanos,
+              0,
+              plausible,
+              /* renewalSeen= */ false,
+              /* renewalMissed= */ false);
     } else if (before.version() != session.version()) {
       long maxAge = millis(nanos - before.lastReadNanos());
       boolean agrees = age >= -TOLERANCE_MILLIS && age <= maxAge + TOLERANCE_MILLIS;
       long behindMillis = agrees ? 0 : age;
       updated =
-          new Seen(session.version(), nanos, nanos, behindMillis, before.plausible(), true, false);
+          new Seen(
+              session.version(),
+              nanos,
+              nanos,
+              behindMillis,
+              before.plausible(),
+              /* renewalSeen= */ true,
+              /* renewalMissed= */ false);
     } else {
       // A node renews its session several times per lease. If its clock is ahead, though, it takes
       // a whole lease to be sure that it has stopped.

@@ -135,7 +135,8 @@ public final class SnapshotCache {
    */
   private CompletionStage<List<VoterGroup>> voters() {
     List<VoterGroup> monitored = elections.voters();
-    VoterGroup unknown = new VoterGroup(elections.config().provider().name(), true, List.of());
+    VoterGroup unknown =
+        new VoterGroup(elections.config().provider().name(), /* inUse= */ true, List.of());
     return monitored.isEmpty()
         ? elections.operations().voters().exceptionally(failure -> List.of(unknown))
         : CompletableFuture.completedStage(monitored);

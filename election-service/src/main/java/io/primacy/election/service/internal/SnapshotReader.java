@@ -153,7 +153,7 @@ public final class SnapshotReader {
       return plan.elections().stream()
           .map(detailsByName::get)
           .filter(Objects::nonNull)
-          .map(shard -> new ElectionSnapshot(shard, true, Map.of(), sessions, readAt))
+          .map(shard -> new ElectionSnapshot(shard, /* named= */ true, Map.of(), sessions, readAt))
           .toList();
     }
   }

@@ -340,8 +340,8 @@ public final class ElectionMetrics implements NodeExtension {
 
   private void registerCounters(String election) {
     begunCounter(election);
-    refusedCounter(election, false);
-    refusedCounter(election, true);
+    refusedCounter(election, /* ran= */ false);
+    refusedCounter(election, /* ran= */ true);
     for (EndReason reason : EndReason.values()) {
       endedCounter(election, reason);
     }
@@ -374,8 +374,8 @@ public final class ElectionMetrics implements NodeExtension {
   private Leadership counted(Leadership leadership) {
     return new CountedLeadership(
         leadership,
-        refusedCounter(leadership.election(), false),
-        refusedCounter(leadership.election(), true));
+        refusedCounter(leadership.election(), /* ran= */ false),
+        refusedCounter(leadership.election(), /* ran= */ true));
   }
 
   private Counter begunCounter(String election) {

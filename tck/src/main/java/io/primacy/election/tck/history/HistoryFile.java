@@ -36,7 +36,7 @@ public final class HistoryFile implements AutoCloseable {
 
   /** Opens a file for appending and creates it if it does not exist. */
   public static HistoryFile open(Path path) throws IOException {
-    return new HistoryFile(new FileOutputStream(path.toFile(), true));
+    return new HistoryFile(new FileOutputStream(path.toFile(), /* append= */ true));
   }
 
   /**

@@ -25,7 +25,8 @@ final class SimulatedNetwork {
 
   /** The faults of the link between one node and the store. */
   record Link(boolean losesRequests, boolean losesAnswers, Duration delay) {
-    static final Link HEALTHY = new Link(false, false, Duration.ZERO);
+    static final Link HEALTHY =
+        new Link(/* losesRequests= */ false, /* losesAnswers= */ false, Duration.ZERO);
   }
 
   private record CountedWrite(String node, ByteBuffer value, AtomicLong count) {}

@@ -112,22 +112,22 @@ public final class SimulatedStore implements ElectionProvider, AutoCloseable {
 
   /** Drops every packet between a node and the store until {@link #reconnect}. */
   public void disconnect(String node) {
-    disturb(node, new Link(true, true, Duration.ZERO));
+    disturb(node, new Link(/* losesRequests= */ true, /* losesAnswers= */ true, Duration.ZERO));
   }
 
   /** Drops the requests of a node until {@link #reconnect}. */
   public void loseRequests(String node) {
-    disturb(node, new Link(true, false, Duration.ZERO));
+    disturb(node, new Link(/* losesRequests= */ true, /* losesAnswers= */ false, Duration.ZERO));
   }
 
   /** Drops the responses to a node until {@link #reconnect}. */
   public void loseAnswers(String node) {
-    disturb(node, new Link(false, true, Duration.ZERO));
+    disturb(node, new Link(/* losesRequests= */ false, /* losesAnswers= */ true, Duration.ZERO));
   }
 
   /** Delays every packet between a node and the store until {@link #reconnect}. */
   public void delay(String node, Duration delay) {
-    disturb(node, new Link(false, false, delay));
+    disturb(node, new Link(/* losesRequests= */ false, /* losesAnswers= */ false, delay));
   }
 
   private void disturb(String node, Link fault) {

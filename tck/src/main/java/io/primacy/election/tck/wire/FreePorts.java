@@ -85,7 +85,7 @@ public final class FreePorts {
 
   private static boolean lock(int port) {
     try {
-      return LOCK_FILE.tryLock(port, 1, false) != null;
+      return LOCK_FILE.tryLock(port, 1, /* shared= */ false) != null;
     } catch (OverlappingFileLockException lockedByThisProcess) {
       return false;
     } catch (IOException e) {

@@ -206,8 +206,8 @@ public final class TcpProxy implements AutoCloseable {
       closeBoth(client, server);
       return;
     }
-    start("requests", () -> pump(client, server, true));
-    start("answers", () -> pump(server, client, false));
+    start("requests", () -> pump(client, server, /* fromClient= */ true));
+    start("answers", () -> pump(server, client, /* fromClient= */ false));
   }
 
   private void pump(Socket from, Socket to, boolean fromClient) throws IOException {

@@ -125,7 +125,8 @@ public record Answer(int status, JsonNode body, Duration retryAfter, String date
                     + ")")
             + ". "
             + remedy(access.namespace(), serverMessage, objects, rule);
-    return classify(false) == Kind.REFUSED || classify(true) == Kind.REFUSED
+    return classify(/* isCreation= */ false) == Kind.REFUSED
+            || classify(/* isCreation= */ true) == Kind.REFUSED
         ? BackendException.refused(message)
         : new BackendException(message);
   }

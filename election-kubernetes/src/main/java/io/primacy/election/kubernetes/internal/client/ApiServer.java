@@ -218,7 +218,7 @@ public final class ApiServer {
     inFlight.add(tracked);
     pendingResponse.whenComplete((answer, failure) -> inFlight.remove(tracked));
     if (closed) {
-      pendingResponse.cancel(true);
+      pendingResponse.cancel(/* mayInterruptIfRunning= */ true);
     }
     return pendingResponse;
   }
@@ -230,7 +230,7 @@ public final class ApiServer {
     if (answer.status() == 401) {
       link.onCredentialsRejected();
     }
-    if (answer.classify(false) == Answer.Kind.BUSY) {
+    if (answer.classify(/* isCreation= */ false) == Answer.Kind.BUSY) {
       Duration pause = answer.retryAfter();
       backoffEndNanos =
           time.nanoTime() + (pause.compareTo(maxBackoff) > 0 ? maxBackoff : pause).toNanos();
@@ -250,7 +250,7 @@ public final class ApiServer {
           exchange,
           () -> {
             if (exchange.pendingResponse != null && exchange.client != null) {
-              exchange.pendingResponse.cancel(true);
+              exchange.pendingResponse.cancel(/* mayInterruptIfRunning= */ true);
               onConnectionFailure(exchange.client);
             }
             fail(exchange, failure);
@@ -330,7 +330,7 @@ public final class ApiServer {
     completion.whenComplete(
         (answer, failure) -> {
           if (completion.isCancelled()) {
-            pendingResponse.cancel(true);
+            pendingResponse.cancel(/* mayInterruptIfRunning= */ true);
           }
         });
     pendingResponse.whenComplete(
@@ -356,6 +356,6 @@ public final class ApiServer {
     closed = true;
     reservedThreads.forEach(Registration::close);
     link.close();
-    inFlight.forEach(openRequest -> openRequest.response.cancel(true));
+    inFlight.forEach(openRequest -> openRequest.response.cancel(/* mayInterruptIfRunning= */ true));
   }
 }

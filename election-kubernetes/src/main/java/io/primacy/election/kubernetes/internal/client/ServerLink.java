@@ -225,7 +225,7 @@ final class ServerLink {
         }
       }
     } finally {
-      started.forEach(probe -> probe.cancel(true));
+      started.forEach(probe -> probe.cancel(/* mayInterruptIfRunning= */ true));
     }
     throw new IOException("no route works (" + String.join("; ", problems) + ")");
   }

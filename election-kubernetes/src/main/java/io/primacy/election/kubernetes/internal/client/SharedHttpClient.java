@@ -106,7 +106,7 @@ final class SharedHttpClient {
     response.whenComplete(
         (answer, failure) -> {
           if (response.isCancelled()) {
-            call.cancel(true);
+            call.cancel(/* mayInterruptIfRunning= */ true);
           }
         });
     KubernetesThreads.SHARED.execute(call);

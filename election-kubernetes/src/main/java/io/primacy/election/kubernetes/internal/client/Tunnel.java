@@ -132,7 +132,10 @@ final class Tunnel {
     if (route.proxy().get().getScheme().equals("https")) {
       SSLSocket secure =
           (SSLSocket)
-              tls.get().context().getSocketFactory().createSocket(upstream, host, port, true);
+              tls.get()
+                  .context()
+                  .getSocketFactory()
+                  .createSocket(upstream, host, port, /* autoClose= */ true);
       SSLParameters parameters = secure.getSSLParameters();
       parameters.setEndpointIdentificationAlgorithm("HTTPS");
       secure.setSSLParameters(parameters);

@@ -150,7 +150,7 @@ public final class ChangeWatch {
             (answer, failure) -> {
               if (failure != null || era != records.era()) {
                 retryWithBackoff(this::list);
-              } else if (answer.classify(false) != Answer.Kind.DONE) {
+              } else if (answer.classify(/* isCreation= */ false) != Answer.Kind.DONE) {
                 reportRefusal(answer);
                 retryWithBackoff(this::list);
               } else {
@@ -184,7 +184,7 @@ public final class ChangeWatch {
             started::onEvent);
     loop.schedule(
         Duration.ofSeconds(WATCH_TIMEOUT_SECONDS).plus(callTimeout),
-        () -> started.completion.cancel(true));
+        () -> started.completion.cancel(/* mayInterruptIfRunning= */ true));
     CompletableFuture<?> ignored =
         started.completion.whenComplete(
             (answer, failure) -> onStreamEnded(started, answer, failure));
@@ -213,7 +213,7 @@ public final class ChangeWatch {
   }
 
   private void retryWithBackoff(Runnable attempt) {
-    loop.schedule(backoff.begin(time.nanoTime(), false), attempt);
+    loop.schedule(backoff.begin(time.nanoTime(), /* mayHaveLease= */ false), attempt);
   }
 
   private void reportRefusal(Answer answer) {
@@ -230,7 +230,7 @@ public final class ChangeWatch {
   private void replace(Stream old) {
     if (old == stream) {
       watchFrom(old.position, old.era);
-      old.completion.cancel(true);
+      old.completion.cancel(/* mayInterruptIfRunning= */ true);
     }
   }
 

@@ -116,13 +116,13 @@ public final class KubernetesRecovery implements StoreRecovery {
             isSameCluster ? Set.of() : Set.of(UNKNOWN_CLUSTER),
             Set.of(),
             List.of(),
-            false),
+            /* mayBeReplica= */ false),
         leases.records(),
         records.highestVersion(),
         new VersionClock(now, Instant.EPOCH, VersionHistory.VERSIONS_PER_MILLI),
         // No permission is missing, and the marker does not keep out nodes of earlier releases.
         Optional.empty(),
-        false);
+        /* keepsOutOldNodes= */ false);
   }
 
   private long deadline() {

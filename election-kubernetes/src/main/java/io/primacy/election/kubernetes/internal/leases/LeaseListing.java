@@ -57,7 +57,7 @@ public final class LeaseListing {
         .exceptionallyCompose(failure -> page(selector, continueToken, FALLBACK_PAGE_SIZE))
         .thenCompose(
             answer -> {
-              if (answer.classify(false) != Answer.Kind.DONE) {
+              if (answer.classify(/* isCreation= */ false) != Answer.Kind.DONE) {
                 throw answer.toException(api.access());
               }
               for (JsonNode object : answer.body().path("items")) {

@@ -105,7 +105,7 @@ public final class LeaseRecords {
     return api.send("GET", objectUrl(path), null, deadline)
         .thenCompose(
             answer ->
-                switch (answer.classify(false)) {
+                switch (answer.classify(/* isCreation= */ false)) {
                   case DONE ->
                       whenOffsetIsKnown(deadline)
                           .thenApply(

@@ -114,7 +114,7 @@ final class OffsetLease {
     return api.send("GET", url(), null, deadline)
         .thenApply(
             answer ->
-                switch (answer.classify(false)) {
+                switch (answer.classify(/* isCreation= */ false)) {
                   case DONE -> Optional.of(answer.body());
                   case MISSING -> Optional.empty();
                   default -> throw answer.toException(api.access());

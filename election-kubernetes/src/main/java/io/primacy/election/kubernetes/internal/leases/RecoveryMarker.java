@@ -23,7 +23,7 @@ record RecoveryMarker(JsonNode object) {
 
   /** Returns the marker from the response to a GET request. */
   static RecoveryMarker of(Answer answer, Access access) {
-    return switch (answer.classify(false)) {
+    return switch (answer.classify(/* isCreation= */ false)) {
       case DONE -> new RecoveryMarker(answer.body());
       case MISSING -> new RecoveryMarker(MissingNode.getInstance());
       default -> throw answer.toException(access);

@@ -100,7 +100,7 @@ public final class Section {
 
   /** Returns the section that represents the whole file. */
   public static Section root(SettingTree file, Problems problems) {
-    return new Section("", file, false, problems);
+    return new Section("", file, /* isEntry= */ false, problems);
   }
 
   /** Returns the full key of this section. */
@@ -134,19 +134,22 @@ public final class Section {
    * @param example a valid value to show in the error if the value is not an object
    */
   public Section section(String name, String example) {
-    return object(name, example, false).orElseGet(() -> empty(name));
+    return object(name, example, /* asEntry= */ false).orElseGet(() -> empty(name));
   }
 
   /** Returns a subsection; empty if the key is missing or its value is not an object. */
   public Optional<Section> find(String name, String example) {
-    return object(name, example, false);
+    return object(name, example, /* asEntry= */ false);
   }
 
   /** Returns the subsections by name. A HOCON object has no order, so they are sorted. */
   Map<String, Section> entries(String example) {
     Map<String, Section> entries = new TreeMap<>();
     names()
-        .forEach(name -> object(name, example, true).ifPresent(entry -> entries.put(name, entry)));
+        .forEach(
+            name ->
+                object(name, example, /* asEntry= */ true)
+                    .ifPresent(entry -> entries.put(name, entry)));
     return entries;
   }
 
@@ -162,7 +165,7 @@ public final class Section {
 
   /** Returns a list element as a section, or reports that it is not an object. */
   Optional<Section> element(String list, int index, SettingTree value, String example) {
-    return section(qualify(list) + "[" + index + "]", value, example, true);
+    return section(qualify(list) + "[" + index + "]", value, example, /* asEntry= */ true);
   }
 
   /** Returns a copy of this section without one of its keys, which is read in another way. */
@@ -422,7 +425,8 @@ public final class Section {
   }
 
   private Section empty(String name) {
-    return new Section(qualify(name), SettingTree.object(Map.of(), null), false, problems);
+    return new Section(
+        qualify(name), SettingTree.object(Map.of(), null), /* isEntry= */ false, problems);
   }
 
   private Optional<Section> object(String name, String example, boolean asEntry) {

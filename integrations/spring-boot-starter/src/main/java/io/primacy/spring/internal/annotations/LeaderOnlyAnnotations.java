@@ -65,14 +65,15 @@ public final class LeaderOnlyAnnotations {
   public static Pointcut pointcut() {
     Pointcut classPointcut =
         new ComposablePointcut(
-            new AnnotationClassFilter(LeaderOnly.class, true),
+            new AnnotationClassFilter(LeaderOnly.class, /* checkInherited= */ true),
             new StaticMethodMatcher() {
               @Override
               public boolean matches(Method method, Class<?> bean) {
                 return isCoveredByClass(AopUtils.getMostSpecificMethod(method, bean), bean);
               }
             });
-    return new ComposablePointcut(new AnnotationMatchingPointcut(null, LeaderOnly.class, true))
+    return new ComposablePointcut(
+            new AnnotationMatchingPointcut(null, LeaderOnly.class, /* checkInherited= */ true))
         .union(classPointcut);
   }
 

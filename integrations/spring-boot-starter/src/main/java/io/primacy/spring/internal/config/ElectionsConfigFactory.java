@@ -115,7 +115,7 @@ public final class ElectionsConfigFactory {
     }
     try {
       // Passes inPod = false, because Kubernetes is no fallback for the old database.
-      return StoreChoice.choose(settings, database, false, Elections::providers);
+      return StoreChoice.choose(settings, database, /* inPod= */ false, Elections::providers);
     } catch (StartupException e) {
       throw new StartupException(
           ("primacy.election.move-from.provider is %s, but the application has no such data source."

@@ -20,12 +20,12 @@ public final class PrimacyProperties {
 
   /** Returns whether the application wants a {@code LockRegistry}. */
   public static boolean wantsLockRegistry(Environment environment) {
-    return flag(environment, LOCK_REGISTRY, false);
+    return flag(environment, LOCK_REGISTRY, /* defaultValue= */ false);
   }
 
   /** Returns whether this instance takes part in its elections. */
   public static boolean isCandidate(Environment environment) {
-    return flag(environment, CANDIDATE, true) && !TrainingRun.isActive();
+    return flag(environment, CANDIDATE, /* defaultValue= */ true) && !TrainingRun.isActive();
   }
 
   private static boolean flag(Environment environment, String key, boolean defaultValue) {

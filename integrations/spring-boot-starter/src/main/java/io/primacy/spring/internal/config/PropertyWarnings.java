@@ -176,7 +176,7 @@ final class PropertyWarnings {
     // Text that really is ISO 8859-1 is not valid UTF-8.
     return !StandardCharsets.UTF_8
         .newDecoder()
-        .decode(bytes, CharBuffer.allocate(value.length()), true)
+        .decode(bytes, CharBuffer.allocate(value.length()), /* endOfInput= */ true)
         .isError();
   }
 }

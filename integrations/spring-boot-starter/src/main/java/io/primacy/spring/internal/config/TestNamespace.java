@@ -28,7 +28,7 @@ public final class TestNamespace {
    */
   static boolean applies(ElectionsConfig config, Environment properties) {
     return StoreChoice.isDatabase(config.provider())
-        && properties.getProperty(PROPERTY, Boolean.class, true);
+        && properties.getProperty(PROPERTY, Boolean.class, /* defaultValue= */ true);
   }
 
   /** Returns the namespace with a random suffix, so that nobody else uses it. */

@@ -154,7 +154,7 @@ final class Job {
    * harmless.
    */
   private void attempt() {
-    if (busy.compareAndSet(false, true)) {
+    if (busy.compareAndSet(/* expectedValue= */ false, /* newValue= */ true)) {
       try {
         methods.runScheduled("job " + name, this::attempt);
       } finally {

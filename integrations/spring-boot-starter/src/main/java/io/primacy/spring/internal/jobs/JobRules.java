@@ -105,7 +105,7 @@ record JobRules(JobSchedule schedule, boolean makesUpMissed, boolean repeatsUnfi
                     run.result().name().toLowerCase(Locale.ROOT));
     return Optional.of(
         new Notice(
-            true,
+            /* warning= */ true,
             "It does not run after this start, because its period is endless and "
                 + reason
                 + ". It is next due at "
@@ -140,10 +140,10 @@ record JobRules(JobSchedule schedule, boolean makesUpMissed, boolean repeatsUnfi
    */
   JobRun ended(JobRun run, Outcome outcome, long tookMillis, long returnedAt) {
     if (outcome == Outcome.INTERRUPTED) {
-      return withResult(run, run.result(), 0, true);
+      return withResult(run, run.result(), 0, /* interrupted= */ true);
     }
     Result result = outcome == Outcome.SUCCEEDED ? Result.SUCCEEDED : Result.FAILED;
-    JobRun ended = withResult(run, result, Math.max(0, tookMillis), false);
+    JobRun ended = withResult(run, result, Math.max(0, tookMillis), /* interrupted= */ false);
     return countsFromEnd() ? settle(ended, 0, Math.max(0, returnedAt)) : ended;
   }
 

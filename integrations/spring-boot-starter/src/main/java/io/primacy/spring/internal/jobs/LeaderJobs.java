@@ -140,7 +140,7 @@ public final class LeaderJobs
   }
 
   private static JobSchedule every(IntervalTask task) {
-    return Every.of(task.getIntervalDuration(), false, Duration.ZERO);
+    return Every.of(task.getIntervalDuration(), /* afterEnd= */ false, Duration.ZERO);
   }
 
   private static JobSchedule cron(CronTask task) {
@@ -314,7 +314,9 @@ public final class LeaderJobs
             .ifPresent(
                 text ->
                     Job.log(
-                        name.get(), elections.jobs(annotation), new JobRules.Notice(true, text)));
+                        name.get(),
+                        elections.jobs(annotation),
+                        new JobRules.Notice(/* warning= */ true, text)));
       }
       return Optional.of(handle);
     }

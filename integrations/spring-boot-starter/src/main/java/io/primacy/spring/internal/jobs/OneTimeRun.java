@@ -82,7 +82,7 @@ final class OneTimeRun {
   }
 
   private void runOnce() {
-    if (!handle.isDone() && due.compareAndSet(true, false)) {
+    if (!handle.isDone() && due.compareAndSet(/* expectedValue= */ true, /* newValue= */ false)) {
       try {
         task.method().run();
       } finally {

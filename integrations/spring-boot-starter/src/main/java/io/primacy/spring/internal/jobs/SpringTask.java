@@ -69,7 +69,7 @@ record SpringTask(
   /** Removes the placeholder, because the method will not run again. */
   void release() {
     if (placeholder != null) {
-      placeholder.cancel(false);
+      placeholder.cancel(/* mayInterruptIfRunning= */ false);
     }
   }
 

@@ -49,7 +49,7 @@ final class TaskHandle implements ScheduledFuture<Boolean> {
 
   @Override
   public boolean cancel(boolean mayInterruptIfRunning) {
-    boolean cancelled = done.cancel(false);
+    boolean cancelled = done.cancel(/* mayInterruptIfRunning= */ false);
     submitted.cancel(mayInterruptIfRunning);
     return cancelled;
   }

@@ -184,7 +184,9 @@ public final class PrimacyLifecycle
     methods.values().forEach(leaderMethods -> leaderMethods.listeners().watch(registries));
     // Makes this bean stop before the JMS and RabbitMQ registries, which have the same phase.
     // Otherwise a listener of Revoked could not wait for the messages in progress.
-    for (String name : beans.getBeanNamesForType(SmartLifecycle.class, false, false)) {
+    for (String name :
+        beans.getBeanNamesForType(
+            SmartLifecycle.class, /* includeNonSingletons= */ false, /* allowEagerInit= */ false)) {
       if (name.endsWith("ListenerEndpointRegistry")) {
         beans.registerDependentBean(name, BEAN);
       }
@@ -238,8 +240,8 @@ public final class PrimacyLifecycle
     String[] ignored =
         beans.getBeanNamesForType(
             ResolvableType.forClassWithGenerics(Consumer.class, ElectionService.Builder.class),
-            true,
-            false);
+            /* includeNonSingletons= */ true,
+            /* allowEagerInit= */ false);
     if (ignored.length > 0 && !TrainingRun.isActive()) {
       log.warn(
           "With primacy.candidate=false, beans of type Consumer<ElectionService.Builder> are ignored: "

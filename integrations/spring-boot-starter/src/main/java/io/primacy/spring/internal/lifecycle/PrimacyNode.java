@@ -74,7 +74,9 @@ public final class PrimacyNode implements SmartLifecycle, DisposableBean {
     }
     // Makes the elections outlive all executors, which may finish their tasks only when they are
     // destroyed. Those tasks can use locks.
-    for (String executor : context.getBeanNamesForType(Executor.class, false, false)) {
+    for (String executor :
+        context.getBeanNamesForType(
+            Executor.class, /* includeNonSingletons= */ false, /* allowEagerInit= */ false)) {
       context.getBeanFactory().registerDependentBean(ELECTIONS, executor);
     }
     running = true;

@@ -121,7 +121,7 @@ public final class LockEntries {
               directConnections
                   .get()
                   .openFor(caller)
-                  .map(opened -> new SingleConnectionDataSource(opened, true))
+                  .map(opened -> new SingleConnectionDataSource(opened, /* suppressClose= */ true))
                   .orElse(null);
         } catch (SQLException | RuntimeException e) {
           warn(e);

@@ -68,7 +68,7 @@ final class TransactionalKeys {
       } else {
         delegate().lock();
       }
-      recordHoldIf(true);
+      recordHoldIf(/* isLocked= */ true);
     }
 
     private void lockUninterruptiblyWithTimeout() {
@@ -107,7 +107,7 @@ final class TransactionalKeys {
       } else {
         delegate().lockInterruptibly();
       }
-      recordHoldIf(true);
+      recordHoldIf(/* isLocked= */ true);
     }
 
     @Override

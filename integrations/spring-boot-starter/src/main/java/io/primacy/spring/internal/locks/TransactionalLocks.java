@@ -55,7 +55,7 @@ public final class TransactionalLocks implements Locks {
             lock.ifPresent(HeldLock::close);
           }
         });
-    result.whenComplete((lock, failure) -> acquisition.cancel(false));
+    result.whenComplete((lock, failure) -> acquisition.cancel(/* mayInterruptIfRunning= */ false));
     return result;
   }
 

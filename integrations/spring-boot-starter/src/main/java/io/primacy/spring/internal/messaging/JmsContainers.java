@@ -72,7 +72,7 @@ public final class JmsContainers implements JmsListenerConfigurer, ListenerConta
     if (guarded == null) {
       return false;
     }
-    registry.registerListenerContainer(endpoint, factory, false);
+    registry.registerListenerContainer(endpoint, factory, /* startImmediately= */ false);
     MessageListenerContainer container =
         requireNonNull(registry.getListenerContainer(endpoint.getId()));
     boolean autoStartup = container.isAutoStartup();

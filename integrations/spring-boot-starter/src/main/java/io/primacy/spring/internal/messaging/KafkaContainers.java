@@ -74,7 +74,7 @@ public final class KafkaContainers implements KafkaListenerConfigurer, ListenerC
     if (guarded == null) {
       return false;
     }
-    registry.registerListenerContainer(endpoint, factory, false);
+    registry.registerListenerContainer(endpoint, factory, /* startImmediately= */ false);
     MessageListenerContainer container =
         requireNonNull(registry.getListenerContainer(requireNonNull(endpoint.getId())));
     boolean autoStartup = container.isAutoStartup();

@@ -82,7 +82,8 @@ public final class JobCall {
       AtomicBoolean ended = new AtomicBoolean();
       completionChecks.add(
           () -> {
-            if (work.isDone() && ended.compareAndSet(false, true)) {
+            if (work.isDone()
+                && ended.compareAndSet(/* expectedValue= */ false, /* newValue= */ true)) {
               endPart(hasSucceeded(work));
             }
           });

@@ -315,7 +315,7 @@ public final class LeaderMethods {
       includeRequest(runningWork);
     } else if (isRequest || current() != null || listeners.isDelivering(method)) {
       rejectIfMessage(method);
-      refuse(method, false);
+      refuse(method, /* maySkip= */ false);
     }
     // A refusal is not reconsidered on the executor's thread, which would be mistaken for a job's
     // worker thread and could be admitted.

@@ -137,7 +137,9 @@ public final class LeaderOnlyInterceptor implements MethodInterceptor {
     // admission ticket (null) nor a refusal (false) yet.
     AsyncCalls.Moved queuedCall = AsyncCalls.attachedTo(call);
     Origin origin =
-        queuedCall != null ? queuedCall.origin() : new Origin(JobCall.take(), null, false);
+        queuedCall != null
+            ? queuedCall.origin()
+            : new Origin(JobCall.take(), null, /* isRefused= */ false);
     Callable<@Nullable Object> work =
         () ->
             leaderCalls.run(

@@ -253,7 +253,12 @@ public final class LeaderOnlyProcessor extends AbstractBeanFactoryAwareAdvisingP
    * sees only the beans of its own context.
    */
   private static void requireStarterIn(ConfigurableListableBeanFactory factory) {
-    if (factory.getBeanNamesForType(LeaderOnlyProcessor.class, false, false).length > 0) {
+    if (factory.getBeanNamesForType(
+                LeaderOnlyProcessor.class,
+                /* includeNonSingletons= */ false,
+                /* allowEagerInit= */ false)
+            .length
+        > 0) {
       return;
     }
     for (LeaderOnlyMethod each : LeaderOnlyScanner.find(factory)) {

@@ -113,7 +113,7 @@ final class ManagedListener {
   }
 
   synchronized void stop() {
-    attempt.cancel(true);
+    attempt.cancel(/* mayInterruptIfRunning= */ true);
     CompletableFuture<Boolean> result = new CompletableFuture<>();
     stopped = result;
     executor.execute(

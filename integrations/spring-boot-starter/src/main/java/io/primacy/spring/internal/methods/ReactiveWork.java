@@ -105,7 +105,7 @@ final class ReactiveWork {
         .concatWith(finalCheck)
         .doOnComplete(() -> result.complete(true))
         .doOnError(result::completeExceptionally)
-        .doOnCancel(() -> result.cancel(false))
+        .doOnCancel(() -> result.cancel(/* mayInterruptIfRunning= */ false))
         .doFinally(signal -> subscription.complete(true));
   }
 }

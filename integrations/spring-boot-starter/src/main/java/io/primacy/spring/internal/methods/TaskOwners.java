@@ -110,7 +110,10 @@ public final class TaskOwners
   /* Looks the post-processor up by type, because Spring 7 renamed its bean. */
   private Stream<ScheduledAnnotationBeanPostProcessor> schedulingProcessors() {
     return Arrays.stream(
-            beans.getBeanNamesForType(ScheduledAnnotationBeanPostProcessor.class, false, false))
+            beans.getBeanNamesForType(
+                ScheduledAnnotationBeanPostProcessor.class,
+                /* includeNonSingletons= */ false,
+                /* allowEagerInit= */ false))
         .map(beans::getSingleton)
         .filter(ScheduledAnnotationBeanPostProcessor.class::isInstance)
         .map(ScheduledAnnotationBeanPostProcessor.class::cast);

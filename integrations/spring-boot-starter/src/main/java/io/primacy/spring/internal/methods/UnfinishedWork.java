@@ -81,7 +81,7 @@ final class UnfinishedWork {
                 method,
                 reason));
     try {
-      work.cancel(true);
+      work.cancel(/* mayInterruptIfRunning= */ true);
     } catch (RuntimeException e) {
       logWriter.write(
           () ->

@@ -43,8 +43,10 @@ public final class DataSourceFences
 
   /* Runs while beans are being created, so it sees only their declared types. */
   private static boolean hasFencedMethod(ConfigurableListableBeanFactory beans) {
-    for (String bean : beans.getBeanNamesForType(Object.class, true, false)) {
-      Class<?> type = beans.getType(bean, false);
+    for (String bean :
+        beans.getBeanNamesForType(
+            Object.class, /* includeNonSingletons= */ true, /* allowEagerInit= */ false)) {
+      Class<?> type = beans.getType(bean, /* allowFactoryBeanInit= */ false);
       if (type != null
           && !LeaderOnlyScanner.belongsToSpring(type)
           && AnnotationUtils.isCandidateClass(type, LeaderOnly.class)

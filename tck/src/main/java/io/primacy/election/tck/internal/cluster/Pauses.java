@@ -16,7 +16,7 @@ record Pauses(long attempts, boolean isCounting, Duration current, Duration long
 
   /** Returns the state at the start of an outage. */
   static Pauses startingAt(long attempts) {
-    return new Pauses(attempts, false, Duration.ZERO, Duration.ZERO);
+    return new Pauses(attempts, /* isCounting= */ false, Duration.ZERO, Duration.ZERO);
   }
 
   /**
@@ -24,7 +24,7 @@ record Pauses(long attempts, boolean isCounting, Duration current, Duration long
    */
   Pauses next(Duration interval, long attemptsNow) {
     if (attemptsNow != attempts) {
-      return new Pauses(attemptsNow, true, Duration.ZERO, longest);
+      return new Pauses(attemptsNow, /* isCounting= */ true, Duration.ZERO, longest);
     }
     Duration pause = isCounting ? current.plus(interval) : Duration.ZERO;
     return new Pauses(attempts, isCounting, pause, pause.compareTo(longest) > 0 ? pause : longest);

@@ -27,7 +27,7 @@ public record StoreServers(
   record Strike(String server, Callable<Outage> inject) {}
 
   public StoreServers withBuiltInFaults() {
-    return new StoreServers(harness, group, true);
+    return new StoreServers(harness, group, /* usesBuiltInFaults= */ true);
   }
 
   /** Returns a fault injector for each server, or an empty list if servers cannot be targeted. */

@@ -102,7 +102,7 @@ public class CallbackRules {
     a.contender()
         .onGranted(
             leadership -> {
-              if (thrown.compareAndSet(false, true)) {
+              if (thrown.compareAndSet(/* expectedValue= */ false, /* newValue= */ true)) {
                 throw new IllegalStateException("thrown once by the rule");
               }
             });
