@@ -28,7 +28,7 @@ interface FenceTable {
   record Row(long token, String node, UUID process, boolean hasSlots, FenceLocation location) {
 
     Row(long token, String node, UUID process) {
-      this(token, node, process, false, FenceLocation.DEFAULT);
+      this(token, node, process, /* hasSlots= */ false, FenceLocation.DEFAULT);
     }
 
     Row withLocation(FenceLocation found) {

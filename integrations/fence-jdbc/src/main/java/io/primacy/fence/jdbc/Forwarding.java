@@ -79,7 +79,7 @@ final class Forwarding {
       return Modifier.isPublic(type.getModifiers())
           && !type.isSealed()
           && type.getModule().isExported(type.getPackageName())
-          && Class.forName(type.getName(), false, LOADER).equals(type);
+          && Class.forName(type.getName(), /* initialize= */ false, LOADER).equals(type);
     } catch (ClassNotFoundException e) {
       return false;
     }

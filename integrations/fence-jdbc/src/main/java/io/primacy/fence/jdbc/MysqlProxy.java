@@ -55,7 +55,7 @@ final class MysqlProxy {
     for (ClassLoader loader : loaders) {
       for (Map.Entry<String, String> getter : GETTERS.entrySet()) {
         try {
-          Class<?> type = Class.forName(getter.getKey(), false, loader);
+          Class<?> type = Class.forName(getter.getKey(), /* initialize= */ false, loader);
           if (connection.isWrapperFor(type)) {
             Object id = type.getMethod(getter.getValue()).invoke(connection.unwrap(type));
             return OptionalLong.of(((Number) id).longValue());

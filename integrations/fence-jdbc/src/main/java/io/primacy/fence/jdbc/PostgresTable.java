@@ -122,7 +122,8 @@ final class PostgresTable implements FenceTable {
     boolean autoCommit = connection.getAutoCommit();
     Optional<PostgresTimeline> found = PostgresTimeline.of(connection);
     if (!autoCommit) {
-      Jdbc.restore(connection, false); // Ends the transaction that the query began.
+      Jdbc.restore(
+          connection, /* autoCommit= */ false); // Ends the transaction that the query began.
     }
     return found;
   }

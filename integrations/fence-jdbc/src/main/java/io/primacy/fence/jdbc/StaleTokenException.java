@@ -34,7 +34,7 @@ public final class StaleTokenException extends Exception {
   }
 
   StaleTokenException(String message, String election, FencingToken token, FencingToken highest) {
-    this(message, election, token, highest, false);
+    this(message, election, token, highest, /* isOfLoss= */ false);
   }
 
   private StaleTokenException(
@@ -54,7 +54,7 @@ public final class StaleTokenException extends Exception {
         election,
         token,
         found,
-        true);
+        /* isOfLoss= */ true);
   }
 
   /**

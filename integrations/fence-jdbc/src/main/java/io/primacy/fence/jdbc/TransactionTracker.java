@@ -197,7 +197,7 @@ final class TransactionTracker {
 
   /** Updates the state after {@code setAutoCommit(true)}. */
   void afterEnablingAutoCommit() {
-    endUnlessStillOpen(true, false);
+    endUnlessStillOpen(/* driverIsInAutoCommit= */ true, /* hasFailed= */ false);
   }
 
   /*

@@ -84,7 +84,9 @@ public final class Pools {
   /** Returns false for another pool. Unwrapping would fail once the driver has noticed a loss. */
   private static boolean abortBehindC3p0(Connection connection) {
     try {
-      Class<?> type = Class.forName(C3P0_CONNECTION, false, connection.getClass().getClassLoader());
+      Class<?> type =
+          Class.forName(
+              C3P0_CONNECTION, /* initialize= */ false, connection.getClass().getClassLoader());
       if (!type.isInstance(connection)) {
         return false;
       }
