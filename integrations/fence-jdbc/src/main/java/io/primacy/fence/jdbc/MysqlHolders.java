@@ -23,14 +23,14 @@ final class MysqlHolders {
   /** A connection, and the name of the lock by which it was found. */
   record Holder(long id, String lock) {}
 
-  private final MysqlSession session;
+  private final BorrowedConnection borrowed;
   private final UUID process;
 
   /**
    * @param process the {@code process} column of the election's row, which the marks' names contain
    */
-  MysqlHolders(MysqlSession session, UUID process) {
-    this.session = session;
+  MysqlHolders(BorrowedConnection borrowed, UUID process) {
+    this.borrowed = borrowed;
     this.process = process;
   }
 
@@ -52,7 +52,7 @@ final class MysqlHolders {
   private List<Holder> findMarked(MysqlMark mark) throws SQLException {
     String prefix = mark.prefix(process);
     List<Holder> found = new ArrayList<>();
-    for (long id : session.queryLongs(HOLDERS, prefix)) {
+    for (long id : borrowed.queryLongs(HOLDERS, prefix)) {
       found.add(new Holder(id, prefix + id));
     }
     return found;
@@ -60,7 +60,7 @@ final class MysqlHolders {
 
   /** Waits until a connection has released its lock or is gone, at most about this long. */
   void await(Holder holder, Duration wait) throws SQLException {
-    MysqlSession.awaitLock(session.connection(), holder.lock, wait);
+    BorrowedConnection.awaitLock(borrowed.connection(), holder.lock, wait);
   }
 
   /**
@@ -69,7 +69,7 @@ final class MysqlHolders {
    * @param killedIds receives their ids
    */
   void kill(List<Holder> holders, Set<Long> killedIds) throws SQLException {
-    if (!holders.isEmpty() && MysqlProxy.renumbersConnections(session)) {
+    if (!holders.isEmpty() && MysqlProxy.renumbersConnections(borrowed)) {
       throw new SQLTimeoutException(
           ("Cannot kill the connections of a former leader: this node reaches the database"
                   + " through a proxy that renumbers connections, where KILL could hit another"
@@ -79,7 +79,7 @@ final class MysqlHolders {
     }
     for (long id : ids(holders)) {
       try {
-        session.run("kill " + id);
+        borrowed.run("kill " + id);
       } catch (SQLException e) {
         if (e.getErrorCode() != NO_SUCH_CONNECTION) {
           throw e;

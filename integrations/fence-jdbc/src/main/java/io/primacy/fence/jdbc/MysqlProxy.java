@@ -22,14 +22,14 @@ final class MysqlProxy {
 
   private MysqlProxy() {}
 
-  static boolean renumbersConnections(MysqlSession session) throws SQLException {
-    if (isProxySql(session.connection())) {
+  static boolean renumbersConnections(BorrowedConnection borrowed) throws SQLException {
+    if (isProxySql(borrowed.connection())) {
       return true;
     }
-    OptionalLong clientSideId = handshakeId(session.connection());
+    OptionalLong clientSideId = handshakeId(borrowed.connection());
     // Use an expression, so that a proxy does not answer by itself. The id in the handshake has
     // only 32 bits.
-    long serverSideId = session.queryLongs("select 0 + connection_id()").get(0);
+    long serverSideId = borrowed.queryLongs("select 0 + connection_id()").get(0);
     return clientSideId.isPresent() && (int) clientSideId.getAsLong() != (int) serverSideId;
   }
 

@@ -49,13 +49,13 @@ final class SwallowedErrors {
   }
 
   private static boolean hasFailed(Connection connection) {
-    ServerState state = ServerState.of(connection);
+    TransactionStatus state = TransactionStatus.of(connection);
     try {
       // Only where the pool hides the driver does this cost a round trip.
-      if (state == ServerState.UNKNOWN && !FenceTables.of(connection).canLoseGuard()) {
+      if (state == TransactionStatus.UNKNOWN && !FenceTables.of(connection).canLoseGuard()) {
         Jdbc.execute(connection, "select 1");
       }
-      return state == ServerState.FAILED;
+      return state == TransactionStatus.FAILED;
     } catch (SQLException e) {
       return Jdbc.reportsAbortedTransaction(e); // The commit reports a lost connection.
     }

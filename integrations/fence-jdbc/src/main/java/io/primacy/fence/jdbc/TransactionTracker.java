@@ -1,11 +1,11 @@
 package io.primacy.fence.jdbc;
 
-import static io.primacy.fence.jdbc.ServerState.IDLE;
-import static io.primacy.fence.jdbc.ServerState.OPEN;
-import static io.primacy.fence.jdbc.ServerState.UNKNOWN;
 import static io.primacy.fence.jdbc.StatementKind.BEGIN;
 import static io.primacy.fence.jdbc.StatementKind.MODE;
 import static io.primacy.fence.jdbc.StatementKind.OTHER;
+import static io.primacy.fence.jdbc.TransactionStatus.IDLE;
+import static io.primacy.fence.jdbc.TransactionStatus.OPEN;
+import static io.primacy.fence.jdbc.TransactionStatus.UNKNOWN;
 
 import io.primacy.fence.jdbc.FencedConnection.Caller;
 import io.primacy.fence.jdbc.Forwarding.Call;
@@ -91,16 +91,16 @@ final class TransactionTracker {
   boolean mayPoolCommitUnguarded() throws SQLException {
     return (!current.isChecked() || mayHaveEndedUnseen())
         && (isStateStale || peekAtServer() == OPEN)
-        && !ServerState.driverOf(connection).equals(connection)
+        && !TransactionStatus.driverOf(connection).equals(connection)
         && !connection.isClosed();
   }
 
-  private ServerState peekAtServer() {
+  private TransactionStatus peekAtServer() {
     // Asking would make a lazy connection choose its database, although it has never been used.
     if (!isDatabaseKnown && !isDriverExposed) {
       return UNKNOWN;
     }
-    ServerState state = ServerState.of(connection);
+    TransactionStatus state = TransactionStatus.of(connection);
     if (state == UNKNOWN && !isDriverChecked) {
       isDriverChecked = true;
       unreadableDrivers.check(connection);
@@ -109,8 +109,8 @@ final class TransactionTracker {
   }
 
   /** Returns the server's state, and corrects what the calls and the SQL text have suggested. */
-  ServerState askServer() throws SQLException {
-    ServerState state = peekAtServer();
+  TransactionStatus askServer() throws SQLException {
+    TransactionStatus state = peekAtServer();
     if (state == UNKNOWN) {
       return state;
     }
@@ -143,18 +143,18 @@ final class TransactionTracker {
   }
 
   /* Costs a round trip, and is needed because a driver may only be guessing. */
-  private ServerState refreshMysqlState() {
+  private TransactionStatus refreshMysqlState() {
     isStateStale = false;
     try {
       Jdbc.execute(connection, "do 0");
-      return ServerState.of(connection);
+      return TransactionStatus.of(connection);
     } catch (SQLException e) {
       return UNKNOWN; // The application's next call reports the lost connection.
     }
   }
 
   /** Returns whether the server's open transaction may have writes that passed no guard. */
-  boolean hasUnseenWork(ServerState state) throws SQLException {
+  boolean hasUnseenWork(TransactionStatus state) throws SQLException {
     if (state != OPEN) {
       return false;
     }
@@ -252,7 +252,7 @@ final class TransactionTracker {
     Connection pooled = connection;
     // Otherwise, the pool has seen statements already, and should notice a lost connection.
     if (!current.wasGuardAttempted()) {
-      connection = ServerState.driverOf(pooled);
+      connection = TransactionStatus.driverOf(pooled);
     }
     try {
       task.run();

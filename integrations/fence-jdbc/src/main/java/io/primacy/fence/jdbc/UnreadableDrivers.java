@@ -11,8 +11,8 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Warns that the fence is weaker, because it cannot read the {@link ServerState} from a driver. It
- * warns once for each data source, and tells these apart by their URLs.
+ * Warns that the fence is weaker, because it cannot read the {@link TransactionStatus} from a
+ * driver. It warns once for each data source, and tells these apart by their URLs.
  */
 final class UnreadableDrivers {
 
@@ -22,7 +22,7 @@ final class UnreadableDrivers {
 
   /** Warns unless the state is unknown only for now, as during a COPY. Sends nothing. */
   void check(Connection connection) {
-    if (ServerState.isReadable(connection)) {
+    if (TransactionStatus.isReadable(connection)) {
       return;
     }
     try {

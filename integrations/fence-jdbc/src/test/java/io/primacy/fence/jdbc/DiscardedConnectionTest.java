@@ -49,7 +49,7 @@ class DiscardedConnectionTest {
     void theWorkContinuesAfterALossThatOnlyTheDriverHasNoticed(Pool kind) throws Exception {
       try (Pool.Open pool = kind.open(url)) {
         Connection connection = new Ledger(pool.source()).open();
-        ServerState.driverOf(connection).abort(Runnable::run);
+        TransactionStatus.driverOf(connection).abort(Runnable::run);
 
         Jdbc.rollback(connection);
 
@@ -89,7 +89,7 @@ class DiscardedConnectionTest {
     void aLostConnectionThatThePoolHasKeptFailsOnlyOneEntry() throws Exception {
       try (Pool.Open pool = Pool.AGROAL.open(url)) {
         try (Connection lost = pool.source().getConnection()) {
-          ServerState.driverOf(lost).abort(Runnable::run);
+          TransactionStatus.driverOf(lost).abort(Runnable::run);
         }
         JdbcFence fence = new Ledger(pool.source()).fence();
 
@@ -119,7 +119,7 @@ class DiscardedConnectionTest {
     void anOpenConnectionIsClosedAndReplaced(Pool kind) throws Exception {
       try (Pool.Open pool = kind.open(url)) {
         Connection connection = new Ledger(pool.source()).open();
-        Connection driver = ServerState.driverOf(connection);
+        Connection driver = TransactionStatus.driverOf(connection);
         execute(driver, INSERT);
 
         Jdbc.discard(connection);

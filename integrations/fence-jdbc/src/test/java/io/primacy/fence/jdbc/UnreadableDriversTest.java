@@ -67,9 +67,9 @@ class UnreadableDriversTest {
         Connection connection = FencedDataSource.of(pool.source(), leader).getConnection();
         connection.setAutoCommit(false);
         Ledger.write(connection, token(1), "a");
-        assertThat(ServerState.of(connection)).isEqualTo(ServerState.OPEN);
+        assertThat(TransactionStatus.of(connection)).isEqualTo(TransactionStatus.OPEN);
         connection.commit();
-        assertThat(ServerState.of(connection)).isEqualTo(ServerState.IDLE);
+        assertThat(TransactionStatus.of(connection)).isEqualTo(TransactionStatus.IDLE);
         connection.close();
         connection.close();
       }

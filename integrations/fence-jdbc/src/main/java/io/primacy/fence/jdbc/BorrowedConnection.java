@@ -14,11 +14,12 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * An application connection that the fence has borrowed for autocommit statements, so that no lock
- * is left if this process freezes. The statements have a lock timeout, but no statement timeout.
- * The connection may belong to a pool, so {@link #close} restores its settings.
+ * An application connection to MySQL or MariaDB that the fence has borrowed for autocommit
+ * statements, so that no lock is left if this process freezes. The statements have a lock timeout,
+ * but no statement timeout. The connection may belong to a pool, so {@link #close} restores its
+ * settings.
  */
-final class MysqlSession implements AutoCloseable {
+final class BorrowedConnection implements AutoCloseable {
 
   /** The server measures waits in seconds. */
   static final Duration MIN_WAIT = Duration.ofSeconds(1);
@@ -27,7 +28,7 @@ final class MysqlSession implements AutoCloseable {
   private static final String AUTOCOMMIT = "autocommit";
 
   /*
-   * The settings that a session changes. The statement timeout is max_statement_time in MariaDB and
+   * The settings that this class changes. The statement timeout is max_statement_time in MariaDB and
    * max_execution_time in MySQL.
    */
   private static final Set<String> OVERRIDDEN_SETTINGS =
@@ -42,7 +43,7 @@ final class MysqlSession implements AutoCloseable {
   private final Map<String, String> originalSettings;
   private final boolean autoCommit;
 
-  private MysqlSession(
+  private BorrowedConnection(
       Connection connection, Map<String, String> originalSettings, boolean autoCommit) {
     this.connection = connection;
     this.originalSettings = originalSettings;
@@ -50,7 +51,7 @@ final class MysqlSession implements AutoCloseable {
   }
 
   /** Refuses an unsafe server or driver, and rolls back an open transaction. */
-  static MysqlSession open(Connection connection, MysqlDurability durability, Duration wait)
+  static BorrowedConnection open(Connection connection, MysqlDurability durability, Duration wait)
       throws SQLException {
     boolean autoCommit = connection.getAutoCommit();
     Map<String, String> settings = MysqlSettings.of(connection);
@@ -61,18 +62,18 @@ final class MysqlSession implements AutoCloseable {
     changed.replaceAll(
         (name, value) -> name.endsWith(WAIT_TIMEOUT_SUFFIX) ? Long.toString(seconds(wait)) : "0");
     changed.put(AUTOCOMMIT, "1");
-    MysqlSession session = new MysqlSession(connection, settings, autoCommit);
+    BorrowedConnection borrowed = new BorrowedConnection(connection, settings, autoCommit);
     /*
      * Roll back in SQL, because MariaDB Connector/J does not notice when a MySQL session starts
      * without autocommit.
      */
-    session.run("rollback");
+    borrowed.run("rollback");
     try {
       connection.setAutoCommit(true);
-      session.set(changed);
-      return session;
+      borrowed.set(changed);
+      return borrowed;
     } catch (SQLException | RuntimeException e) {
-      session.close();
+      borrowed.close();
       throw e;
     }
   }

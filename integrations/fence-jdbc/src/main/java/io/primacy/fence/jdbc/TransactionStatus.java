@@ -19,7 +19,7 @@ import java.util.stream.Stream;
  * <p>MySQL's errors carry no state, so after one, a driver only guesses. MySQL Connector/J also
  * says {@code IDLE} while it streams a result.
  */
-enum ServerState {
+enum TransactionStatus {
   IDLE,
   OPEN,
   /** An error has aborted a PostgreSQL transaction. No query can run, and a commit rolls back. */
@@ -30,7 +30,7 @@ enum ServerState {
   private static final int SERVER_STATUS_IN_TRANS = 1;
 
   private interface Reader {
-    ServerState read(Object connection) throws ReflectiveOperationException;
+    TransactionStatus read(Object connection) throws ReflectiveOperationException;
   }
 
   /** A driver's type of connection, and how to read the state from it. */
@@ -43,9 +43,10 @@ enum ServerState {
       new ClassValue<>() {
         @Override
         protected List<Driver> computeValue(Class<?> connectionType) {
-          return Stream.of(connectionType.getClassLoader(), ServerState.class.getClassLoader())
+          return Stream.of(
+                  connectionType.getClassLoader(), TransactionStatus.class.getClassLoader())
               .distinct()
-              .flatMap(ServerState::driversIn)
+              .flatMap(TransactionStatus::driversIn)
               .toList();
         }
       };
@@ -120,13 +121,13 @@ enum ServerState {
         });
   }
 
-  static ServerState of(Connection connection) {
-    return unwrap(connection).flatMap(ServerState::read).orElse(UNKNOWN);
+  static TransactionStatus of(Connection connection) {
+    return unwrap(connection).flatMap(TransactionStatus::read).orElse(UNKNOWN);
   }
 
   /** Returns whether the driver reveals the state, at least while no COPY is under way. */
   static boolean isReadable(Connection connection) {
-    return unwrap(connection).flatMap(ServerState::read).isPresent();
+    return unwrap(connection).flatMap(TransactionStatus::read).isPresent();
   }
 
   /** Returns the driver's connection, or the given one if the state would be {@link #UNKNOWN}. */
@@ -153,7 +154,7 @@ enum ServerState {
     return Optional.empty();
   }
 
-  private static Optional<ServerState> read(Unwrapped driver) {
+  private static Optional<TransactionStatus> read(Unwrapped driver) {
     try {
       return Optional.of(driver.reader.read(driver.connection));
     } catch (ReflectiveOperationException | RuntimeException e) {
