@@ -166,7 +166,7 @@ final class ConcurrencyMutants {
     }
 
     private void giveUp(CompletableFuture<?> read) {
-      open.remove(read);
+      open.removeIf(each -> each == read);
       read.completeExceptionally(new BackendException("timed out"));
     }
 
