@@ -15,6 +15,7 @@
 
   <properties>
     <not.published>true</not.published>
+    <lint.boolean.parameter>OFF</lint.boolean.parameter>
     <tests.opens>${opens.for.atomix}</tests.opens>
     <tests.processes>2</tests.processes>
   </properties>

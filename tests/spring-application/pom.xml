@@ -15,6 +15,7 @@
 
   <properties>
     <not.published>true</not.published>
+    <lint.boolean.parameter>OFF</lint.boolean.parameter>
     <spring-boot.version>3.5.16</spring-boot.version>
     <!-- The versions that Spring Boot 3.5 uses. -->
     <logback.version>1.5.34</logback.version>

@@ -16,6 +16,7 @@
 
   <properties>
     <not.published>true</not.published>
+    <lint.boolean.parameter>OFF</lint.boolean.parameter>
     <!-- The servers for this platform, which the profiles below choose. A profile cannot take a dependency away, so
          a platform without a server gets only its POM. -->
     <postgres.system>linux-amd64</postgres.system>

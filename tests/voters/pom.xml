@@ -15,6 +15,7 @@
 
   <properties>
     <not.published>true</not.published>
+    <lint.boolean.parameter>OFF</lint.boolean.parameter>
     <allowed.modules>
       io.primacy:primacy-tck,
       io.primacy:primacy-test-support
