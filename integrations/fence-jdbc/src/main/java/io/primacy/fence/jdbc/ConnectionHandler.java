@@ -6,6 +6,7 @@ import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Method;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.sql.SQLNonTransientConnectionException;
 import java.sql.Statement;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -65,6 +66,9 @@ final class ConnectionHandler implements InvocationHandler {
       return invokeFencedMethod(method.getName(), arguments);
     }
     Call call = () -> Forwarding.call(target, method, arguments);
+    if (connectionGuard.hasStoppedStatement()) {
+      return invokeAsClosed(method.getName(), call);
+    }
     return switch (method.getName()) {
       case "createStatement", "prepareStatement", "prepareCall" -> {
         Statement statement = (Statement) Forwarding.callNonNull(target, method, arguments);
@@ -89,6 +93,22 @@ final class ConnectionHandler implements InvocationHandler {
         yield isOuter ? call.run() : connectionGuard.savepoint(call);
       }
       default -> isOuter ? call.run() : transactionControl(method.getName(), arguments, call);
+    };
+  }
+
+  /*
+   * A thread whose statement close() has stopped typically rolls back and closes at once. The pool
+   * must not see those calls, because it may be lending the connection to the next borrower.
+   */
+  private static @Nullable Object invokeAsClosed(String name, Call call) throws Throwable {
+    return switch (name) {
+      case "close" -> null;
+      case "isClosed" -> true;
+      case "isValid" -> false;
+      case "abort", "toString" -> call.run();
+      default ->
+          throw new SQLNonTransientConnectionException(
+              "Another thread has closed the connection.", "08003");
     };
   }
 
