@@ -2,10 +2,12 @@ package io.primacy.spring.internal.tx;
 
 import io.primacy.fence.jdbc.FencedConnection;
 import io.primacy.spring.internal.annotations.LeaderOnlyAnnotations;
+import java.lang.reflect.Field;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.lang.reflect.Proxy;
 import java.sql.Connection;
+import java.util.List;
 import javax.sql.DataSource;
 import org.aopalliance.intercept.MethodInterceptor;
 import org.aopalliance.intercept.MethodInvocation;
@@ -36,6 +38,17 @@ final class DataSourceProxy implements MethodInterceptor {
     @Override
     Object getWrappedObject();
   }
+
+  private static final List<String> LIBRARIES =
+      List.of(
+          "com.mchange.",
+          "com.mysql.",
+          "com.zaxxer.",
+          "io.agroal.",
+          "org.apache.",
+          "org.mariadb.",
+          "org.postgresql.",
+          "org.springframework.");
 
   private final DataSource target;
   private volatile boolean hasConnected;
@@ -103,18 +116,21 @@ final class DataSourceProxy implements MethodInterceptor {
       ReflectionUtils.doWithFields(
           target.getClass(),
           field -> field.set(proxy, field.get(target)),
-          field -> isCopied(field.getModifiers()) && field.trySetAccessible());
+          field -> isCopied(field) && field.trySetAccessible());
     }
   }
 
   /*
    * From version 26, Java warns about writing a final field, and will later forbid it (JEP 500). So
-   * one is copied only if the application can read it directly, and would otherwise find it empty.
-   * The common pools have no such field.
+   * the non-public ones of the usual pools and of Spring are skipped. Those of other classes are
+   * still copied, because the application may read them directly, and would find them empty.
    */
-  private static boolean isCopied(int modifiers) {
-    boolean isHidden = Modifier.isPrivate(modifiers) || Modifier.isProtected(modifiers);
-    return !Modifier.isStatic(modifiers) && !(Modifier.isFinal(modifiers) && isHidden);
+  private static boolean isCopied(Field field) {
+    int modifiers = field.getModifiers();
+    boolean isInternal =
+        !Modifier.isPublic(modifiers)
+            && LIBRARIES.stream().anyMatch(field.getDeclaringClass().getName()::startsWith);
+    return !Modifier.isStatic(modifiers) && !(Modifier.isFinal(modifiers) && isInternal);
   }
 
   @Override

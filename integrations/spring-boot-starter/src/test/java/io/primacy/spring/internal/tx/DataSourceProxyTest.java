@@ -20,6 +20,7 @@ final class DataSourceProxyTest {
   static class Regional extends DriverManagerDataSource {
     public final List<String> regions = List.of("north");
     final List<String> tenants = List.of("shop");
+    private final List<String> shards = List.of("one"); // The enclosing class can read it.
   }
 
   @ParameterizedTest
@@ -45,5 +46,6 @@ final class DataSourceProxyTest {
     Regional proxy = (Regional) DataSourceProxy.of(new Regional());
     assertThat(proxy.regions).containsExactly("north");
     assertThat(proxy.tenants).containsExactly("shop");
+    assertThat(proxy.shards).containsExactly("one");
   }
 }
