@@ -7,15 +7,15 @@ import io.primacy.election.tck.history.Event;
 import io.primacy.election.tck.history.Event.Kind;
 import io.primacy.election.tck.history.HistoryChecker;
 import io.primacy.election.tck.history.HistoryFile;
-import io.primacy.election.tck.history.SampleFilter;
 import io.primacy.election.tck.history.Violation;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -34,7 +34,13 @@ public final class RuleHistory {
   private final List<Member> watched = new CopyOnWriteArrayList<>();
   private volatile boolean started; // Written by the rule, read by the loop.
   private final List<Event> events = new ArrayList<>(); // Guarded by this.
-  private final SampleFilter samples = new SampleFilter(Long.MAX_VALUE, events::add); // Likewise.
+  private final Map<String, Samples> samples = new HashMap<>(); // Guarded by this.
+
+  /**
+   * A series of equal samples. {@code last} is the index of its last event, or -1 if it has only
+   * one.
+   */
+  private record Samples(Kind kind, int last) {}
 
   /** A node from one start to its end, and the leaderships that it has been granted. */
   private record Member(String name, Supplier<Stream<Leadership>> leaderships) {}
@@ -81,23 +87,35 @@ public final class RuleHistory {
     addSample(new Event(begin, time.nanoTime(), member, election, kind, token, Event.NONE, ""));
   }
 
+  /*
+   * Adds a sample. In a series of equal samples, only the first and the last are kept. SampleFilter
+   * would append the last one later, which reorders events that have the same virtual time.
+   */
   private synchronized void addSample(Event sample) {
-    samples.add(sample);
+    String leadership = sample.member() + "/" + sample.election() + "/" + sample.token();
+    Samples previous = samples.get(leadership);
+    if (previous == null || previous.kind != sample.kind()) {
+      samples.put(leadership, new Samples(sample.kind(), -1));
+    } else if (previous.last < 0) {
+      samples.put(leadership, new Samples(sample.kind(), events.size()));
+    } else {
+      events.set(previous.last, sample);
+      return;
+    }
+    events.add(sample);
   }
 
   synchronized void add(String member, String election, Kind kind, long token, String detail) {
     events.add(Event.at(time.nanoTime(), member, election, kind, token, detail));
   }
 
-  /** Returns all events, oldest first. */
   public synchronized List<Event> events() {
-    samples.flush();
-    return events.stream().sorted(Comparator.comparingLong(Event::begin)).toList();
+    return List.copyOf(events);
   }
 
-  /** Returns the callbacks or actions of one kind in an election, oldest first. */
-  public synchronized List<Event> events(String election, Kind kind) {
-    return events.stream()
+  /** Returns the events of one kind in an election, oldest first. */
+  public List<Event> events(String election, Kind kind) {
+    return events().stream()
         .filter(event -> event.election().equals(election) && event.kind() == kind)
         .toList();
   }
