@@ -20,6 +20,24 @@ import org.jspecify.annotations.Nullable;
 /**
  * Starts and stops the work of this process as the leader of one election, and ensures that the
  * leadership ends in time. Confined to the event loop.
+ *
+ * <p>The work is the application's {@link Contender}, whose methods can hang. Waiting for the
+ * contender would let one hanging call block a handover for ever. Ignoring the call would be wrong
+ * too: calls run one at a time, so the node could win the election again and never start its work.
+ * So the leadership ends on time, and this class keeps track of the call. For example, with a lease
+ * and a drain limit of 10 s each:
+ *
+ * <pre>
+ *  0 s  stop() calls revoked, which hangs. The node still leads.
+ * 10 s  The drain limit is over. The listener calls end(), and another node can take over.
+ *       The leadership is now "unfinished".
+ * 20 s  The call is still pending a lease later. The leadership is now "overdue" and the
+ *       contender is "stuck", so Participation makes the node ineligible.
+ * 45 s  revoked returns, and the node is eligible again.
+ * </pre>
+ *
+ * <p>This class sets no time limit for {@code granted}. A start that takes 30 s is logged, and
+ * counts as hanging.
  */
 public final class LeadershipRunner {
 
@@ -46,7 +64,7 @@ public final class LeadershipRunner {
   private final Publisher publisher;
   private final Listener listener;
   private final ContenderCalls calls;
-  private @Nullable HeldLeadership held;
+  private @Nullable HeldLeadership held; // Null unless this node leads.
   private Registration guardRegistration = () -> {};
   private @Nullable Timer slowStartTimer; // Set while the contender is starting.
   private boolean startHangs;
@@ -60,8 +78,9 @@ public final class LeadershipRunner {
   private @Nullable HeldLeadership overdue;
 
   /**
-   * The leaderships that ended before their work had stopped. The latest is not enough: the
-   * application can campaign with another contender while a component of the former one is stuck.
+   * The leaderships that ended before their work had stopped. Keeping only the latest would not be
+   * enough: the application can campaign with a new contender while a component of the former
+   * contender is stuck.
    */
   private List<HeldLeadership> endedWithWorkLeft = List.of();
 
@@ -97,6 +116,7 @@ public final class LeadershipRunner {
     return overdue != null && overdue.hasCallsLeft();
   }
 
+  /** Returns whether this node leads, or the work of an ended leadership has yet to stop. */
   boolean mayStillWork() {
     return held != null || endedWithWorkLeft.stream().anyMatch(LeadershipRunner::hasWorkLeft);
   }
@@ -126,12 +146,12 @@ public final class LeadershipRunner {
 
   /*
    * Tells the contender that the lease has ended, in case the event loop is blocked. Runs on the
-   * separate loop of the LeaseGuard, the lease's watchdog. The event loop still ends the leadership
-   * when it continues.
+   * separate loop of the LeaseGuard, the lease's watchdog, and so changes no field of this class.
+   * The event loop still calls end() once it continues.
    */
   private void notifyContenderOfLoss(HeldLeadership leadership, EndReason reason) {
     EndReason reported = leadership.setEndReasonIfAbsent(reason);
-    calls.revoke(leadership, reported, () -> {});
+    calls.revoke(leadership, reported, /* onFinished= */ () -> {});
     calls.publishEnd(leadership, reported);
   }
 
@@ -183,9 +203,9 @@ public final class LeadershipRunner {
   void stop(EndReason reason) {
     HeldLeadership leadership = requireNonNull(held, "stopped while leading");
     if (isStuck() && leadership.tryTakeGrant()) {
-      reportStopped(
-          leadership,
-          /* late= */ false); // Its work will never start, so there is nothing to drain.
+      // The call of granted was queued behind the hanging call, and is now cancelled. The work will
+      // never start, so there is nothing to wait for.
+      reportStopped(leadership, /* late= */ false);
       return;
     }
     if (reason == EndReason.CONTENDER_FAILED) {
@@ -193,6 +213,7 @@ public final class LeadershipRunner {
       callStop(leadership, reason);
       return;
     }
+    // A renewal wakes up idle connections before the handover, while this node is still working.
     session.renewBefore(
         () -> {
           if (holds(leadership)) {
@@ -201,6 +222,7 @@ public final class LeadershipRunner {
         });
   }
 
+  /** Calls {@code revoked}. The drain limit counts from here. */
   private void callStop(HeldLeadership leadership, EndReason reason) {
     Timer timer = context.timer(() -> listener.stopped(/* late= */ true));
     timer.set(context.now() + context.timing().drainLimit().toNanos());
@@ -238,7 +260,7 @@ public final class LeadershipRunner {
     publisher.clearLeadership();
     EndReason reported = leadership.setEndReasonIfAbsent(reason);
     if (!isStopping) {
-      calls.revoke(leadership, reported, () -> {});
+      calls.revoke(leadership, reported, /* onFinished= */ () -> {});
     }
     calls.publishEnd(leadership, reported);
     guardRegistration.close();
@@ -266,7 +288,8 @@ public final class LeadershipRunner {
 
   /*
    * Gives the contender one lease to return from its pending calls before it counts as stuck. With
-   * this grace period, a node that is elected again at once usually stays the leader.
+   * this grace period, a node that is elected again at once usually stays the leader. If an earlier
+   * leadership is still unfinished, its deadline stays.
    */
   private void scheduleOverdueCheck(HeldLeadership ended) {
     if (!ended.hasCallsLeft() || (unfinished != null && unfinished.hasCallsLeft())) {

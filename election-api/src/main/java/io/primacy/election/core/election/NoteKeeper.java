@@ -14,13 +14,29 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Tracks the input for this node's notes in one election. Notes are lines in the election record
- * that inform operators, for example of the state of the work or of a cool-down, during which the
- * node declines to lead. Confined to the event loop.
+ * Tracks what this node has to say in the notes of one election. {@link NoteRules} turns that into
+ * the notes themselves. Confined to the event loop.
+ *
+ * <p><em>Notes</em> are lines in the election record that inform operators, such as {@code work
+ * token=17 state=active}. They show the state of the work, its last failure, or a
+ * <em>cool-down</em>, during which the node declines to lead. To <em>publish</em> something here
+ * means to write it into a note.
+ *
+ * <p>Publishing every change at once would slow down handovers. A node has only one write of the
+ * record in flight, so the write that names the next leader would wait behind the note "stopping".
+ * This class therefore holds notes back for the first second of a stop. For example, an operator
+ * requests a handover:
+ *
+ * <ul>
+ *   <li>If the work stops in 200 ms, "stopping" is never published, and the next leader is named at
+ *       once.
+ *   <li>If the work needs 5 s, "stopping" is published after 1 s. The operator then sees what the
+ *       handover is waiting for.
+ * </ul>
  */
 final class NoteKeeper {
 
-  /** A stop is published only after this long, because the transfer has to wait for that write. */
+  /** A stop is published only after this long, because that write can delay the handover. */
   private static final long SLOW_STOP_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   /** A start that takes this long is published even if the work's state usually is not. */
@@ -28,12 +44,13 @@ final class NoteKeeper {
 
   private final BackOff backOff;
   private final WorkTracker failures;
-  private boolean alwaysPublishes;
-  private long epoch;
-  private boolean succeeded;
+  private boolean alwaysPublishes; // If false, the work's state is published only in special cases.
+  private long epoch; // The token of this node's current or last leadership.
+  private boolean succeeded; // Whether that leadership's work was one-off work that has succeeded.
   private WorkState work = WorkState.STARTING;
-  private long slowStartFrom = Timer.NEVER;
-  private long slowStopFrom = Timer.NEVER;
+  // When the current start or stop begins to count as slow; NEVER if none is in progress.
+  private long startIsSlowAt = Timer.NEVER;
+  private long stopIsSlowAt = Timer.NEVER;
   private Optional<CoolDown> coolDown = Optional.empty();
 
   NoteKeeper(BackOff backOff, WorkTracker failures) {
@@ -46,25 +63,25 @@ final class NoteKeeper {
   }
 
   void onWorkStarting(long newEpoch, long now) {
-    slowStartFrom = now + SLOW_START_NANOS;
+    startIsSlowAt = now + SLOW_START_NANOS;
     epoch = newEpoch;
     succeeded = false;
     work = WorkState.STARTING;
-    slowStopFrom = Timer.NEVER;
+    stopIsSlowAt = Timer.NEVER;
   }
 
   void onWorkActive() {
     work = WorkState.ACTIVE;
-    slowStartFrom = Timer.NEVER;
+    startIsSlowAt = Timer.NEVER;
   }
 
   /** Returns when the notes next change just because time passes, or {@link Timer#NEVER}. */
   long nextChange(long now) {
-    return Timer.earlier(failures.nextChange(), startsSlowly(now) ? Timer.NEVER : slowStartFrom);
+    return Timer.earlier(failures.nextChange(), isStartSlow(now) ? Timer.NEVER : startIsSlowAt);
   }
 
-  private boolean startsSlowly(long now) {
-    return slowStartFrom != Timer.NEVER && now - slowStartFrom >= 0;
+  private boolean isStartSlow(long now) {
+    return startIsSlowAt != Timer.NEVER && now - startIsSlowAt >= 0;
   }
 
   /**
@@ -76,15 +93,17 @@ final class NoteKeeper {
   }
 
   void onWorkStopping(long now) {
-    slowStopFrom = now + SLOW_STOP_NANOS;
+    stopIsSlowAt = now + SLOW_STOP_NANOS;
   }
 
   void onWorkStopped(long now) {
-    slowStartFrom = Timer.NEVER;
-    if (stopsSlowly(now)) {
-      work = WorkState.STOPPING; // The record names this node until its next write.
+    startIsSlowAt = Timer.NEVER;
+    if (isStopSlow(now)) {
+      // The record names this node as the leader until the next write. Meanwhile, the note must not
+      // return to its earlier state.
+      work = WorkState.STOPPING;
     }
-    slowStopFrom = Timer.NEVER;
+    stopIsSlowAt = Timer.NEVER;
   }
 
   /**
@@ -92,11 +111,11 @@ final class NoteKeeper {
    * not wait.
    */
   long quietUntil(long now) {
-    return stopsSlowly(now) ? Timer.NEVER : slowStopFrom;
+    return isStopSlow(now) ? Timer.NEVER : stopIsSlowAt;
   }
 
-  private boolean stopsSlowly(long now) {
-    return slowStopFrom != Timer.NEVER && now - slowStopFrom >= 0;
+  private boolean isStopSlow(long now) {
+    return stopIsSlowAt != Timer.NEVER && now - stopIsSlowAt >= 0;
   }
 
   /** Records the end time of the back-off or cool-down that has just begun. */
@@ -110,6 +129,7 @@ final class NoteKeeper {
     if (coolDown.isEmpty()) {
       return Optional.empty();
     }
+    // The operator's mark counts only if the record shows the present cool-down, not an older one.
     Optional<Actor> operator =
         record
             .candidate(node)
@@ -127,16 +147,17 @@ final class NoteKeeper {
     return operator;
   }
 
+  /** Returns the rules with a snapshot of what this node has to publish now. */
   NoteRules rules(Self self, Optional<Candidacy> candidacy, long now) {
     return new NoteRules(
         self.node(),
         self.incarnation(),
         epoch,
-        stopsSlowly(now) ? WorkState.STOPPING : work,
+        isStopSlow(now) ? WorkState.STOPPING : work,
         succeeded,
-        alwaysPublishes || startsSlowly(now),
+        /* alwaysPublishes= */ alwaysPublishes || isStartSlow(now),
         coolDown.filter(any -> backOff.remainingNanos(now) > 0),
-        candidacy.filter(any -> alwaysPublishes).map(Candidacy::failback),
+        /* policy= */ candidacy.filter(any -> alwaysPublishes).map(Candidacy::failback),
         failures.failure(),
         failures.failedEpoch());
   }

@@ -36,21 +36,31 @@ import org.jspecify.annotations.Nullable;
 /**
  * The session of this node, which proves to other nodes that this process is alive. This class
  * executes the decisions of {@link SessionRules}: it reads and writes the session record, and acts
- * on the answers. Confined to the event loop, unless a method says otherwise.
+ * on the responses. Confined to the event loop, unless a method says otherwise.
+ *
+ * <p>Extending the lease whenever the store responds would not be safe. Other nodes start to count
+ * when they see a renewal, which can be long before this node learns that the renewal succeeded. So
+ * each write carries a sequence number, and the lease counts from when the write with the stored
+ * number was sent. For example, with a lease of 10 s:
+ *
+ * <pre>
+ * 0 s     Renewal 7 is sent, and confirmed as version 41. The lease lasts until 10 s.
+ * 2.5 s   Renewal 8 expects version 41. The store writes version 42, but its response is lost.
+ * 6.25 s  Renewal 8 times out. Renewal 9 also expects version 41, so at most one takes effect.
+ * 6.3 s   Renewal 9 conflicts with version 42, which contains the sequence number 8.
+ * </pre>
+ *
+ * <p>The lease now lasts until 12.5 s, which is 10 s after renewal 8 was sent. A late response to
+ * renewal 8 would have had the same effect, since both reach {@link #recordSeen}. If neither had
+ * arrived by 10 s, the session would be lost, even though renewal 8 succeeded.
  *
  * <p>A node opens a session if its record is closed, or if an earlier process of the same node has
- * not renewed it for a whole lease. In both cases, the write is conditional on the version that was
- * read. While another process keeps renewing the record, this one waits for that process to exit,
- * or takes another name if none is configured.
+ * not renewed the record for a whole lease. In both cases, the write is conditional on the version
+ * that was read. While another process keeps renewing the record, this process waits for that one
+ * to exit, or takes another name if none is configured.
  *
  * <p>{@link SentWrites} knows when each write was sent, {@link SessionLease} turns a confirmed
  * write into a lease, and {@link RenewalPace} sets the length of the next lease.
- *
- * <p>If a renewal gets no answer in time, {@link RecordClient#renew} reports an unknown outcome,
- * and the session sends another one that expects the same version, so at most one of them takes
- * effect. Either the late answer or the conflict of the retry then reaches {@link #recordSeen}, and
- * the sequence number in the record shows which write it was. The lease counts from when that write
- * was sent. If the lease has expired by then, the session is lost even though the write succeeded.
  */
 public final class Session implements RecordClient.Listener<SessionRecord> {
 
@@ -84,7 +94,7 @@ public final class Session implements RecordClient.Listener<SessionRecord> {
   private final List<Runnable> nameObservers = new CopyOnWriteArrayList<>();
   private RecordClient<SessionRecord> record;
 
-  // The input of the next decision, see SessionRules.State.
+  // The input of the next decision. SessionRules.State describes these values.
   private Goal goal = Goal.NOTHING;
   private Peer seen = Peer.UNSEEN;
   private Optional<OtherProcess> otherProcess = Optional.empty();
@@ -93,8 +103,8 @@ public final class Session implements RecordClient.Listener<SessionRecord> {
   private long renewDue;
   private long readDue;
 
-  private boolean ended;
-  private boolean hasSentOpen; // Reset when the store confirms the close.
+  private boolean ended; // This instance makes no more decisions, and opens no further session.
+  private boolean hasSentOpen; // An opening write was sent, and no close is confirmed since.
   private @Nullable LeaseGuard guard; // Watches the latest lease.
   private EndReason lossReason = EndReason.LEASE_EXPIRED;
 
@@ -198,8 +208,8 @@ public final class Session implements RecordClient.Listener<SessionRecord> {
    * one.
    */
   public boolean mayBeOpenInStore() {
-    // If the store refuses this process, say for a wrong password, and has never confirmed a
-    // session, then none was opened. A refusal during a recovery does not count.
+    // No session was opened if the store has never confirmed one and refuses this process, say for
+    // a wrong password. A refusal during a recovery does not count.
     boolean wasNeverAdmitted =
         sessionLease.lease() == null
             && context
@@ -227,8 +237,9 @@ public final class Session implements RecordClient.Listener<SessionRecord> {
   }
 
   /**
-   * Keeps the interruptions that another node has measured, when this node stops watching it. If
-   * nodes copied them from each other all the time, no interruption would ever be forgotten.
+   * Adds the interruptions that a peer has measured to the history of this node. Called only when
+   * this node stops watching the peer: if nodes copied interruptions from each other all the time,
+   * no interruption would ever be forgotten.
    */
   public void inheritInterruptions(SessionRecord peerSession) {
     pace.mergeHistory(peerSession);
@@ -257,6 +268,7 @@ public final class Session implements RecordClient.Listener<SessionRecord> {
     context.loop().execute(this::advance);
   }
 
+  /** Executes all decisions that are due, and publishes the resulting status. */
   private void advance() {
     while (!ended && step()) {
       // Each step changes the input of the next decision.
@@ -271,11 +283,15 @@ public final class Session implements RecordClient.Listener<SessionRecord> {
   private void publish() {
     status =
         goal == Goal.END || ended
-            ? new SessionStatus(SessionView.State.CLOSED, sessionLease.incarnation(), null, "")
+            ? new SessionStatus(
+                SessionView.State.CLOSED,
+                sessionLease.incarnation(),
+                /* lease= */ null,
+                /* detail= */ "")
             : SessionStatus.of(
                 sessionLease.incarnation(),
                 isOpen(),
-                goal != Goal.NOTHING,
+                /* wanted= */ goal != Goal.NOTHING,
                 sessionLease.lease(),
                 otherProcess,
                 isSearchingForName());
@@ -298,7 +314,10 @@ public final class Session implements RecordClient.Listener<SessionRecord> {
     } else if (decision instanceof Decision.FindName) {
       names.orElseThrow().search();
     } else if (decision instanceof Decision.Create) {
-      record.write(0, SessionRecord.fresh(context.leaseMillis()), WritePurpose.OPEN_SESSION);
+      record.write(
+          /* expectedVersion= */ 0,
+          SessionRecord.fresh(context.leaseMillis()),
+          WritePurpose.OPEN_SESSION);
     } else if (decision instanceof Decision.Open opening) {
       hasSentOpen = true;
       sessionLease.rememberPrevious(seen.session());
@@ -317,7 +336,7 @@ public final class Session implements RecordClient.Listener<SessionRecord> {
         context.timing(),
         context.safety(),
         process.run(),
-        names.isPresent(),
+        /* takesFreeName= */ names.isPresent(),
         context.outageNanos(),
         context.now());
   }
@@ -332,11 +351,11 @@ public final class Session implements RecordClient.Listener<SessionRecord> {
         seen,
         otherProcess,
         mustRead,
-        reading || record.isWriting() || isSearchingForName(),
-        !record.isReadable(),
+        /* answerPending= */ reading || record.isWriting() || isSearchingForName(),
+        /* unreadable= */ !record.isReadable(),
         renewDue,
         readDue,
-        record.readyAt(),
+        /* backoffUntil= */ record.readyAt(),
         pace.choice().leaseMillis(),
         promisedUntil.isPresent() ? promisedUntil.getAsLong() - context.now() : 0);
   }
@@ -387,12 +406,12 @@ public final class Session implements RecordClient.Listener<SessionRecord> {
   }
 
   /**
-   * Returns the delay before the next read. It is short until it is clear whether a second process
-   * is alive, so that a duplicate is reported quickly.
+   * Returns the delay before the next read. The delay is short while another process has the record
+   * but has not been seen to renew it, so that a duplicate process is reported quickly.
    */
   private long readPause() {
-    boolean mayBeAlive = otherProcess.filter(found -> !found.renewed()).isPresent();
-    return mayBeAlive
+    boolean isOtherUndecided = otherProcess.filter(found -> !found.renewed()).isPresent();
+    return isOtherUndecided
         ? context.retryNanos()
         : Math.min(context.renewNanos(), SessionLog.REPORT_EVERY_NANOS);
   }
@@ -412,7 +431,7 @@ public final class Session implements RecordClient.Listener<SessionRecord> {
   }
 
   private SessionRecord nextRecord(OpenSession session, boolean staysOpen, long leaseMillis) {
-    Optional<SessionRecord> before = seen.session();
+    Optional<SessionRecord> stored = seen.session();
     SessionRecord plain =
         new SessionRecord(
             session.incarnation(),
@@ -421,8 +440,8 @@ public final class Session implements RecordClient.Listener<SessionRecord> {
             writes.latestSequence(),
             leaseMillis,
             staysOpen,
-            before.map(SessionRecord::notes).orElse(Map.of()),
-            before.map(SessionRecord::unknownLines).orElse(List.of()));
+            stored.map(SessionRecord::notes).orElse(Map.of()),
+            stored.map(SessionRecord::unknownLines).orElse(List.of()));
     SessionRecord next =
         process
             .addTo(plain, sessionLease.previousLastWrite())
@@ -431,6 +450,10 @@ public final class Session implements RecordClient.Listener<SessionRecord> {
     return context.store().canBeRecovered() ? next.withRecoverySupport() : next;
   }
 
+  /**
+   * Returns the timeout and the retry delay of a renewal. Both are fractions of the current lease
+   * or of the lease that the renewal contains, whichever is shorter.
+   */
   private Attempt attempt(Moment sentAt, long leaseMillis) {
     long sinceFirstAttempt = writes.addRenewalAttempt(sentAt);
     long leaseAtStakeNanos =
@@ -448,6 +471,7 @@ public final class Session implements RecordClient.Listener<SessionRecord> {
       writes.versionChanged();
     }
     if (content.filter(rules()::showsBreak).isPresent()) {
+      // An operator has fenced this process, or another process has used its name.
       sessionLease.markIdentityLost();
     }
     Finding finding = rules().find(state(), content, changed, writes.sequences());
@@ -470,7 +494,7 @@ public final class Session implements RecordClient.Listener<SessionRecord> {
 
   @Override
   public void outcomeUnknown(long expectedVersion) {
-    // The flag matters only without an open session. An open session retries without a read.
+    // An open session ignores mustRead, and repeats its renewal without a read.
     mustRead = true;
     renewDue = record.readyAt();
   }
@@ -487,10 +511,12 @@ public final class Session implements RecordClient.Listener<SessionRecord> {
     boolean afterOtherProcess = otherProcess.filter(OtherProcess::renewed).isPresent();
     otherProcess = Optional.empty();
     lossReason = EndReason.LEASE_EXPIRED;
-    Lease lease = sessionLease.start(confirmed, () -> context.loop().execute(this::renewNow));
+    Lease lease =
+        sessionLease.start(
+            confirmed, /* onClockJump= */ () -> context.loop().execute(this::renewNow));
     guard = new LeaseGuard(lease, context.guardLoop());
     pace.recordRenewal(writes.sentAt(confirmed), Moment.now(context.time()));
-    if (lease.holds()) {
+    if (lease.holds()) { // The confirmation can arrive after the lease has expired.
       publish();
       listener.opened();
     }
@@ -504,7 +530,8 @@ public final class Session implements RecordClient.Listener<SessionRecord> {
     writes.forgetBefore(confirmed);
     beforeStop.runWaiting();
     if (confirmed.sequence() != writes.latestSequence()) {
-      renewDue = context.now(); // An earlier write took effect late, so the later ones failed.
+      // An earlier attempt took effect, so the later ones cannot. Its lease is already partly over.
+      renewDue = context.now();
     }
   }
 
@@ -535,6 +562,8 @@ public final class Session implements RecordClient.Listener<SessionRecord> {
   }
 
   public void publishFailure(String message) {
-    status = new SessionStatus(SessionView.State.CLOSED, sessionLease.incarnation(), null, message);
+    status =
+        new SessionStatus(
+            SessionView.State.CLOSED, sessionLease.incarnation(), /* lease= */ null, message);
   }
 }
