@@ -27,8 +27,29 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The thread that executes the queued calls of a {@link BlockingBackend}. It owns the connection to
- * the store, reconnects after a failure, and polls watched records for changes. {@link
- * WorkerSupervisor} replaces a worker that hangs.
+ * the store, and reconnects after a failure.
+ *
+ * <p>A node's event loop must not block, but a client library such as JDBC does. One thread that
+ * executed the calls one by one would make a session renewal wait for a round trip per queued call.
+ * So the worker runs in rounds, and in each round sends one batch of writes and one batch of reads.
+ * For example, a renewal and writes of the elections "ledger" and "mail" are queued, and each
+ * election's write expects version 41:
+ *
+ * <ol>
+ *   <li>{@link SlowWrites} puts all three into one batch. The connection returns a new version only
+ *       for the renewal, which completes as committed.
+ *   <li>The worker reads the other two records, to find out why they were not written.
+ *   <li>"ledger" has version 42, so its write completes as a conflict.
+ *   <li>"mail" still has version 41, so the connection has skipped a locked record. That write
+ *       stays queued for the next round.
+ * </ol>
+ *
+ * <p>The worker also polls the versions of watched records. For each changed version, the record's
+ * watchers get a <em>hint</em>, which tells them to read the record.
+ *
+ * <p>A call into the client library may never return. {@link WorkerSupervisor} then starts another
+ * worker. The old worker is no longer <em>active</em>: it begins no more calls, and sends no more
+ * hints.
  */
 final class BlockingWorker implements CallQueue.Consumer {
 
@@ -48,6 +69,7 @@ final class BlockingWorker implements CallQueue.Consumer {
   /** Holds at most one signal, which means that there is a new call or the backend is closing. */
   private final BlockingQueue<Boolean> wakeUps = new ArrayBlockingQueue<>(1);
 
+  /* The last known state of the connection, for the messages of calls that fail. */
   private volatile String problem = "no connection yet";
 
   /* Why this worker replaced its predecessor. Cleared once the store has responded. */
@@ -128,6 +150,7 @@ final class BlockingWorker implements CallQueue.Consumer {
     throw new AssertionError("The thread that uses " + store.name() + " has ended", error);
   }
 
+  /** Returns false once this worker has been replaced, or the backend has closed. */
   private boolean isActive() {
     return queue.isActiveConsumer(this);
   }
@@ -138,7 +161,7 @@ final class BlockingWorker implements CallQueue.Consumer {
     while (isActive()) {
       boolean isConnected = false;
       try {
-        beginCall(List.of());
+        beginCall(/* calls= */ List.of());
         RecordConnection connection = store.connector().call();
         isConnected = true;
         synchronized (this) {
@@ -166,7 +189,7 @@ final class BlockingWorker implements CallQueue.Consumer {
         // Only a refused connection proves that no call has had an effect.
         failWaiting(
             e,
-            !isConnected
+            /* isRefused= */ !isConnected
                 && e instanceof BackendException backendFailure
                 && backendFailure.isRefusal());
       }
@@ -177,7 +200,10 @@ final class BlockingWorker implements CallQueue.Consumer {
     }
   }
 
-  /* Call this before each call into the client library. */
+  /*
+   * Call this before each call into the client library. If that call hangs, the supervisor fails
+   * the given queued calls. Throws if this worker has been replaced.
+   */
   private void beginCall(Collection<? extends CompletableFuture<?>> calls) {
     queue.begin(this, calls);
     markCalling();
@@ -243,10 +269,12 @@ final class BlockingWorker implements CallQueue.Consumer {
           || batch.size() > 1) {
         throw e; // In a batch, some of the writes may have taken effect.
       }
+      // The store has refused a single write. The connection and the other calls are unaffected.
       results.values().forEach(result -> result.complete(new WriteOutcome.Unknown(backendFailure)));
       return;
     }
-    // Any committed write may have been a renewal, so the node may have a lease until then.
+    // Any committed write may have been a renewal. While the node may have a lease, backOff() keeps
+    // the delays between connection attempts short.
     if (!versions.isEmpty()) {
       store.leaseEnd().set(System.nanoTime() + store.context().lease().toNanos());
     }
@@ -276,6 +304,7 @@ final class BlockingWorker implements CallQueue.Consumer {
     }
   }
 
+  /** Returns the paths whose records still have the version that their write expected. */
   private static Set<String> skippedPaths(
       Collection<QueuedWrite> batch, Map<String, StoredRecord> current) {
     Set<String> paths = new HashSet<>();
@@ -341,16 +370,16 @@ final class BlockingWorker implements CallQueue.Consumer {
     List<String> watched = store.watchers().paths();
     knownVersions.keySet().retainAll(Set.copyOf(watched));
     if (!watched.isEmpty()) {
-      beginCall(List.of());
+      beginCall(/* calls= */ List.of());
       Map<String, Long> versions = connection.versions(watched);
       watched.forEach(path -> hintIfChanged(path, versions.getOrDefault(path, Hint.UNKNOWN)));
     }
   }
 
   /*
-   * On a slow store, waits briefly for the reads that the hints trigger, and executes them ahead of
-   * the next write. Otherwise, the node would see its peers' renewals two slow writes late, and
-   * consider those peers dead.
+   * On a slow store, executes the reads that the poll's hints trigger ahead of the next write.
+   * Otherwise, the node would see its peers' renewals two slow writes late, and consider those
+   * peers dead. The node gets 1/200 of the lease to queue the reads: 50 ms with a lease of 10 s.
    */
   private void readChangesBeforeASlowWrite(RecordConnection connection) throws Exception {
     if (slowWrites.isSlow()) {
@@ -395,9 +424,11 @@ final class BlockingWorker implements CallQueue.Consumer {
     queue.failAll(this, failure);
   }
 
+  /** Waits before the next connection attempt. The end of a recovery cuts the wait short. */
   private void backOff() {
     long now = System.nanoTime();
-    long deadlineNanos = now + backoff.begin(now, store.leaseEnd().get() - now > 0).toNanos();
+    long deadlineNanos =
+        now + backoff.begin(now, /* mayHaveLease= */ store.leaseEnd().get() - now > 0).toNanos();
     boolean awaitsRecovery = store.needsRecovery().getAsBoolean();
     while (isActive()
         && System.nanoTime() - deadlineNanos < 0

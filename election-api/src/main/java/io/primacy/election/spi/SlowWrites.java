@@ -12,24 +12,38 @@ import java.util.Set;
 
 /**
  * Groups the queued writes of a {@link BlockingWorker} into batches, so that other writes do not
- * delay session renewals even if the store is slow. A store counts as slow if a batch takes more
- * than an eighth of the lease. Confined to the worker thread.
+ * cost the node its session if the store is slow. Confined to the worker thread.
  *
- * <p>On a slow store, the next renewal is due as soon as the last one is confirmed. If another
- * write slips in between, two renewals span three batches, which is the whole lease if each batch
- * takes a third of it. Other writes therefore wait briefly, and share the renewal's batch.
+ * <p>The examples use a lease of 10 s, which counts from when a renewal was sent. The store is
+ * <em>slow</em> if a batch takes more than an eighth of the lease, here 1.25 s. A <em>row</em> is
+ * one write in a batch. An <em>ordinary</em> write is one that does not open or renew the session.
  *
- * <p>Sharing does not help if each row is slow, for example because of a trigger. This class
- * detects that by timing a batch of two rows against a batch of one. Writes then go one at a time,
- * and each ordinary write is followed by two renewals: the first renewal was delayed by that write,
- * so only the second leaves enough of the lease for another write.
+ * <p>Executing writes as they arrive fails if each batch takes 3.4 s. A renewal that is sent at 0 s
+ * is confirmed at 3.4 s, when the next renewal is already due. If an ordinary write slips in first,
+ * that renewal is confirmed at 10.2 s, and the lease has expired. So ordinary writes wait up to 0.31
+ * s for the renewal, and <em>share</em> its batch, which ends at 6.8 s.
+ *
+ * <p>Sharing does not help if each row is slow, for example because of a trigger. So this class
+ * times a batch of two rows against a batch of one. If one row takes 3 s and two take 6 s, writes
+ * go one at a time from then on, and each ordinary write is followed by two renewals:
+ *
+ * <pre>
+ * 0 to  3 s  An ordinary write. A renewal is sent at 0 s, and has to wait.
+ * 3 to  6 s  That renewal, whose lease ends at 10 s. Another ordinary write would delay the
+ *            next confirmation until 12 s.
+ * 6 to  9 s  A second renewal, which did not wait, so its lease ends at 16 s.
+ * 9 to 15 s  Now there is time for an ordinary write and the renewal behind it.
+ * </pre>
  */
 final class SlowWrites {
 
   /** What a slow store spends its time on. */
   private enum Cost {
+    /** The store is fast, or timing two rows against one has not decided the question yet. */
     UNKNOWN,
+    /** Two rows take little longer than one, so writes share batches. */
     PER_BATCH,
+    /** Two rows take much longer than one, so writes go one at a time. */
     PER_ROW
   }
 
@@ -76,10 +90,10 @@ final class SlowWrites {
             .filter(write -> paths.add(write.path()))
             .sorted(Comparator.comparing(write -> !write.isUrgent()))
             .toList();
-    List<QueuedWrite> repeated =
+    List<QueuedWrite> repeatedRenewal =
         candidates.stream().filter(this::repeatsStoredRenewal).limit(1).toList();
-    if (isSlow() && !repeated.isEmpty()) {
-      return repeated;
+    if (isSlow() && !repeatedRenewal.isEmpty()) {
+      return repeatedRenewal;
     }
     if (cost == Cost.PER_ROW) {
       // Pick a renewal if one is owed. Otherwise prefer an urgent write, and then the record that
@@ -113,10 +127,10 @@ final class SlowWrites {
     if (isSlow()) {
       return lastBatchRows == 1 ? 2 : 1; // Alternate, to time two rows against one.
     }
-    int renewal = waiting.stream().anyMatch(QueuedWrite::grantsLease) ? 1 : 0;
+    int renewalRows = waiting.stream().anyMatch(QueuedWrite::grantsLease) ? 1 : 0;
     return sessionVersion == 0
         ? Long.MAX_VALUE
-        : renewal + lastBatchRows * (leaseNanos / 4) / Math.max(1, lastBatchNanos);
+        : renewalRows + lastBatchRows * (leaseNanos / 4) / Math.max(1, lastBatchNanos);
   }
 
   /**
@@ -140,8 +154,9 @@ final class SlowWrites {
       Collection<QueuedWrite> batch, Map<String, Long> committed, long startNanos, long now) {
     // Give the node a moment to queue its next renewal.
     renewalExpectedBy = now + leaseNanos / 32;
+    // After a failed batch, session writes go alone only until a renewal has returned.
     hasSharedBatchFailed &= batch.stream().noneMatch(QueuedWrite::grantsLease);
-    Optional<Long> renewed =
+    Optional<Long> renewedVersion =
         batch.stream()
             .filter(QueuedWrite::grantsLease)
             .findAny()
@@ -153,7 +168,7 @@ final class SlowWrites {
     // Only a renewal shows that the store is fast again: a slow trigger may not fire on inserts,
     // for example.
     if (committed.isEmpty()
-        || (isSlow() && renewed.isEmpty() && !exceedsSlowThreshold(now - startNanos))) {
+        || (isSlow() && renewedVersion.isEmpty() && !exceedsSlowThreshold(now - startNanos))) {
       return;
     }
     // Only a single statement with several rows can be compared with the time for one row.
@@ -163,8 +178,8 @@ final class SlowWrites {
     long previousNanos = lastBatchNanos;
     lastBatchNanos = now - startNanos;
     lastBatchRows = committed.size();
-    sessionVersion = renewed.orElse(sessionVersion);
-    boolean isOnlyRenewal = renewed.isPresent() && committed.size() == 1;
+    sessionVersion = renewedVersion.orElse(sessionVersion);
+    boolean isOnlyRenewal = renewedVersion.isPresent() && committed.size() == 1;
     renewalsOwed = isOnlyRenewal ? Math.max(0, renewalsOwed - 1) : RENEWALS_BETWEEN_SLOW_ROWS;
     if (!isSlow()) {
       cost = Cost.UNKNOWN;
@@ -174,22 +189,26 @@ final class SlowWrites {
     if (lastBatchRows == 1) {
       oneRowNanos = lastBatchNanos;
     } else if (cost == Cost.PER_BATCH) {
-      resizeSharedBatches(previousNanos, isOneStatement(batch) ? 0 : oneRowNanos);
+      resizeSharedBatches(
+          previousNanos, /* secondCommitNanos= */ isOneStatement(batch) ? 0 : oneRowNanos);
     }
     if (cost == Cost.PER_ROW) {
       recentPaths.removeAll(committed.keySet());
       recentPaths.addAll(committed.keySet());
       recentPaths.subList(0, Math.max(0, recentPaths.size() - MAX_RECENT_PATHS)).clear();
-    } else if (cost == Cost.PER_BATCH && renewed.isPresent()) {
+    } else if (cost == Cost.PER_BATCH && renewedVersion.isPresent()) {
       // The next renewal is not due before its interval, normally a quarter of the lease, is over.
       renewalExpectedBy += Math.max(0, leaseNanos / 4 - lastBatchNanos);
     }
   }
 
-  /*
-   * Decides from a batch of two rows whether the cost is per batch or per row. Commit times vary,
-   * and once rows go one at a time, nothing would correct a wrong PER_ROW. So that verdict is put
-   * off for as long as two rows take no more than maxBatchNanos().
+  /**
+   * Decides from a batch of two rows whether the cost is per batch or per row. Two rows count as
+   * slower if they take over 1.5 times as long as the previous batch.
+   *
+   * <p>Commit times vary, and once rows go one at a time, nothing would correct a wrong {@code
+   * PER_ROW}. So that verdict also requires that the two rows took more than {@link
+   * #maxBatchNanos}.
    */
   private void compareWithOneRow(long twoRowsNanos) {
     boolean isSlower = twoRowsNanos > lastBatchNanos / 2 * 3;
@@ -201,19 +220,25 @@ final class SlowWrites {
     }
   }
 
-  /*
-   * Adapts the size of shared batches. Cheap rows still add up, and one fast commit makes them look
-   * free, so the size grows in steps, based on the slower of the last two batches. Because commit
-   * times vary, it shrinks only after a batch that took far too long. That test excludes
-   * secondCommitNanos, the time for the extra commit that creating a record can need.
+  /**
+   * Adapts the size of shared batches, so that a batch takes about a quarter of the lease. If one
+   * row alone takes nearly that long or longer, further rows may add 1/32 of the lease.
+   *
+   * <p>Cheap rows still add up, and one fast commit makes them look free. So the size at most
+   * triples, as in 2, 6, 18, 54, and is based on the slower of the last two batches. Because commit
+   * times vary, the size shrinks only after a batch that took far too long.
+   *
+   * @param secondCommitNanos the time for the extra commit that creating a record can need, which
+   *     does not count towards "far too long"
    */
   private void resizeSharedBatches(long previousNanos, long secondCommitNanos) {
-    long nanos = Math.max(previousNanos, lastBatchNanos);
-    long rowNanos = Math.max(1, (nanos - oneRowNanos) / (lastBatchRows - 1));
+    long slowerNanos = Math.max(previousNanos, lastBatchNanos);
+    long rowNanos = Math.max(1, (slowerNanos - oneRowNanos) / (lastBatchRows - 1));
     long targetNanos = Math.max(leaseNanos / 4, oneRowNanos + leaseNanos / 32);
     long rows =
         Math.min(
-            MAX_GROWTH_FACTOR * lastBatchRows, lastBatchRows + (targetNanos - nanos) / rowNanos);
+            MAX_GROWTH_FACTOR * lastBatchRows,
+            lastBatchRows + (targetNanos - slowerNanos) / rowNanos);
     boolean isFarTooLong = lastBatchNanos - secondCommitNanos > maxBatchNanos();
     maxSharedRows = Math.max(isFarTooLong ? 2 : maxSharedRows, rows);
   }
