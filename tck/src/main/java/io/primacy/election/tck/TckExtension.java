@@ -43,8 +43,25 @@ import org.junit.platform.commons.support.ReflectionSupport;
 import org.opentest4j.TestAbortedException;
 
 /**
- * Connects JUnit with a {@link TckRun}: creates a cluster for each rule (one test of the kit),
- * checks its history, and explains failures.
+ * Connects JUnit with a {@link TckRun}: runs each <em>rule</em> (one test of the kit), gives it a
+ * verdict, and explains failures.
+ *
+ * <p>JUnit's own result would not be enough. A correct store can miss a time limit on a busy
+ * machine, and a wrong store can pass if the harness's fault has no effect. So a rule can get
+ * several <em>attempts</em>, each with a new {@link TckCluster}. For example, HINT-4 deletes a
+ * record and waits for a hint:
+ *
+ * <ol>
+ *   <li>{@link #evaluateExecutionCondition} skips the rule if it does not apply to the store.
+ *       Otherwise, that method waits until the rule may run.
+ *   <li>In the first attempt, no hint arrives in time. The machine is overloaded and a read is slow
+ *       too, so the hint may merely be late. After a prompt read, the rule would have failed here.
+ *   <li>Less than 100 s have passed, so {@link #interceptTestMethod} makes a second attempt, which
+ *       passes.
+ *   <li>{@link TckRun#verifyFaults} checks that the harness's deletion has an effect. If not, the
+ *       verdict is {@code INCONCLUSIVE}.
+ *   <li>The verdict is {@code PASSED}. The report lists the repetition as a {@link Leniency}.
+ * </ol>
  *
  * <p>Configuration: {@code tck.rules} selects rules with patterns such as {@code WRITE-*,READ-1},
  * which makes the report incomplete; {@code tck.reports} is the folder for reports, by default
@@ -62,6 +79,7 @@ final class TckExtension
         TestExecutionExceptionHandler,
         TestWatcher {
 
+  /** The namespace in JUnit's key-value store, which is unrelated to the store under test. */
   private static final ExtensionContext.Namespace STORE =
       ExtensionContext.Namespace.create(TckExtension.class);
 
@@ -70,9 +88,7 @@ final class TckExtension
 
   private static final Logger LOG = System.getLogger(TckExtension.class.getName());
 
-  /*
-   * How long after a rule's start it may still be repeated. JUnit aborts it after 5 minutes.
-   */
+  /* How long after its start a rule may be repeated. JUnit aborts most rules after 5 minutes. */
   private static final long REPETITION_WINDOW_NANOS = TimeUnit.SECONDS.toNanos(100);
 
   /*
@@ -239,11 +255,12 @@ final class TckExtension
       ExtensionContext context)
       throws Throwable {
     TckCluster cluster = context.getStore(STORE).get(TckCluster.class, TckCluster.class);
-    long start = System.nanoTime();
+    long startNanos = System.nanoTime();
     long repetitionDeadline = cluster.nanoTime() + REPETITION_WINDOW_NANOS;
-    Attempt attempt = cluster.finish(failure(invocation::proceed));
+    Attempt attempt = cluster.finish(thrownBy(invocation::proceed));
     Leniency leniency = cluster.leniency();
-    while (!rule(context).late() // The faults that such a rule checks cannot be repeated.
+    // A "late" rule gets one attempt, because its fault is injected once, at the start of the run.
+    while (!rule(context).late()
         && cluster.nanoTime() - repetitionDeadline < 0) {
       Optional<String> reason = reasonToRepeat(context, cluster, attempt, leniency.repetitions());
       if (reason.isEmpty()) {
@@ -252,9 +269,10 @@ final class TckExtension
       LOG.log(Level.INFO, "{0} is repeated, because {1}.", rule(context).value(), reason.get());
       cluster = newCluster(context);
       TckCluster repeated = cluster;
+      // JUnit lets an invocation proceed only once, so a repetition calls the method directly.
       attempt =
           cluster.finish(
-              failure(
+              thrownBy(
                   () ->
                       ReflectionSupport.invokeMethod(
                           invocationContext.getExecutable(),
@@ -262,10 +280,10 @@ final class TckExtension
                           repeated)));
       leniency = leniency.and(Leniency.forRepetition(reason.get())).and(cluster.leniency());
     }
-    long millis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - start);
+    long millis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNanos);
     Rule rule = rule(context);
     if (!attempt.passed()) {
-      AssertionError failure = failure(context, cluster, attempt);
+      AssertionError failure = explainedFailure(context, cluster, attempt);
       String detail = String.valueOf(failure.getMessage());
       currentRun(context).recordResult(rule, Verdict.FAILED, millis, detail, leniency);
       throw failure;
@@ -284,13 +302,14 @@ final class TckExtension
       currentRun(context).recordResult(rule, Verdict.INCONCLUSIVE, millis, detail, leniency);
       throw new TestAbortedException(detail); // JUnit reports neither a success nor a failure.
     }
-    currentRun(context).recordResult(rule, Verdict.PASSED, millis, "", leniency);
+    currentRun(context).recordResult(rule, Verdict.PASSED, millis, /* detail= */ "", leniency);
   }
 
   /** Returns why the rule gets another attempt, or empty if this attempt decides its verdict. */
   private static Optional<String> reasonToRepeat(
       ExtensionContext context, TckCluster cluster, Attempt attempt, List<String> earlierReasons) {
     if (attempt.passed() && !cluster.inconclusiveReasons().isEmpty()) {
+      // An inconclusive attempt is repeated only once.
       return Optional.of(INCONCLUSIVE_REASON).filter(reason -> !earlierReasons.contains(reason));
     }
     if (attempt.failedOnlyByUnsentWrite()) {
@@ -305,7 +324,7 @@ final class TckExtension
   }
 
   /** Runs an attempt, and returns what it threw, or null. */
-  private static @Nullable Throwable failure(Executable attempt) {
+  private static @Nullable Throwable thrownBy(Executable attempt) {
     try {
       attempt.execute();
       return null;
@@ -357,7 +376,7 @@ final class TckExtension
    * Builds the error for a failed rule. Falls back to a short message if the explanation cannot be
    * written, so that the rule's failure is not hidden.
    */
-  private static AssertionError failure(
+  private static AssertionError explainedFailure(
       ExtensionContext context, TckCluster cluster, Attempt attempt) {
     Throwable thrown = attempt.thrown();
     try {
@@ -406,18 +425,20 @@ final class TckExtension
   }
 
   /*
-   * Returns whether load could explain the failure. That differs for rules that run whole nodes,
-   * which are those without a "Check:" paragraph in the specification.
+   * Returns whether load could explain the failure. Load excuses more in an election rule, which
+   * runs whole nodes. The election rules are those without a "Check:" paragraph in the
+   * specification.
    */
   private static boolean mayBeCausedByLoad(ExtensionContext context, Attempt attempt) {
     Specification.RuleText rule = Specification.rules().get(rule(context).value());
-    return attempt.mayBeCausedByLoad(rule != null && rule.check().isEmpty());
+    return attempt.mayBeCausedByLoad(/* isElectionRule= */ rule != null && rule.check().isEmpty());
   }
 
   private static Path reportsDirectory(ExtensionContext context) {
     return Path.of(context.getConfigurationParameter("tck.reports").orElse("target/tck"));
   }
 
+  /** Returns false for the kit's nested classes, for which JUnit also calls this extension. */
   private static boolean isKit(ExtensionContext context) {
     return ElectionTck.class.isAssignableFrom(context.getRequiredTestClass());
   }
