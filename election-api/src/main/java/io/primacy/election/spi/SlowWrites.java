@@ -20,8 +20,8 @@ import java.util.Set;
  *
  * <p>Executing writes as they arrive fails if each batch takes 3.4 s. A renewal that is sent at 0 s
  * is confirmed at 3.4 s, when the next renewal is already due. If an ordinary write slips in first,
- * that renewal is confirmed at 10.2 s, and the lease has expired. So ordinary writes wait up to 0.31
- * s for the renewal, and <em>share</em> its batch, which ends at 6.8 s.
+ * that renewal is confirmed at 10.2 s, and the lease has expired. So ordinary writes wait up to
+ * 0.31 s for the renewal, and <em>share</em> its batch, which ends at 6.8 s.
  *
  * <p>Sharing does not help if each row is slow, for example because of a trigger. So this class
  * times a batch of two rows against a batch of one. If one row takes 3 s and two take 6 s, writes
