@@ -16,11 +16,25 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Follows where the transactions of one connection begin and end, for its {@link ConnectionGuard}.
+ * Follows where the transactions of one connection begin and end, so that its {@link
+ * ConnectionGuard} can guard each of them. Holds the {@link GuardedTransaction} of the current one.
  *
- * <p>The JDBC calls and the SQL text show most boundaries, but not those of a procedure, of a
- * script that fails halfway, or of the driver's own objects. {@link #askServer} adds these. If the
- * pool hides the driver, only the calls and the text remain.
+ * <p>Watching {@code setAutoCommit}, {@code commit} and {@code rollback} is not enough, because SQL
+ * can begin and end transactions too. The SQL text shows most of those boundaries. It does not show
+ * those within a procedure, in a script that fails halfway, or in calls to the driver's own
+ * objects. These boundaries are <em>unseen</em>, and {@link #askServer} finds them. For example, in
+ * MySQL with autocommit on:
+ *
+ * <pre>
+ * The application sends  This class
+ * CALL begin_batch()     does not see that the procedure runs START TRANSACTION
+ * UPDATE account ...     first learns that the server's state is OPEN, so the guard runs
+ * COMMIT                 afterwards removes the guard's marks, and forgets the transaction
+ * </pre>
+ *
+ * <p>The server reports its <em>state</em> with each response, and the driver remembers it (see
+ * {@link TransactionStatus}). So asking usually costs no round trip. If the pool hides the driver,
+ * the state is {@code UNKNOWN}, and only the JDBC calls and the SQL text remain.
  */
 final class TransactionTracker {
 
@@ -40,12 +54,13 @@ final class TransactionTracker {
   // that this class does not see.
   private boolean isDriverExposed;
   // Whether a failure or an implicit commit may have ended the current transaction in MySQL.
-  private boolean mayHaveEndedSilently;
-  // Whether the driver lacks the state in MySQL, after a failed script or procedure, or a ping.
-  private boolean isStateStale;
+  private boolean mayHaveEndedInMysql;
+  // Whether a MySQL driver may remember a wrong state, after a failed script or procedure, or after
+  // a ping.
+  private boolean isDriverStateStale;
 
-  private boolean isDriverChecked;
-  private boolean isDatabaseKnown;
+  private boolean isDriverChecked; // Whether unreadableDrivers has seen this connection.
+  private boolean isDatabaseKnown; // Whether table() has looked up the kind of database.
   private @Nullable FenceTable table; // Null if the database cannot have a fence.
 
   TransactionTracker(Connection connection, UnreadableDrivers unreadableDrivers) {
@@ -80,7 +95,7 @@ final class TransactionTracker {
 
   /** Returns whether another transaction may have replaced the guarded one, without any sign. */
   boolean mayHaveEndedUnseen() {
-    return isDriverExposed || mayHaveEndedSilently;
+    return isDriverExposed || mayHaveEndedInMysql;
   }
 
   /**
@@ -90,12 +105,13 @@ final class TransactionTracker {
    */
   boolean mayPoolCommitUnguarded() throws SQLException {
     return (!current.isChecked() || mayHaveEndedUnseen())
-        && (isStateStale || peekAtServer() == OPEN)
-        && !TransactionStatus.driverOf(connection).equals(connection)
+        && (isDriverStateStale || stateFromDriver() == OPEN)
+        && !TransactionStatus.driverOf(connection).equals(connection) // A pool wraps the driver.
         && !connection.isClosed();
   }
 
-  private TransactionStatus peekAtServer() {
+  /** Returns the state that the driver remembers, without a round trip. */
+  private TransactionStatus stateFromDriver() {
     // Asking would make a lazy connection choose its database, although it has never been used.
     if (!isDatabaseKnown && !isDriverExposed) {
       return UNKNOWN;
@@ -110,11 +126,12 @@ final class TransactionTracker {
 
   /** Returns the server's state, and corrects what the calls and the SQL text have suggested. */
   TransactionStatus askServer() throws SQLException {
-    TransactionStatus state = peekAtServer();
+    TransactionStatus state = stateFromDriver();
     if (state == UNKNOWN) {
       return state;
     }
     if (!canLoseGuard()) {
+      // Not MySQL, so the driver's state needs no confirmation.
       if (state == IDLE) {
         isBegunInSql = false;
         current.forgetGuards();
@@ -122,11 +139,12 @@ final class TransactionTracker {
     } else if (state == IDLE && current.hasUnseenBeginning()) {
       state = refreshMysqlState();
       if (state == IDLE) {
-        end(); // It has ended as it began, for example in a procedure.
+        end(); // The transaction has also ended unseen, for example in a procedure.
       }
-    } else if (isStateStale || (state == OPEN && !isInTransaction())) {
+    } else if (isDriverStateStale || (state == OPEN && !isInTransaction())) {
       state = refreshMysqlState();
     }
+    // The server has a transaction that no JDBC call and no SQL text has shown.
     if (state == OPEN && !isInTransaction()) {
       isBegunInSql = true;
       current.recordUnseenBeginning();
@@ -136,15 +154,18 @@ final class TransactionTracker {
 
   /** Runs {@code isValid}, which makes MySQL Connector/J forget that a transaction is open. */
   @Nullable Object ping(Call isValid) throws Throwable {
-    boolean wasOpen = peekAtServer() == OPEN;
+    boolean wasOpen = stateFromDriver() == OPEN;
     Object result = isValid.run();
-    isStateStale |= wasOpen && peekAtServer() == IDLE;
+    isDriverStateStale |= wasOpen && stateFromDriver() == IDLE;
     return result;
   }
 
-  /* Costs a round trip, and is needed because a driver may only be guessing. */
+  /*
+   * Sends a statement without effect, so that the response tells the driver the true state. MySQL's
+   * errors carry no state, so the driver may only have been guessing.
+   */
   private TransactionStatus refreshMysqlState() {
-    isStateStale = false;
+    isDriverStateStale = false;
     try {
       Jdbc.execute(connection, "do 0");
       return TransactionStatus.of(connection);
@@ -158,14 +179,15 @@ final class TransactionTracker {
     if (state != OPEN) {
       return false;
     }
-    // PostgreSQL begins a transaction even for housekeeping, which a former leader may still do.
+    // In PostgreSQL, even a SET opens a transaction, and a former leader may still send one. So an
+    // open transaction counts there only if it has written something.
     return canLoseGuard() ? !current.isChecked() : Postgres.isTrue(connection, HAS_WRITTEN);
   }
 
   /**
-   * Updates the state after an execution. Only a final COMMIT or ROLLBACK releases the guards. Such
-   * a statement in the middle of the SQL may belong to the body of a routine, or may not have been
-   * reached.
+   * Updates the state after a JDBC call has executed these statements. A COMMIT or ROLLBACK
+   * releases the guards only if it is the last statement. An earlier one may belong to the body of
+   * a routine, or may not have been reached, so it only causes the guards to run again.
    */
   void afterExecution(
       Caller caller, List<StatementKind> kinds, boolean wasInTransaction, boolean hasFailed) {
@@ -187,12 +209,13 @@ final class TransactionTracker {
         current.recordWork();
       }
     }
-    mayHaveEndedSilently |= isMysql() && (hasFailed || StatementKind.canCommitInMysql(kinds));
+    mayHaveEndedInMysql |= isMysql() && (hasFailed || StatementKind.canCommitInMysql(kinds));
     boolean seemsEnded = !kinds.isEmpty() && kinds.get(kinds.size() - 1).endsTransaction();
     if (seemsEnded || (driverIsInAutoCommit && !isBegunInSql)) {
       endUnlessStillOpen(driverIsInAutoCommit, hasFailed);
     }
-    isStateStale = isMysql() && hasFailed && (kinds.size() > 1 || kinds.contains(OTHER));
+    // A script or a procedure may have begun or ended a transaction before it failed.
+    isDriverStateStale = isMysql() && hasFailed && (kinds.size() > 1 || kinds.contains(OTHER));
   }
 
   /** Updates the state after {@code setAutoCommit(true)}. */
@@ -201,29 +224,30 @@ final class TransactionTracker {
   }
 
   /*
-   * A script may have failed before its COMMIT, and turning autocommit on commits nothing if the
-   * server had it on already. Without its marks, the next MySQL leader could not find a transaction
-   * that still locks it out.
+   * Ends a transaction that seems to be over, unless MySQL says that it is still open. A script may
+   * have failed before its COMMIT. And setAutoCommit(true) commits nothing if the server was in
+   * autocommit mode already. An open transaction must keep its marks, because it still locks the
+   * next leader out, who finds the connection by them.
    */
   private void endUnlessStillOpen(boolean driverIsInAutoCommit, boolean hasFailed) {
-    boolean isDoubtful =
-        isMysql() && current.wasGuardAttempted() && (hasFailed || peekAtServer() == OPEN);
-    if (isDoubtful && refreshMysqlState() == OPEN) {
+    boolean mayStillBeOpen =
+        isMysql() && current.wasGuardAttempted() && (hasFailed || stateFromDriver() == OPEN);
+    if (mayStillBeOpen && refreshMysqlState() == OPEN) {
       isBegunInSql = driverIsInAutoCommit;
     } else {
       end();
     }
   }
 
-  /** Notes that the transaction has ended. */
+  /** Notes that the transaction has ended, and removes the marks of its guards. */
   void end() {
     if (table != null) {
       current.release(table, connection);
     }
     current = new GuardedTransaction();
     isBegunInSql = false;
-    mayHaveEndedSilently = false;
-    isStateStale = false;
+    mayHaveEndedInMysql = false;
+    isDriverStateStale = false;
   }
 
   /** Rolls the transaction back, or else closes the connection. */
@@ -250,7 +274,8 @@ final class TransactionTracker {
    */
   void runUnnoticedByPool(Task task) throws SQLException {
     Connection pooled = connection;
-    // Otherwise, the pool has seen statements already, and should notice a lost connection.
+    // After a guard, the pool has seen a statement anyway. The task then uses the pool's
+    // connection, so that the pool notices if that connection is lost.
     if (!current.wasGuardAttempted()) {
       connection = TransactionStatus.driverOf(pooled);
     }
@@ -266,6 +291,7 @@ final class TransactionTracker {
     return table instanceof MysqlTable;
   }
 
+  /** Like {@link #isMysql}, but looks up the kind of database if that is not known yet. */
   boolean canLoseGuard() throws SQLException {
     FenceTable found = table();
     return found != null && found.canLoseGuard();
