@@ -9,12 +9,20 @@ import java.util.TreeSet;
 
 /**
  * Decides when a {@link LockBucket} reads its record, and watches the sessions that have claims in
- * it, with as few reads as possible. Confined to the event loop.
+ * that record. Confined to the event loop.
  *
- * <p>A waiter near the front of a queue reads every change, while a waiter further back skips some.
- * Without a waiter, the node only needs to notice an overwritten record and the claims of dead
- * nodes. It then reads in a periodic <em>review</em>, at most once per renewal interval, and not at
- * all while nothing changes.
+ * <p>The store sends a <em>hint</em> when a watched record may have changed. Reading after every
+ * hint would be expensive: with 10 nodes in a queue, each write would cause 9 reads, although only
+ * one node can get the lock next. So the reads depend on what this node is waiting for:
+ *
+ * <ul>
+ *   <li>With 1 or 2 sessions ahead of its request, the node reads after every hint.
+ *   <li>With 9 sessions ahead, it {@linkplain LockPace#skippableHints skips} 6 hints and reads
+ *       after the 7th. If too few hints come, it reads 120 ms after the first skipped one.
+ *   <li>Without a waiting request, it only has to notice an overwritten record and the claims of
+ *       dead nodes. It leaves the read to the next <em>review</em>, a check that runs at most once
+ *       per renewal interval. While the record is watched and no hint comes, nothing is read.
+ * </ul>
  */
 final class BucketWatch {
 
@@ -23,33 +31,33 @@ final class BucketWatch {
 
   private final RecordClient<LockRecord> record;
   private final CoreContext context;
-  private final LockHost.SessionWatch sessions;
+  private final LockHost.SessionWatch sessionWatch;
   private final Runnable decideSoon;
   private final Timer reviewTimer;
-  private final Timer postponedRead;
+  private final Timer postponedReadTimer;
   private Set<String> watchedNodes = new TreeSet<>();
   private Set<Holder> claimants = Set.of();
   private boolean hasRequests;
   private int sessionsAhead;
   private int skippedHints; // Since the last read.
-  private boolean hasWaited; // Since the last review.
-  private boolean hasWritten; // Since the last review.
+  private boolean hasWaitedSinceReview;
+  private boolean hasWrittenSinceReview;
   private long reviewedAt;
 
   BucketWatch(RecordClient<LockRecord> record, LockScope scope, Runnable decideSoon) {
     this.record = record;
     this.context = scope.context();
-    this.sessions = scope.host().newWatch(decideSoon);
+    this.sessionWatch = scope.host().newWatch(decideSoon);
     this.decideSoon = decideSoon;
     this.reviewTimer = context.timer(this::review);
-    this.postponedRead = context.timer(this::read);
+    this.postponedReadTimer = context.timer(this::read);
     this.reviewedAt = context.now();
   }
 
   /** Watches the sessions that block a request immediately, rather than from the next review. */
   void watchSessions(Set<Holder> holders) {
     if (watchedNodes.addAll(holders.stream().map(Holder::node).toList())) {
-      sessions.watch(watchedNodes);
+      sessionWatch.watch(watchedNodes);
     }
   }
 
@@ -65,28 +73,29 @@ final class BucketWatch {
     this.hasRequests = hasRequests;
     this.sessionsAhead = sessionsAhead;
     if (sessionsAhead > 0) {
-      hasWaited = true;
+      hasWaitedSinceReview = true;
       if (!record.isFollowed()) {
         follow();
       } else if (skippedHints > 0) {
         postponeRead(); // A hint that was skipped earlier may matter now.
       }
     }
-    if (isNeeded() || record.isFollowed() || !watchedNodes.isEmpty()) {
+    if (hasRequestsOrClaimants() || record.isFollowed() || !watchedNodes.isEmpty()) {
       reviewTimer.setNoLaterThan(context.now() + context.renewNanos());
     }
   }
 
   /** Notes that a write returned the current record, so the skipped hints need no read. */
   void onWriteAnswered() {
-    hasWritten = true;
+    hasWrittenSinceReview = true;
     clearSkippedHints();
   }
 
   /** Returns whether a hint calls for an immediate read. If not, schedules a later read. */
   boolean readsAfterHint() {
-    // A holder that had to wait reads, too, so that its release does not conflict.
-    boolean isContended = sessionsAhead > 0 || (hasWaited && hasRequests);
+    // A node that has just got a contended lock keeps reading. Other nodes may still join the
+    // queue, and a release with an outdated version would conflict.
+    boolean isContended = sessionsAhead > 0 || (hasWaitedSinceReview && hasRequests);
     if (isContended && skippedHints >= LockPace.skippableHints(sessionsAhead)) {
       clearSkippedHints();
       return true;
@@ -97,7 +106,7 @@ final class BucketWatch {
     } else {
       reviewTimer.setNoLaterThan(reviewedAt + context.renewNanos());
       if (skippedHints > MAX_HINTS_BEFORE_POLLING) {
-        record.unfollow();
+        record.unfollow(); // The next review reads and watches again, if that is still needed.
       }
     }
     return false;
@@ -105,28 +114,29 @@ final class BucketWatch {
 
   void close() {
     reviewTimer.set(Timer.NEVER);
-    postponedRead.set(Timer.NEVER);
-    sessions.watch(Set.of());
+    postponedReadTimer.set(Timer.NEVER);
+    sessionWatch.watch(Set.of());
   }
 
-  private boolean isNeeded() {
+  private boolean hasRequestsOrClaimants() {
     return hasRequests || !claimants.isEmpty();
   }
 
   private void review() {
     reviewedAt = context.now();
     watchClaimants();
-    if (!hasRequests && hasWritten) {
-      reviewTimer.set(reviewedAt + context.renewNanos()); // The writes made a read unnecessary.
-    } else if (!isNeeded()) {
+    if (!hasRequests && hasWrittenSinceReview) {
+      // The response to a write has shown the record, so the read can wait for another review.
+      reviewTimer.set(reviewedAt + context.renewNanos());
+    } else if (!hasRequestsOrClaimants()) {
       record.unfollow();
     } else if (!record.isFollowed()) {
       follow();
     } else if (skippedHints > 0 || sessionsAhead > 0) {
-      read();
+      read(); // A waiting request reads even without a hint, because hints can be lost.
     }
-    hasWaited = false;
-    hasWritten = false;
+    hasWaitedSinceReview = false;
+    hasWrittenSinceReview = false;
   }
 
   /** Watches all sessions with claims, to detect dead nodes even on keys that nobody waits for. */
@@ -135,15 +145,16 @@ final class BucketWatch {
     claimants.forEach(holder -> nodes.add(holder.node()));
     if (!nodes.equals(watchedNodes)) {
       watchedNodes = nodes;
-      sessions.watch(nodes);
+      sessionWatch.watch(nodes);
       decideSoon.run();
     }
   }
 
   private void postponeRead() {
-    postponedRead.setNoLaterThan(context.now() + LockPace.readDelayNanos(sessionsAhead));
+    postponedReadTimer.setNoLaterThan(context.now() + LockPace.readDelayNanos(sessionsAhead));
   }
 
+  /** Starts to watch the record, which also reads it. */
   private void follow() {
     clearSkippedHints();
     record.follow();
@@ -156,6 +167,6 @@ final class BucketWatch {
 
   private void clearSkippedHints() {
     skippedHints = 0;
-    postponedRead.set(Timer.NEVER);
+    postponedReadTimer.set(Timer.NEVER);
   }
 }

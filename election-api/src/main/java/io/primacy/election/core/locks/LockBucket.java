@@ -29,10 +29,31 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps one bucket in the store (a {@link LockRecord}) in sync with this node's lock requests, as
- * {@link LockRules} decide. A bucket holds a queue of claims for each key that hashes to it. Only
- * one write is in flight at a time, and the next write batches all changes made in the meantime.
- * Confined to the event loop.
+ * Keeps one bucket in the store in sync with this node's lock requests, as {@link LockRules}
+ * decide. A <em>bucket</em> is a {@link LockRecord}, with a queue of <em>claims</em> for each key
+ * that hashes to it. The first claim in a queue holds the key. Confined to the event loop.
+ *
+ * <p>Each write replaces the whole record, and is conditional on its version. If each request wrote
+ * for itself, the requests of one node would conflict with each other. So only one write is in
+ * flight at a time, and the next write batches all changes made in the meantime.
+ *
+ * <p>For example, "coin-16" and "coin-41" both hash to bucket 2, which has version 40. Node n2
+ * holds "coin-41", and this node gets one request for each key:
+ *
+ * <ol>
+ *   <li>One write, which expects version 40, appends both claims.
+ *   <li>The write succeeds. The request for "coin-16" is first in its queue, and gets the lock.
+ *   <li>Node n2 removes its claim. {@link BucketWatch} reads the record, and the request for
+ *       "coin-41" gets its lock without another write.
+ * </ol>
+ *
+ * <p>If the write in step 1 times out instead, it is <em>in doubt</em>: it can still take effect as
+ * long as the record has version 40. Even if both requests give up, this class therefore keeps
+ * writing until it sees another version. Otherwise the claims could appear later, and block their
+ * keys with no request to remove them.
+ *
+ * <p>A <em>probe</em> is a write that always conflicts. Unlike a read, which can be stale, the
+ * conflict returns the current record.
  */
 final class LockBucket implements RecordClient.Listener<LockRecord> {
 
@@ -45,6 +66,7 @@ final class LockBucket implements RecordClient.Listener<LockRecord> {
   private record Entry(
       LockRequest request, ClaimRequest claimRequest, long responseCount, long writeCount) {}
 
+  /** A removed request, by its id, whose claims may still be in the store. */
   private record Withdrawal(long request, Runnable done) {}
 
   /**
@@ -74,7 +96,7 @@ final class LockBucket implements RecordClient.Listener<LockRecord> {
   private OptionalLong inDoubtVersion = OptionalLong.empty();
   private @Nullable Write writeInFlight;
   private long writeCount;
-  private long lastAnsweredWrite;
+  private long lastAnsweredWrite; // The writeCount of the last write with a known outcome.
   private boolean isLastOutcomeUnknown;
   private int consecutiveConflicts;
   private boolean isDecisionScheduled;
@@ -187,7 +209,7 @@ final class LockBucket implements RecordClient.Listener<LockRecord> {
       return;
     }
     Optional<Claimant> self = scope.session().claimant();
-    if (isSettled()) {
+    if (hasNoPendingWrite()) {
       Set<Long> stored = storedRequests(session.get().holder());
       confirmWithdrawals(request -> !stored.contains(request));
     }
@@ -196,8 +218,8 @@ final class LockBucket implements RecordClient.Listener<LockRecord> {
     }
   }
 
-  /** Returns true if no write of this node can still change the record. */
-  private boolean isSettled() {
+  /** Returns true if no write of this node is in flight or in doubt. */
+  private boolean hasNoPendingWrite() {
     return !record.isWriting() && inDoubtVersion.isEmpty();
   }
 
@@ -226,32 +248,35 @@ final class LockBucket implements RecordClient.Listener<LockRecord> {
             .filter(entry -> entry.request().hasTimedOut())
             .map(entry -> entry.claimRequest().id())
             .collect(Collectors.toSet());
-    Decision next =
+    Decision decision =
         new LockRules(scope.safety(), content, version, self, gone)
             .decide(currentEntries.stream().map(Entry::claimRequest).toList(), timedOut);
     boolean needsProbe = false;
     for (Entry entry : currentEntries) {
-      QueuePosition position = next.positions().get(entry.claimRequest().id());
+      QueuePosition position = decision.positions().get(entry.claimRequest().id());
+      // A report earlier in this loop may have removed or replaced the entry.
       if (position != null && entry.equals(entries.get(entry.request()))) {
         reportPosition(entry, position, statuses, session);
-        needsProbe |= position instanceof QueuePosition.Blocked && mayBeStale(entry);
+        needsProbe |= position instanceof QueuePosition.Blocked && mayBeStaleFor(entry);
       }
     }
     // If a request has come or gone meanwhile, this decision is outdated and another one is due.
     if (!isDecisionScheduled && !record.isWriting()) {
-      writeIfNeeded(next.next(), needsProbe);
+      writeIfNeeded(decision.next(), needsProbe);
     }
     if (!self.mayClaim() && !entries.isEmpty()) {
       retryTimer.setNoLaterThan(context.now() + context.retryNanos());
     }
-    watch.update(statuses.keySet(), !entries.isEmpty(), next.sessionsAhead());
+    watch.update(
+        statuses.keySet(), /* hasRequests= */ !entries.isEmpty(), decision.sessionsAhead());
   }
 
   /**
-   * Returns true until a write sent after the request was added has been answered. Reads can be
-   * stale, so only such a response justifies refusing the request.
+   * Returns whether the known record may be older than the request. Reads can be stale, so that is
+   * ruled out only by the response to a write that was sent after the request was added. Until
+   * then, another node's claim is no reason to refuse the request.
    */
-  private boolean mayBeStale(Entry entry) {
+  private boolean mayBeStaleFor(Entry entry) {
     return lastAnsweredWrite <= entry.writeCount();
   }
 
@@ -279,6 +304,10 @@ final class LockBucket implements RecordClient.Listener<LockRecord> {
     return statuses;
   }
 
+  /**
+   * Tells a request where it stands. Another session counts as the reason for a wait only once that
+   * session is known to be alive. Until then, the request is waiting for the store.
+   */
   private void reportPosition(
       Entry entry, QueuePosition position, Map<Holder, Status> statuses, OwnSession session) {
     LockRequest request = entry.request();
@@ -289,13 +318,13 @@ final class LockBucket implements RecordClient.Listener<LockRecord> {
     } else if (position instanceof QueuePosition.Behind behind) {
       watch.watchSessions(behind.holders());
       request.onBlocked(
-          number, anyIsAlive(behind.holders(), statuses) ? WaitReason.QUEUE : WaitReason.STORE);
+          number, isAnyAlive(behind.holders(), statuses) ? WaitReason.QUEUE : WaitReason.STORE);
     } else if (position instanceof QueuePosition.Blocked blocked) {
-      if (isSettled() && !mayBeStale(entry)) {
+      if (hasNoPendingWrite() && !mayBeStaleFor(entry)) {
         watch.watchSessions(blocked.holders());
         request.onBlocked(
             number,
-            anyIsAlive(blocked.holders(), statuses) ? WaitReason.OTHER_REQUEST : WaitReason.STORE);
+            isAnyAlive(blocked.holders(), statuses) ? WaitReason.OTHER_REQUEST : WaitReason.STORE);
       }
     } else if (position instanceof QueuePosition.BehindOwn) {
       request.onBlocked(number, WaitReason.OTHER_REQUEST);
@@ -312,10 +341,11 @@ final class LockBucket implements RecordClient.Listener<LockRecord> {
   }
 
   /** Returns whether any holder's session was read and found unexpired, which proves contention. */
-  private static boolean anyIsAlive(Set<Holder> holders, Map<Holder, Status> statuses) {
+  private static boolean isAnyAlive(Set<Holder> holders, Map<Holder, Status> statuses) {
     return holders.stream().map(statuses::get).anyMatch(Status.PossiblyLeading.class::isInstance);
   }
 
+  /** Returns the ids of this session's requests in the record, if a withdrawal needs them. */
   private Set<Long> storedRequests(Holder self) {
     Set<Long> stored = new HashSet<>();
     if (!withdrawals.isEmpty()) {
@@ -327,9 +357,9 @@ final class LockBucket implements RecordClient.Listener<LockRecord> {
   }
 
   private void confirmWithdrawals(LongPredicate hasLeft) {
-    List<Withdrawal> all = withdrawals;
+    List<Withdrawal> unconfirmed = withdrawals;
     withdrawals = new ArrayList<>();
-    for (Withdrawal withdrawal : all) {
+    for (Withdrawal withdrawal : unconfirmed) {
       if (hasLeft.test(withdrawal.request())) {
         withdrawal.done().run();
       } else {
@@ -341,9 +371,8 @@ final class LockBucket implements RecordClient.Listener<LockRecord> {
   // ---- Writes
 
   /**
-   * Writes the record if it has changed or a probe is needed. After a write with an unknown
-   * outcome, also writes an unchanged record until the version changes. Otherwise, the earlier
-   * write could still add claims that nobody would remove.
+   * Writes the record if it has changed or a probe is needed. While a write is in doubt, also
+   * writes an unchanged record, because a new version keeps the earlier write from taking effect.
    */
   private void writeIfNeeded(LockRecord next, boolean needsProbe) {
     boolean mustCreate = version == 0 && !entries.isEmpty();
@@ -354,18 +383,23 @@ final class LockBucket implements RecordClient.Listener<LockRecord> {
         return;
       }
     }
-    long ready = record.readyAt();
-    long turn = isUnchanged ? ready : turns.readyAt(number, consecutiveConflicts);
-    ready = turn - ready > 0 ? turn : ready;
-    if (ready - context.now() > 0) {
-      retryTimer.set(ready);
+    // Wait for the backoff after a failure, and for any pause that another node has requested. A
+    // probe changes nothing, so it ignores such a pause.
+    long sendAt = record.readyAt();
+    long turnAt = isUnchanged ? sendAt : turns.readyAt(number, consecutiveConflicts);
+    sendAt = turnAt - sendAt > 0 ? turnAt : sendAt;
+    if (sendAt - context.now() > 0) {
+      retryTimer.set(sendAt);
       return;
     }
     scope
         .window()
         .tryAcquire(decideTask, LockPace.weight(next.claims().size()))
         .ifPresent(
-            slot -> send(new Write(isUnchanged ? LockRecord.EMPTY : next, slot, isUnchanged)));
+            slot ->
+                send(
+                    new Write(
+                        isUnchanged ? LockRecord.EMPTY : next, slot, /* isProbe= */ isUnchanged)));
   }
 
   private void send(Write next) {
@@ -383,6 +417,7 @@ final class LockBucket implements RecordClient.Listener<LockRecord> {
       watch.onWriteAnswered();
     }
     if (inDoubtVersion.isEmpty() && !isClosed && !ended.isProbe()) {
+      // The write has succeeded if the record now has its content.
       consecutiveConflicts = ended.content().equals(content) ? 0 : consecutiveConflicts + 1;
       turns.onWriteEnded(number, consecutiveConflicts, context.now() - ended.slot().sentAt());
     }

@@ -18,20 +18,33 @@ import org.jspecify.annotations.Nullable;
  * One request for a lock, from its first claim until its last claim is removed. Created on any
  * thread, and confined to the event loop afterwards.
  *
- * <p>The keys can lie in several buckets, which are records with a queue of claims for each key,
- * and the lock is granted once the request is first in all of them. The lowest-numbered bucket
- * decides between requests for the same keys. A request with a short wait claims its other buckets
- * only once it is first there, while a request with a long wait claims all buckets at once.
+ * <p>The keys can lie in several <em>buckets</em>, which are records with a queue of claims for
+ * each key. A request <em>enters</em> a bucket by adding its claims there, and gets the lock once
+ * it is first in all its buckets. Simply waiting in all of them could deadlock, because two
+ * requests can each be first in one bucket. So a request that must wait in a bucket withdraws from
+ * all buckets with higher numbers, and later enters them one by one. The lowest bucket thus decides
+ * between requests for the same keys.
  *
- * <p>A request that must wait in a bucket withdraws from all higher buckets, and later enters them
- * one by one. So it never waits while it has a claim in a higher bucket, and requests cannot
- * deadlock.
+ * <p>For example, a request wants "coin-4", "coin-1" and "coin-2", which hash to the buckets 8, 20
+ * and 32. Another node holds "coin-1":
+ *
+ * <ol>
+ *   <li>The request enters all three buckets at once.
+ *   <li>It is first in 8 and 32, but must wait in 20. So it withdraws from 32.
+ *   <li>The other node releases "coin-1". The request is now first in 20, and enters 32 again.
+ *   <li>It is first in 32 too, and the lock is granted.
+ * </ol>
+ *
+ * <p>A request with a {@linkplain LockPace#claimsAllAtOnce short wait} enters only bucket 8 in step
+ * 1. Once it is first there, it enters the other two at once.
  */
 final class LockRequest {
 
   private enum Phase {
     NEW,
+    /** Waiting, and free to enter all remaining buckets together. */
     ALL_AT_ONCE,
+    /** Waiting after a withdrawal, and entering one bucket at a time. */
     IN_ORDER,
     GRANTED,
     WITHDRAWING,
@@ -40,11 +53,13 @@ final class LockRequest {
 
   /** What a request is waiting for. */
   enum WaitReason {
+    /** The store has yet to confirm a write, or to show whether another holder is alive. */
     STORE,
     /** The request's claims are queued behind those of a session that has not expired. */
     QUEUE,
     /** The request has no claims in the bucket, because another request holds or wants a key. */
     OTHER_REQUEST,
+    /** The bucket's record has no room for more claims. */
     FULL_BUCKET
   }
 
@@ -56,17 +71,18 @@ final class LockRequest {
   private final String owner;
   private final long requestedAt;
   private final long waitNanos;
-  private final long deadline;
+  private final long deadline; // The end of the caller's wait; see also storeDeadline().
   private final Timer timer;
-  private final List<LockBucket> entered = new ArrayList<>(); // A prefix of bucketOrder.
+  private final List<LockBucket> enteredBuckets = new ArrayList<>(); // A prefix of bucketOrder.
   // The token from each bucket in which this request is first.
-  private final Map<Integer, Long> tokens = new HashMap<>();
+  private final Map<Integer, Long> tokenByBucket = new HashMap<>();
+  // LockRecord.lost of those buckets, merged: the former holders that a fence must reject.
   private final Map<String, Long> lostGenerations = new HashMap<>();
   private final List<Runnable> endCallbacks = new ArrayList<>(1);
   private Phase phase = Phase.NEW;
   private WaitReason waitReason = WaitReason.STORE;
   private boolean isWaitOver;
-  private long attempt;
+  private long attemptId;
   // The number of buckets that may still contain claims which this request has withdrawn.
   private int pendingWithdrawals;
   private @Nullable Reply reply;
@@ -97,36 +113,39 @@ final class LockRequest {
     timer.set(isWaitOver ? storeDeadline() : deadline);
     newAttempt(Phase.ALL_AT_ONCE);
     if (LockPace.claimsAllAtOnce(context.timing(), waitNanos)) {
-      enterMore();
+      enterFurtherBuckets();
     } else {
-      enterNext();
+      enterNextBucket();
     }
   }
 
-  /** Starts an attempt, whose id marks the claims in all buckets that are entered from now on. */
+  /**
+   * Chooses a new id for the claims in all buckets that are entered from now on. A bucket may still
+   * show the withdrawn claims of an earlier attempt, and those must not be taken for the new ones.
+   */
   private void newAttempt(Phase newPhase) {
-    attempt = scope.safety().nextAttempt(attempt, set.nextAttemptId());
+    attemptId = scope.safety().nextAttempt(attemptId, set.nextAttemptId());
     phase = newPhase;
   }
 
-  private void enterMore() {
+  private void enterFurtherBuckets() {
     do {
-      enterNext();
-    } while (phase == Phase.ALL_AT_ONCE && entered.size() < bucketOrder.size());
+      enterNextBucket();
+    } while (phase == Phase.ALL_AT_ONCE && enteredBuckets.size() < bucketOrder.size());
   }
 
   private LockBucket lastBucket() {
-    return entered.get(entered.size() - 1);
+    return enteredBuckets.get(enteredBuckets.size() - 1);
   }
 
-  private void enterNext() {
+  private void enterNextBucket() {
     waitReason = WaitReason.STORE;
-    int number = bucketOrder.get(entered.size());
+    int number = bucketOrder.get(enteredBuckets.size());
     LockBucket bucket = set.bucket(number);
-    entered.add(bucket);
+    enteredBuckets.add(bucket);
     bucket.add(
         this,
-        new ClaimRequest(attempt, requireNonNull(keysByBucket.get(number)), owner, requestedAt));
+        new ClaimRequest(attemptId, requireNonNull(keysByBucket.get(number)), owner, requestedAt));
   }
 
   private boolean isWaiting() {
@@ -144,18 +163,18 @@ final class LockRequest {
   // ---- Callbacks from the buckets
 
   boolean wasFirstIn(int bucket) {
-    return tokens.containsKey(bucket);
+    return tokenByBucket.containsKey(bucket);
   }
 
   void onFirstInQueue(int bucket, long token, Map<String, Long> lostInBucket, OwnSession session) {
-    if (tokens.putIfAbsent(bucket, token) != null) {
-      return;
+    if (tokenByBucket.putIfAbsent(bucket, token) != null) {
+      return; // The bucket repeats the position with each decision.
     }
     lostInBucket.forEach((node, generation) -> lostGenerations.merge(node, generation, Math::max));
-    if (tokens.size() == bucketOrder.size()) {
+    if (tokenByBucket.size() == bucketOrder.size()) {
       grant(session);
-    } else if (tokens.size() == entered.size()) {
-      enterMore();
+    } else if (tokenByBucket.size() == enteredBuckets.size()) {
+      enterFurtherBuckets();
     } else {
       onWritePending(bucket);
     }
@@ -165,14 +184,15 @@ final class LockRequest {
     phase = Phase.GRANTED;
     set.statistics().onGranted(this);
     timer.set(Timer.NEVER);
-    Map<String, Long> byKey = new LinkedHashMap<>();
+    Map<String, Long> tokenByKey = new LinkedHashMap<>();
     keysByBucket.forEach(
-        (bucket, bucketKeys) -> bucketKeys.forEach(key -> byKey.put(key, tokens.get(bucket))));
+        (bucket, bucketKeys) ->
+            bucketKeys.forEach(key -> tokenByKey.put(key, tokenByBucket.get(bucket))));
     lock =
         new GrantedLock(
             this,
             scope,
-            byKey,
+            tokenByKey,
             scope.session().holder(session.holder().node(), lostGenerations),
             session);
     reply().grant(lock);
@@ -181,12 +201,13 @@ final class LockRequest {
   /** Records why the request must wait in a bucket, and withdraws from all higher buckets. */
   void onBlocked(int bucket, WaitReason reason) {
     int kept = bucketOrder.indexOf(bucket) + 1;
-    if (kept < entered.size()) {
+    if (kept < enteredBuckets.size()) {
       leaveBuckets(kept);
       newAttempt(Phase.IN_ORDER);
     }
     waitReason = reason;
     if (reason == WaitReason.OTHER_REQUEST || reason == WaitReason.FULL_BUCKET) {
+      // The request has no claims here that could still be granted, so it gets no extra time.
       timer.setNoLaterThan(deadline);
     }
   }
@@ -196,7 +217,7 @@ final class LockRequest {
    * can be contended, so only that bucket determines the wait reason.
    */
   void onWritePending(int bucket) {
-    if (bucket == bucketOrder.get(entered.size() - 1)) {
+    if (bucket == bucketOrder.get(enteredBuckets.size() - 1)) {
       waitReason = WaitReason.STORE;
     }
   }
@@ -224,6 +245,11 @@ final class LockRequest {
     return deadline + scope.storeTimeoutNanos();
   }
 
+  /**
+   * Runs at the caller's deadline. Only the store can tell whether a request with claims has become
+   * first, so such a request gets extra time, and this method can run again at {@link
+   * #storeDeadline}. With a wait of 1 s and a call timeout of 2.5 s, that is after 1 s and 6 s.
+   */
   private void onTimeout() {
     if (!isWaiting()) {
       reply().refuse(); // The store has not confirmed the withdrawal, which goes on.
@@ -233,7 +259,7 @@ final class LockRequest {
       failIfWaiting(LockMessages.full(lastBucket().key()));
     } else if (context.now() - storeDeadline() < 0) {
       isWaitOver = true; // Each bucket now either grants the keys or dequeues the request.
-      entered.forEach(LockBucket::decideSoon);
+      enteredBuckets.forEach(LockBucket::decideSoon);
       timer.set(storeDeadline());
     } else if (waitReason == WaitReason.QUEUE) {
       refuse();
@@ -264,10 +290,10 @@ final class LockRequest {
 
   void restartIfWaiting() {
     if (isWaiting() && scope.safety().startsOver()) {
-      leaveBuckets(0);
+      leaveBuckets(/* kept= */ 0);
       lostGenerations.clear();
       newAttempt(Phase.IN_ORDER);
-      enterNext();
+      enterNextBucket();
     }
   }
 
@@ -310,17 +336,17 @@ final class LockRequest {
       phase = Phase.WITHDRAWING;
       set.statistics().onEnded(this);
       timer.set(Timer.NEVER);
-      leaveBuckets(0);
+      leaveBuckets(/* kept= */ 0);
     }
   }
 
   /** Withdraws from all buckets except the lowest {@code kept} ones. */
   private void leaveBuckets(int kept) {
-    List<LockBucket> higher = entered.subList(kept, entered.size());
-    pendingWithdrawals += higher.size();
-    higher.forEach(bucket -> bucket.remove(this, this::onWithdrawalConfirmed));
-    higher.clear();
-    bucketOrder.subList(kept, bucketOrder.size()).forEach(tokens::remove);
+    List<LockBucket> higherBuckets = enteredBuckets.subList(kept, enteredBuckets.size());
+    pendingWithdrawals += higherBuckets.size();
+    higherBuckets.forEach(bucket -> bucket.remove(this, this::onWithdrawalConfirmed));
+    higherBuckets.clear();
+    bucketOrder.subList(kept, bucketOrder.size()).forEach(tokenByBucket::remove);
   }
 
   private void onWithdrawalConfirmed() {
