@@ -30,17 +30,27 @@ import java.util.function.Function;
 import java.util.function.IntConsumer;
 
 /**
- * Moves all records to the new store. It keeps no state of its own: each step follows from the
- * states of the two stores, so it can be killed anywhere, run again, or run twice at once.
+ * Moves all records to the new store while the nodes keep running. This is {@code primacy move}.
  *
- * <p>The mover checks that the nodes are ready, creates placeholders, and marks the old store as
- * leaving, which is the point of no return. It then closes the {@link KeyList}s, transfers each
- * record, and marks the new store as the home of the elections.
+ * <p>Copying the records would not be safe. A node could change a record in the old store after it
+ * was copied, and the two stores could then name different leaders. So each old record is replaced
+ * by a <em>forwarding mark</em> before its copy can be used. Until then, a <em>placeholder</em>
+ * reserves the key in the new store (see {@link RecordTransfer}).
  *
- * <p>A <em>placeholder</em> reserves a key in the new store, and a <em>forwarding mark</em>
- * replaces a moved record in the old store (see {@link RecordTransfer}). To keep versions rising, a
- * <em>base</em> is added to those of the new store. It lies above the <em>ceiling</em>, which
- * bounds the versions that nodes have used in the old store.
+ * <p>Versions must also keep rising. The <em>ceiling</em> bounds the versions that nodes have used
+ * in the old store, and a <em>base</em> above the ceiling is added to those of the new store. For
+ * example, with versions around 5000 and a ceiling of 5000 + 2^36, a move passes three stages:
+ *
+ * <ol>
+ *   <li>{@code PAIRED}: check that all nodes are ready, and create the placeholders. Then mark the
+ *       old store as leaving, with the base 5000 + 2^36 + 2^40. That is the point of no return.
+ *   <li>{@code UNDER_WAY}: close the {@link KeyList}s, in which nodes list the keys that they use,
+ *       so that no key is missed. Transfer each record, and mark the new store as the home.
+ *   <li>{@code ARRIVED}: mark the old store as left.
+ * </ol>
+ *
+ * <p>The mover keeps no state of its own, and reads the {@link Stage} from the two stores before
+ * each step. So it can be killed anywhere, run again, or run twice at once.
  */
 public final class Mover {
 
@@ -82,7 +92,9 @@ public final class Mover {
                               .thenApply(found -> view(StoreMove.Phase.MOVING, found));
                       case ARRIVED ->
                           completedFuture(
-                              view(StoreMove.Phase.MOVED, new SourceScan(Map.of(), "")));
+                              view(
+                                  StoreMove.Phase.MOVED,
+                                  new SourceScan(Map.of(), /* destination= */ "")));
                       default -> failedFuture(stores.refusal(stage));
                     }));
   }
@@ -100,15 +112,17 @@ public final class Mover {
   /** See {@link Operations#move}. The progress is reported on the loop. */
   public CompletableFuture<Void> run(Actor by, boolean force, IntConsumer progress) {
     String destination = MoveMessages.destination(stores.describeNewStore(), by);
-    return translateFailure(proceed(new Request(destination, force, progress), MAX_STEPS));
+    return translateFailure(runSteps(new Request(destination, force, progress), MAX_STEPS));
   }
 
   /**
+   * The arguments of {@link Mover#run}.
+   *
    * @param destination tells nodes with the old configuration where the elections went
    */
   private record Request(String destination, boolean force, IntConsumer progress) {}
 
-  private CompletableFuture<Void> proceed(Request request, int stepsLeft) {
+  private CompletableFuture<Void> runSteps(Request request, int stepsLeft) {
     if (stepsLeft == 0) {
       return failedFuture(new BackendException("other processes keep changing " + StoreState.KEY));
     }
@@ -117,11 +131,11 @@ public final class Mover {
             stage ->
                 switch (stage) {
                   case PAIRED ->
-                      leaveOldStore(request).thenCompose(done -> proceed(request, stepsLeft - 1));
+                      leaveOldStore(request).thenCompose(done -> runSteps(request, stepsLeft - 1));
                   case UNDER_WAY ->
                       moveAll(request.progress)
-                          .thenCompose(done -> proceed(request, stepsLeft - 1));
-                  case ARRIVED -> finish(request);
+                          .thenCompose(done -> runSteps(request, stepsLeft - 1));
+                  case ARRIVED -> markOldStoreLeft(request);
                   default -> failedFuture(stores.refusal(stage));
                 });
   }
@@ -137,21 +151,22 @@ public final class Mover {
   // ---- Up to the point of no return
 
   /*
-   * Creating the placeholders takes a while, so the old store is scanned again before it is left.
+   * Creating the placeholders takes a while, so the old store is scanned a second time afterwards.
+   * The second scan and the probe yield the highest number in use, which the base must exceed.
    */
   private CompletableFuture<Void> leaveOldStore(Request request) {
     boolean force = request.force;
     return scan(/* latest= */ true)
-        .thenCompose(first -> createPlaceholders(requireMovable(first, force), force))
-        .thenCompose(reserved -> withRetries(this::probe))
+        .thenCompose(firstScan -> createPlaceholders(requireMovable(firstScan, force), force))
+        .thenCompose(reserved -> withRetries(this::writeProbe))
         .thenCompose(
-            probe ->
+            probeVersion ->
                 scan(/* latest= */ true)
                     .thenApply(
-                        second ->
+                        secondScan ->
                             Math.max(
-                                probe,
-                                requireMovable(second, force).highestCounter(oldStore.base()))))
+                                probeVersion,
+                                requireMovable(secondScan, force).highestCounter(oldStore.base()))))
         .thenCompose(
             highest ->
                 withRetries(
@@ -180,7 +195,7 @@ public final class Mover {
   private CompletableFuture<?> createPlaceholders(SourceScan scan, boolean force) {
     return walk(
         scan.records().keySet(),
-        count -> {},
+        /* progress= */ count -> {},
         (call, key) ->
             stores
                 .transfer()
@@ -196,7 +211,7 @@ public final class Mover {
   }
 
   /** Writes a probe record and returns its version, which exceeds those of all deleted records. */
-  private CompletableFuture<Long> probe(Call call) {
+  private CompletableFuture<Long> writeProbe(Call call) {
     RecordKey key = new RecordKey(RecordKinds.MOVES, "probe-" + newStore.state().id());
     return oldStore
         .raw()
@@ -206,9 +221,9 @@ public final class Mover {
   }
 
   /*
-   * Marks the old store as leaving. The write conflicts if a node has raised the ceiling meanwhile,
-   * which ensures that the base is above the ceiling. Only the write is then retried, not the scan,
-   * because busy nodes could raise the ceiling again during every scan.
+   * Marks the old store as leaving. The ceiling is in the same record, so the write conflicts if a
+   * node has raised the ceiling meanwhile. That keeps the base above the ceiling. After a conflict,
+   * only the write is repeated, because busy nodes could raise the ceiling during every new scan.
    */
   private CompletableFuture<Void> passPointOfNoReturn(Call call, long highest, Request request) {
     StoreState state = oldStore.state();
@@ -227,7 +242,10 @@ public final class Mover {
                     : Call.DONE);
   }
 
-  /* Ignores a refusal if a concurrent command has begun the move, which can be the cause. */
+  /*
+   * A concurrent command that has begun the move can make the checks above fail, for example
+   * because records already exist in the new store. This command then just joins that move.
+   */
   private CompletableFuture<Void> ignoreRefusalIfMoveBegan(Throwable failure) {
     if (!Call.isRefusal(failure)) {
       return failedFuture(failure);
@@ -244,7 +262,8 @@ public final class Mover {
         .thenCompose(
             listed ->
                 withRetries(this::wasNewStoreRecovered)
-                    .thenCompose(hasLostWrites -> moveAll(listed, hasLostWrites, progress)))
+                    .thenCompose(hasLostWrites -> moveRecords(listed, hasLostWrites, progress)))
+        // Since the point of no return, the ceiling of the old store is the base of the new one.
         .thenCompose(
             moved ->
                 withRetries(
@@ -255,11 +274,11 @@ public final class Mover {
    * If the new store has lost writes, placeholders may be gone too, so missing records are copied
    * again from their forwarding marks.
    */
-  private CompletableFuture<?> moveAll(
+  private CompletableFuture<?> moveRecords(
       Set<RecordKey> listed, boolean hasLostWrites, IntConsumer progress) {
     Step<Optional<StoredRecord>> step =
         (call, key) ->
-            move(call, key, listed)
+            moveRecord(call, key, listed)
                 .thenCompose(
                     moved ->
                         moved.isEmpty() && hasLostWrites
@@ -269,8 +288,10 @@ public final class Mover {
   }
 
   /*
-   * The old store is marked as left only after the new one has become the home. If the new one says
-   * otherwise later, it has lost writes, and would grant tokens again unless it was recovered.
+   * Returns whether the new store was recovered after losing writes. Fails if that store has lost
+   * writes and was not recovered, because it would grant the same tokens again. Such a loss shows
+   * as an old store that is LEFT with a new store that is ARRIVING: the mover writes LEFT only
+   * after the new store has become HOME.
    */
   private CompletableFuture<Boolean> wasNewStoreRecovered(Call call) {
     boolean wasComplete = oldStore.state().phase() == StoreState.Phase.LEFT;
@@ -288,7 +309,8 @@ public final class Mover {
   }
 
   /**
-   * Checks whether the new store has a record of a recovery that did not come from the old store.
+   * Returns whether the new store has a {@link RecoveryRecord} of its own. One with the same
+   * content as in the old store does not count, because the move has copied it.
    */
   private CompletableFuture<Boolean> hasNewStoreOwnRecovery(Call call) {
     return newStore
@@ -296,9 +318,10 @@ public final class Mover {
         .readLatest(call, RecoveryRecord.KEY)
         .thenCombine(
             oldStore.raw().readLatest(call, RecoveryRecord.KEY),
-            (inNext, inOld) -> {
-              byte[] oldContent = lastContent(inOld).map(StoredRecord::value).orElse(new byte[0]);
-              return MoveMark.recordIn(inNext)
+            (inNewStore, inOldStore) -> {
+              byte[] oldContent =
+                  lastContent(inOldStore).map(StoredRecord::value).orElse(new byte[0]);
+              return MoveMark.recordIn(inNewStore)
                   .filter(recovery -> !Arrays.equals(recovery.value(), oldContent))
                   .isPresent();
             });
@@ -322,8 +345,11 @@ public final class Mover {
             .thenCompose(present -> closeKeyList(call, key, present));
   }
 
-  /* A listed key gets a mark even without a record, because its creation may be under way. */
-  private CompletableFuture<Optional<StoredRecord>> move(
+  /*
+   * A listed key gets a forwarding mark even if it has no record, because a node may be about to
+   * create that record in the old store.
+   */
+  private CompletableFuture<Optional<StoredRecord>> moveRecord(
       Call call, RecordKey key, Set<RecordKey> listed) {
     return oldStore
         .raw()
@@ -336,9 +362,10 @@ public final class Mover {
   }
 
   /*
-   * The old store may have lost its state since the point of no return, so write the whole state.
+   * Builds the whole state anew instead of changing only the phase, because the old store may have
+   * lost the write that marked it as leaving.
    */
-  private CompletableFuture<Void> finish(Request request) {
+  private CompletableFuture<Void> markOldStoreLeft(Request request) {
     StoreState state = oldStore.state();
     if (state.phase() == StoreState.Phase.LEFT) {
       return Call.DONE;
@@ -363,7 +390,7 @@ public final class Mover {
             all ->
                 walk(
                     all,
-                    count -> {},
+                    /* progress= */ count -> {},
                     (call, key) -> read.apply(call, key).thenApply(Mover::lastContent)))
         .thenApply(records -> new SourceScan(records, newStore.state().id()));
   }
@@ -392,6 +419,7 @@ public final class Mover {
             });
   }
 
+  /** Adds the keys that are always the same, and those that the old store can list itself. */
   private CompletableFuture<List<RecordKey>> withRootAndStoredKeys(Set<RecordKey> listed) {
     return withRetries(oldStore.raw()::list)
         .thenApply(
@@ -409,6 +437,7 @@ public final class Mover {
     CompletableFuture<T> apply(Call call, RecordKey key);
   }
 
+  /** Runs a step, with retries, for each key and for each key that their records refer to. */
   private CompletableFuture<Map<RecordKey, StoredRecord>> walk(
       Collection<RecordKey> keys, IntConsumer progress, Step<Optional<StoredRecord>> step) {
     return new RecordWalk(
@@ -431,11 +460,11 @@ public final class Mover {
               if (attemptsLeft == 1 || Call.isRefusal(failure)) {
                 return failedFuture(failure);
               }
-              CompletableFuture<Void> paused = new CompletableFuture<>();
+              CompletableFuture<Void> backoff = new CompletableFuture<>();
               context
                   .loop()
-                  .schedule(context.calls().length().dividedBy(4), () -> paused.complete(null));
-              return paused.thenCompose(over -> withRetries(step, attemptsLeft - 1));
+                  .schedule(context.calls().length().dividedBy(4), () -> backoff.complete(null));
+              return backoff.thenCompose(elapsed -> withRetries(step, attemptsLeft - 1));
             });
   }
 
