@@ -17,17 +17,34 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes sure that the connected server has everything that was committed before. A server that was
- * restored from a backup, or promoted without the last commits, could grant a token twice. No
- * ordinary call reaches such a server until it has been {@linkplain SqlRecovery recovered}.
+ * Makes sure that the connected server has everything that was committed before. A server that
+ * lacks commits could grant a fencing token twice.
+ *
+ * <p>Suppose that this process has seen version 500, and the database is then restored from a
+ * backup that ends at version 420. The restored server responds normally, and would issue the
+ * versions from 421 again. After reconnecting, {@link #check} finds that 420 is below 500, and
+ * refuses the server. No ordinary call reaches that server until it has been
+ * {@linkplain SqlRecovery recovered}.
+ *
+ * <p>Comparing versions is not enough, because a process that has just started remembers none. So
+ * the tables also store the name of the server on which they were last used. If the tables name
+ * server A, and the connected server B is not known to have A's commits, B is refused too.
+ *
+ * <p>Terms:
+ *
+ * <ul>
+ *   <li>The <em>owner</em> is the server or cluster that the tables name. A process <em>claims</em>
+ *       the tables by making the connected server their owner.
+ *   <li>A <em>mark</em> replaces the owner during a recovery.
+ *   <li>A process <em>checks in</em> with a recovery to confirm that it has left every other
+ *       server.
+ *   <li>A {@linkplain SuccessorServer successor} is a new server that should have every commit, but
+ *       cannot prove it. An example is a promoted standby when commits waited for a standby.
+ *   <li>A <em>raise</em> increases all versions on a successor, so that no token repeats.
+ * </ul>
  *
  * <p>There is one instance per backend, so it outlives connections. The backend's thread runs the
  * checks, and the recovery's thread uses the synchronized methods.
- *
- * <p>A process <em>claims</em> the tables by storing the connected server's name in them. It
- * <em>checks in</em> with a recovery to confirm that it has left every other server. A
- * <em>raise</em> increases all versions on a {@linkplain SuccessorServer successor}, so that no
- * token repeats.
  */
 final class ServerHistory {
 
@@ -39,10 +56,11 @@ final class ServerHistory {
   private final ListedServers listed;
   private final Policy policy;
   private final Advice advice;
+  // False for a client, such as a CLI command, even after that client has begun to write.
   private final boolean isNode;
   private boolean mayWrite;
-  // The connection whose server is known to need no raise, so that later checks skip that test.
-  private @Nullable HistorySql checkedForRaise;
+  // Later checks on this connection skip the test for a successor.
+  private @Nullable HistorySql connectionNeedingNoRaise;
   // Whether commits waited for a synchronous standby at the last check.
   private boolean isReplicated;
   private volatile boolean needsRecovery;
@@ -120,13 +138,15 @@ final class ServerHistory {
   }
 
   /**
-   * Checks that this is the server on which the tables were last used, or one with all its commits.
+   * Checks that the connected server is the owner of the tables, or has all commits of the owner. A
+   * process that may write also creates missing tables, raises the versions on a successor, and
+   * claims the tables.
    *
    * @return false if there are no tables, and so no records
    * @throws BackendException if the store must be recovered, or an administrator must act first
    */
   boolean check(HistorySql sql, ServerIdentity self) throws SQLException {
-    return check(sql, self, 1);
+    return check(sql, self, /* attempt= */ 1);
   }
 
   private boolean check(HistorySql sql, ServerIdentity self, int attempt) throws SQLException {
@@ -137,33 +157,35 @@ final class ServerHistory {
       return false;
     }
     ServerState state = found.isPresent() ? found.get() : sql.create();
-    Optional<String> sign = known.signOfLoss(state, self, sql);
-    if (sign.isEmpty() && needsRecovery) {
-      // The loss may have been detected in a single record, and reconnecting does not undo it.
-      sign = known.memory.contradiction(sql.recovery().versions(SuccessorServer.MAX_RECORDS));
+    Optional<String> evidence = known.signOfLoss(state, self, sql);
+    if (evidence.isEmpty() && needsRecovery) {
+      // The earlier evidence may have been the version of a single record. Reconnecting does not
+      // bring that version back, so compare the records too.
+      evidence = known.memory.contradiction(sql.recovery().versions(SuccessorServer.MAX_RECORDS));
     }
-    if (sign.isPresent()) {
-      throw flagRecoveryAndRefuse(sign.get());
+    if (evidence.isPresent()) {
+      throw flagRecoveryAndRefuse(evidence.get());
     }
     boolean isSuccessor = false;
-    if (needsRecovery || !sql.equals(checkedForRaise)) {
+    if (needsRecovery || !sql.equals(connectionNeedingNoRaise)) {
       SuccessorServer successor = new SuccessorServer(sql, state, self);
-      sign = successor.signOfLoss(known.memory, policy);
-      if (sign.isPresent()) {
-        throw flagRecoveryAndRefuse(sign.get());
+      evidence = successor.signOfLoss(known.memory, policy);
+      if (evidence.isPresent()) {
+        throw flagRecoveryAndRefuse(evidence.get());
       }
       if (mayWrite && successor.tryRaise(title, advice)) {
         if (attempt == MAX_RAISE_ATTEMPTS) {
           throw new BackendException(
               title + " kept changing while Primacy was raising its versions.");
         }
+        // Another process may have raised the versions or begun a recovery first.
         return check(sql, self, attempt + 1);
       }
       isSuccessor = successor.isPending();
-      checkedForRaise = isSuccessor ? null : sql;
+      connectionNeedingNoRaise = isSuccessor ? null : sql;
     }
-    // A CLI command leaves a successor unclaimed, because it does not know whether the nodes are
-    // configured to wait for an operator there.
+    // A CLI command does not claim a successor. The command cannot know whether the nodes are
+    // configured to wait for an operator before they use that server.
     if (mayWrite && (isNode || !isSuccessor)) {
       sql.claim();
     }
@@ -192,7 +214,10 @@ final class ServerHistory {
     }
   }
 
-  /** Checks the versions of writes that were committed, and remembers them. */
+  /**
+   * Checks the versions of committed writes, and remembers them. If all records share one sequence,
+   * each new version must exceed every version that this process has seen.
+   */
   synchronized void checkCommitted(Map<String, Long> versions, HistorySql sql) {
     long before = memory.highest();
     for (long version : versions.values()) {
@@ -201,8 +226,10 @@ final class ServerHistory {
       }
     }
     memory.remember(versions);
-    // Only now does this process know a version that the previous server lacks, so it no longer
-    // needs the check-in to detect a switch back to that server.
+    // The check-in serves to detect a switch back to the previous server. After a commit on the new
+    // server, this process remembers a version that the previous server lacks. That version reveals
+    // such a switch too. So the check-in is dropped, unless this process still counts another
+    // server as used.
     if (!versions.isEmpty()) {
       checkedInAt =
           checkedInAt.filter(at -> used.stream().anyMatch(each -> !each.id().equals(at.id())));
@@ -210,8 +237,8 @@ final class ServerHistory {
   }
 
   /**
-   * Checks versions that were read, and remembers them. With a synchronous standby, it returns only
-   * when a failover can no longer lose them.
+   * Checks versions that were read, and remembers them. With a synchronous standby, this method
+   * returns only when a failover can no longer lose those versions.
    *
    * @param areReplicated whether commits wait for a standby
    */
@@ -226,6 +253,7 @@ final class ServerHistory {
       }
       areKnown = memory.knows(versions);
     }
+    // If synchronous replication was turned on or off since the last check, repeat the check.
     if (!versions.isEmpty() && areReplicated != isReplicated && !check(sql, self)) {
       throw new BackendException("Primacy's tables were dropped while they were being read.");
     }
@@ -273,7 +301,10 @@ final class ServerHistory {
     return new Knowledge(memory.copy(), Set.copyOf(used), checkedInAt);
   }
 
-  /** Records that a server was found to have all commits, judged against the given snapshot. */
+  /**
+   * Records that a server was found to have all commits, judged against the given snapshot. The
+   * result is ignored if the check-in has changed since that snapshot.
+   */
   synchronized void trust(Knowledge known) {
     if (checkedInAt.equals(known.checkedInAt)) {
       needsRecovery = false;

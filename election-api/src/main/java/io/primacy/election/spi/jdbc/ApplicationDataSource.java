@@ -23,9 +23,25 @@ import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads the URL and credentials from the application's data source, without taking a connection
- * from it. Unwraps data sources that only wrap another one. Connection pools have no common
- * interface for their settings, so this class calls their getters by reflection.
+ * Reads the URL, credentials and driver options from the application's data source, so that a store
+ * can open its own connections to the same database.
+ *
+ * <p>Borrowing a connection would be simpler, but an exhausted pool would then delay the renewals
+ * of the lease. {@link DataSource} has no getters for the URL or the credentials, and pools share
+ * no interface for them. So this class calls the getters of the known pools by reflection.
+ *
+ * <p>The application's data source often only wraps another one. Each data source in that chain is
+ * a <em>level</em>. Suppose that Spring's {@code LazyConnectionDataSourceProxy} wraps a HikariCP
+ * pool:
+ *
+ * <ul>
+ *   <li>The proxy has no URL, so {@link #levels} follows its {@code getTargetDataSource}.
+ *   <li>The pool's {@code getJdbcUrl} returns {@code jdbc:p6spy:postgresql://db1/ledger}, so the
+ *       pool is the last level. Without the prefix of the tracing driver, the store's URL is
+ *       {@code jdbc:postgresql://db1/ledger}.
+ *   <li>The driver options come from the last level too.
+ *   <li>The user and the password come from the first level that has credentials, here the pool.
+ * </ul>
  */
 public final class ApplicationDataSource {
 
@@ -58,8 +74,8 @@ public final class ApplicationDataSource {
 
   /*
    * The types to try with unwrap if a wrapper has none of the DELEGATE_GETTERS. The routing data
-   * source comes first: asked for a pool, it would return whichever one it picks for the current
-   * thread.
+   * source must come first. If it were unwrapped to a pool, it would return the pool that it picks
+   * for the current thread, which need not be the default.
    */
   private static final List<String> KNOWN_TYPES =
       List.of(
@@ -76,7 +92,7 @@ public final class ApplicationDataSource {
    * If this system property is set, HikariCP reads the credentials from the getters that it used
    * before version 6.
    */
-  private static final String HIKARI_WITHOUT_CREDENTIALS =
+  private static final String HIKARI_LEGACY_GETTERS =
       "com.zaxxer.hikari.legacy.supportUserPassDataSourceOverride";
 
   /**
@@ -97,7 +113,8 @@ public final class ApplicationDataSource {
       Function<String, Optional<DataSource>> create) {}
 
   /* URL prefixes of wrapper drivers, which trace connections or choose a server. */
-  private static final Pattern WRAPPER = Pattern.compile("(?<=^jdbc:)(?:aws-wrapper|p6spy|otel):");
+  private static final Pattern WRAPPER_DRIVER =
+      Pattern.compile("(?<=^jdbc:)(?:aws-wrapper|p6spy|otel):");
 
   private final DataSource source;
   private final Kind kind;
@@ -135,21 +152,22 @@ public final class ApplicationDataSource {
   }
 
   /*
-   * Returns the object that holds the settings of a data source. Agroal keeps them in its
-   * configuration, and Tomcat's pool itself returns a placeholder text instead of its password.
+   * Returns the object that holds the settings of a data source. For most pools, that is the data
+   * source itself. Agroal keeps the settings in its configuration. Tomcat's pool has its own
+   * getters, but returns a placeholder instead of the password, so its pool properties are used.
    */
   private static Object settingsHolder(Object source) {
-    Object tomcat = property(Object.class, source, "getPoolProperties");
-    if (tomcat != null && findMethod(tomcat, "getDbProperties") != null) {
-      return tomcat;
+    Object tomcatSettings = property(Object.class, source, "getPoolProperties");
+    if (tomcatSettings != null && findMethod(tomcatSettings, "getDbProperties") != null) {
+      return tomcatSettings;
     }
-    Object agroal =
+    Object agroalSettings =
         nestedProperty(
             source,
             "getConfiguration",
             "connectionPoolConfiguration",
             "connectionFactoryConfiguration");
-    return agroal == null ? source : agroal;
+    return agroalSettings == null ? source : agroalSettings;
   }
 
   private static Properties options(DataSource source) {
@@ -221,7 +239,7 @@ public final class ApplicationDataSource {
    */
   private static Object credentialsHolder(Object level) {
     Object provider = property(Object.class, level, "getCredentialsProvider");
-    if (provider == null && Boolean.getBoolean(HIKARI_WITHOUT_CREDENTIALS)) {
+    if (provider == null && Boolean.getBoolean(HIKARI_LEGACY_GETTERS)) {
       return level;
     }
     Object found = property(Object.class, provider == null ? level : provider, "getCredentials");
@@ -230,7 +248,7 @@ public final class ApplicationDataSource {
 
   private String requireUrl(List<DataSource> levels) {
     String found = urlOf(levels.get(levels.size() - 1));
-    String url = found == null ? null : WRAPPER.matcher(found).replaceFirst("");
+    String url = found == null ? null : WRAPPER_DRIVER.matcher(found).replaceFirst("");
     if (url == null || !kind.accepts.test(url)) {
       throw new IllegalArgumentException(
           "Cannot read the URL of "
@@ -263,6 +281,10 @@ public final class ApplicationDataSource {
     return levels;
   }
 
+  /*
+   * Returns the next level, or null if none is found. Tries a getter, the class name of a driver's
+   * data source, unwrap, the target of a Spring proxy and a field, in that order.
+   */
   private @Nullable DataSource wrappedBy(DataSource outer) {
     if (findMethod(outer, DEFAULT_ROUTE_GETTER) != null) {
       return property(DataSource.class, outer, DEFAULT_ROUTE_GETTER);
@@ -275,16 +297,16 @@ public final class ApplicationDataSource {
       wrapped = unwrap(outer, known.get(i));
     }
     if (wrapped == null
-        && nestedProperty(outer, "getTargetSource", "getTarget") instanceof DataSource aop) {
-      return aop; // The target of a Spring proxy, which may not support unwrap.
+        && nestedProperty(outer, "getTargetSource", "getTarget") instanceof DataSource target) {
+      return target; // The target of a Spring proxy, which may not support unwrap.
     }
     return wrapped == null ? onlyFieldOf(outer) : wrapped;
   }
 
   /*
-   * Returns the wrapper's only DataSource field. This is the last resort, for a wrapper without a
-   * getter around Tomcat's pool (see PoolsTest.theLoginOfATomcatPoolWorks). That pool answers
-   * every unwrap with null, so the wrapper's field is the only way to reach it.
+   * Returns the wrapper's only DataSource field. This is the last resort, for a wrapper that has no
+   * getter and wraps Tomcat's pool (see PoolsTest.theLoginOfATomcatPoolWorks). That pool returns
+   * null from every unwrap, so only the wrapper's field leads to the pool.
    */
   private static @Nullable DataSource onlyFieldOf(DataSource outer) {
     Set<DataSource> found = Collections.newSetFromMap(new IdentityHashMap<>());
@@ -308,8 +330,10 @@ public final class ApplicationDataSource {
   }
 
   /*
-   * HikariCP and Agroal create the driver's data source from a class name and properties, and do
-   * not expose it. So an equal one is created here.
+   * Returns a copy of the driver's data source that a pool uses, or null if the pool names no known
+   * class. HikariCP and Agroal can create that data source from a class name and properties, and do
+   * not expose it. The copy gets each property through its setter: serverName through
+   * setServerName, for example.
    */
   private @Nullable DataSource recreateDriverDataSource(DataSource pool) {
     String type = property(String.class, pool, "getDataSourceClassName");
@@ -329,7 +353,7 @@ public final class ApplicationDataSource {
       if (name.startsWith("set") && method.getParameterCount() == 1) {
         String property = name.substring(3, 4).toLowerCase(Locale.ROOT) + name.substring(4);
         String text = properties.getProperty(property);
-        Object value = text == null ? null : converted(text, method.getParameterTypes()[0]);
+        Object value = text == null ? null : parseAs(text, method.getParameterTypes()[0]);
         if (value != null) {
           invoke(method, configured, value);
         }
@@ -338,7 +362,7 @@ public final class ApplicationDataSource {
     return configured;
   }
 
-  private static @Nullable Object converted(String text, Class<?> type) {
+  private static @Nullable Object parseAs(String text, Class<?> type) {
     if (type == int.class) {
       return Integer.valueOf(text.strip());
     } else if (type == boolean.class) {

@@ -19,12 +19,32 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads and writes records in Lease objects. A write is one request with the expected version,
- * which Kubernetes checks. It uses PATCH, because PUT would recreate a deleted object.
+ * Reads and writes records in Lease objects. A write is one request with the expected
+ * resourceVersion, which Kubernetes checks. The request is a PATCH, because a PUT would recreate a
+ * deleted object.
  *
- * <p>A record's version is its resourceVersion plus an offset, see {@link VersionHistory}. All
- * calls are refused once a restore of etcd is detected, or while the {@link RecoveryMarker} shows a
- * recovery in progress.
+ * <p>A record's version must never fall, or a fencing token could repeat. The resourceVersion alone
+ * cannot promise that, because it goes backwards when etcd is restored from a backup. So a version
+ * is the resourceVersion plus an <em>offset</em>, which never decreases (see
+ * {@link VersionHistory}).
+ *
+ * <p>For example, with an offset of 1,000,000, a Lease with the resourceVersion 4,711 is read as
+ * version 1,004,711. A write that expects this version sends the resourceVersion 4,711. If a later
+ * read of that Lease returns 4,000, etcd has been restored. All calls are then refused until
+ * {@link KubernetesRecovery} has raised all versions. They are also refused while the marker shows
+ * that another process has begun a recovery.
+ *
+ * <p>Terms:
+ *
+ * <ul>
+ *   <li>The <em>marker</em> is the Lease that holds the progress of a recovery
+ *       ({@link RecoveryMarker}).
+ *   <li>The <em>floor</em> is the version above which the last recovery has raised all records.
+ *   <li>The <em>era</em> is a counter that increases with each recovery. The resourceVersions of
+ *       different eras cannot be compared.
+ *   <li>To <em>publish</em> the offset is to write it to the {@link OffsetLease}, where nodes of
+ *       earlier releases read it.
+ * </ul>
  *
  * <p>The state is confined to the event loop.
  */
@@ -40,6 +60,8 @@ public final class LeaseRecords {
   private final OffsetLease offsetLease;
   // Set when the marker shows a recovery in progress. Only onInspected() clears it.
   private volatile boolean isRecovering;
+  // The latest request of each kind, which concurrent calls share. A completed request serves later
+  // calls too if it succeeded, except for the read of the marker.
   private @Nullable CompletableFuture<Void> markerRead;
   private @Nullable CompletableFuture<Answer> namespaceCheck;
   private @Nullable CompletableFuture<Void> offsetRead;
@@ -69,7 +91,7 @@ public final class LeaseRecords {
     return runUnlessRecoveryNeeded(
         deadline,
         () ->
-            readNow(path, deadline)
+            fetch(path, deadline)
                 .thenCompose(
                     found ->
                         found.isPresent() || history.knowsAny()
@@ -78,16 +100,19 @@ public final class LeaseRecords {
   }
 
   /*
-   * Checks that the namespace exists, because Kubernetes reports an object in a missing namespace
-   * like any other missing object. A node may lack the permission to read its namespace, but that
-   * is harmless: its Role could not exist without the namespace.
+   * Checks that the Kubernetes namespace exists, because Kubernetes reports an object in a missing
+   * namespace like any other missing object. Only a response that the namespace is missing fails
+   * the check. A node may lack the permission to read its namespace, but the node's Role could not
+   * exist without the namespace.
    */
   private CompletableFuture<?> requireNamespace(long deadline) {
     CompletableFuture<Answer> check = namespaceCheck;
     if (check == null
         || check.isCompletedExceptionally()
         || (check.isDone() && check.join().isMissingNamespace())) {
-      check = api.send("GET", "/api/v1/namespaces/" + api.access().namespace(), null, deadline);
+      check =
+          api.send(
+              "GET", "/api/v1/namespaces/" + api.access().namespace(), /* body= */ null, deadline);
       namespaceCheck = check;
     }
     return check.thenAccept(
@@ -99,10 +124,10 @@ public final class LeaseRecords {
   }
 
   /* The GET names no resourceVersion, so its response reflects every write committed before it. */
-  private CompletableFuture<Optional<StoredRecord>> readNow(String path, long deadline) {
+  private CompletableFuture<Optional<StoredRecord>> fetch(String path, long deadline) {
     long minResourceVersion = history.minResourceVersion(path);
     int era = history.era();
-    return api.send("GET", objectUrl(path), null, deadline)
+    return api.send("GET", objectUrl(path), /* body= */ null, deadline)
         .thenCompose(
             answer ->
                 switch (answer.classify(/* isCreation= */ false)) {
@@ -136,8 +161,9 @@ public final class LeaseRecords {
           if (expectedVersion == 0) {
             return create(path, value, deadline);
           }
+          // Read an unknown record first, because its annotation can raise the offset.
           CompletableFuture<?> known =
-              history.knows(path) ? completedFuture(path) : readNow(path, deadline);
+              history.knows(path) ? completedFuture(path) : fetch(path, deadline);
           return known
               .thenCompose(current -> whenOffsetIsPublished(deadline))
               .thenCompose(published -> replace(path, expectedVersion, value, deadline));
@@ -153,7 +179,7 @@ public final class LeaseRecords {
               byte[] body =
                   LeaseObject.createBody(
                       namespace, path, value, history.offset(), nonce.getAsLong());
-              return write("POST", collectionUrl(), body, path, deadline);
+              return sendWrite("POST", collectionUrl(), body, path, deadline);
             });
   }
 
@@ -162,15 +188,15 @@ public final class LeaseRecords {
     long currentOffset = history.offset();
     long resourceVersion = expectedVersion - currentOffset;
     if (resourceVersion <= 0) { // The expected version predates the current offset.
-      return readNow(path, deadline).thenApply(WriteOutcome.Conflict::new);
+      return fetch(path, deadline).thenApply(WriteOutcome.Conflict::new);
     }
     byte[] body =
         LeaseObject.replaceBody(
             namespace, path, value, currentOffset, resourceVersion, nonce.getAsLong());
-    return write("PATCH", objectUrl(path), body, path, deadline);
+    return sendWrite("PATCH", objectUrl(path), body, path, deadline);
   }
 
-  private CompletableFuture<WriteOutcome> write(
+  private CompletableFuture<WriteOutcome> sendWrite(
       String method, String url, byte[] body, String path, long deadline) {
     long latestBeforeWrite = history.latestResourceVersion();
     int era = history.era();
@@ -178,7 +204,7 @@ public final class LeaseRecords {
     return api.send(method, url, body, deadline)
         .thenCompose(
             answer ->
-                switch (answer.classify(method.equals("POST"))) {
+                switch (answer.classify(/* isCreation= */ method.equals("POST"))) {
                   case DONE -> {
                     requireEra(era);
                     Seen seen = seen(answer.body());
@@ -188,7 +214,7 @@ public final class LeaseRecords {
                     yield completedFuture(new WriteOutcome.Committed(version));
                   }
                   case MISSING -> completedFuture(new WriteOutcome.Conflict(Optional.empty()));
-                  case CONFLICT -> readNow(path, deadline).thenApply(WriteOutcome.Conflict::new);
+                  case CONFLICT -> fetch(path, deadline).thenApply(WriteOutcome.Conflict::new);
                   default -> throw answer.toException(api.access());
                 });
   }
@@ -285,6 +311,7 @@ public final class LeaseRecords {
     }
   }
 
+  /* If the floor begins a new era, makes the next calls read and publish the offset again. */
   private void applyFloor(long floor) {
     if (history.applyFloor(floor)) {
       offsetRead = null;
@@ -294,7 +321,8 @@ public final class LeaseRecords {
   }
 
   /*
-   * Runs a request on the loop unless a recovery is needed. Rereads the marker first if necessary.
+   * Runs a request on the event loop, unless a recovery is needed. First rereads the marker if it
+   * may have changed, or was last known to be unchanged half a lease ago.
    */
   private <T> CompletableFuture<T> runUnlessRecoveryNeeded(
       long deadline, Supplier<CompletableFuture<T>> request) {
@@ -313,7 +341,7 @@ public final class LeaseRecords {
     if (markerRead == null || markerRead.isDone()) {
       Runnable markFresh = freshness.beginRead(time.nanoTime());
       markerRead =
-          api.send("GET", markerUrl(), null, deadline)
+          api.send("GET", markerUrl(), /* body= */ null, deadline)
               .thenAccept(
                   answer -> {
                     RecoveryMarker marker = RecoveryMarker.of(answer, api.access());
