@@ -22,7 +22,33 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * One object of a configuration file: {@code primacy.http}, for example, or one health check. Reads
- * the values in it and reports each problem with its key and its line.
+ * the values in the object, and reports each problem with its key and its line.
+ *
+ * <p>A parser alone would accept a mistyped key, and would turn the text {@code 1.10} into the
+ * number 1.1. A section therefore knows which keys are written, and how and where each value is
+ * written. It passes problems to {@link Problems} instead of throwing, so that the user sees all of
+ * them at once. For example:
+ *
+ * <pre>
+ * primacy.http {
+ *   prt = 8440
+ *   names = [lb1, lb2]
+ * }
+ * </pre>
+ *
+ * <p>The <em>full key</em> of this section is {@code primacy.http}. Its {@link #values} have the
+ * relative keys {@code names[0]}, {@code names[1]} and {@code prt}.
+ * {@link #refuseUnknownKeys(Collection)} reports for line 2: "primacy.http.prt is not a setting.
+ * Closest: primacy.http.port."
+ *
+ * <p>Terms:
+ *
+ * <ul>
+ *   <li>An <em>origin</em> is the place where a key is written.
+ *   <li>An <em>entry</em> is one of several similar objects, such as one health check or election.
+ *   <li>A configuration is <em>flat</em> if it comes from {@link FlatSettings}, as properties do,
+ *       and not from the text of a HOCON file.
+ * </ul>
  */
 public final class Section {
 
@@ -74,16 +100,19 @@ public final class Section {
 
   private final String key;
   private final SettingTree object;
-  // Whether this is one of several like objects, such as one health check or one election.
   private final boolean isEntry;
   private final Problems problems;
   private final NameRule nameRule;
+
+  // The first call of values() fills these five collections, which all use relative keys.
   private final Map<String, String> values = new TreeMap<>();
   private final Map<String, @Nullable Object> origins = new TreeMap<>();
-  private final Map<String, String> numbers = new TreeMap<>(); // In HOCON's normalized form.
+  // The parsed form of each number that is spelled differently, unless the number is a name.
+  private final Map<String, String> parsedNumbers = new TreeMap<>();
+  // The text in the file of each name that is read as a different number.
   private final Map<String, String> originalSpellings = new TreeMap<>();
-  private final Set<String> nestedLists =
-      new TreeSet<>(); // Lists that contain a list or an object.
+  // The lists that contain a list or an object.
+  private final Set<String> nestedLists = new TreeSet<>();
 
   private Section(String key, SettingTree object, boolean isEntry, Problems problems) {
     this(key, object, isEntry, problems, (setting, written, number) -> false);
@@ -134,12 +163,13 @@ public final class Section {
    * @param example a valid value to show in the error if the value is not an object
    */
   public Section section(String name, String example) {
-    return object(name, example, /* asEntry= */ false).orElseGet(() -> empty(name));
+    return findSubsection(name, example, /* asEntry= */ false)
+        .orElseGet(() -> emptySubsection(name));
   }
 
   /** Returns a subsection; empty if the key is missing or its value is not an object. */
   public Optional<Section> find(String name, String example) {
-    return object(name, example, /* asEntry= */ false);
+    return findSubsection(name, example, /* asEntry= */ false);
   }
 
   /** Returns the subsections by name. A HOCON object has no order, so they are sorted. */
@@ -148,7 +178,7 @@ public final class Section {
     names()
         .forEach(
             name ->
-                object(name, example, /* asEntry= */ true)
+                findSubsection(name, example, /* asEntry= */ true)
                     .ifPresent(entry -> entries.put(name, entry)));
     return entries;
   }
@@ -165,7 +195,7 @@ public final class Section {
 
   /** Returns a list element as a section, or reports that it is not an object. */
   Optional<Section> element(String list, int index, SettingTree value, String example) {
-    return section(qualify(list) + "[" + index + "]", value, example, /* asEntry= */ true);
+    return asSection(qualify(list) + "[" + index + "]", value, example, /* asEntry= */ true);
   }
 
   /** Returns a copy of this section without one of its keys, which is read in another way. */
@@ -176,10 +206,11 @@ public final class Section {
   }
 
   /**
-   * Returns a copy of this section with a rule that says which values are names. Other values are
-   * read as written, but an unquoted name {@code 1.10} is read as the number 1.1, as in the first
-   * release. Otherwise two nodes of different versions could both lead, each under its own name.
-   * Each such name causes a warning.
+   * Returns a copy of this section with a rule that says which values are names.
+   *
+   * <p>Other values are read as written. But the first release read the unquoted name {@code 1.10}
+   * as the number 1.1, so this release does too, with a warning. Otherwise two nodes of different
+   * versions could both lead, each under its own name.
    */
   public Section withNameRule(NameRule rule) {
     return new Section(key, object, isEntry, problems, rule);
@@ -190,13 +221,13 @@ public final class Section {
    * as written.
    */
   public Optional<String> originalSpelling(String name) {
-    values();
+    values(); // Fills originalSpellings.
     return Optional.ofNullable(originalSpellings.get(name));
   }
 
   /** Reports every key that is not known. */
   public void refuseUnknownKeys(Collection<String> known) {
-    refuseUnknownKeys(known, "");
+    refuseUnknownKeys(known, /* explanation= */ "");
   }
 
   /**
@@ -229,7 +260,7 @@ public final class Section {
 
   /** Returns the values of the declared settings. Invalid values are reported and left out. */
   public Settings readAll(List<Setting<?>> declared) {
-    return Settings.check(qualify(""), declared, rawValues(declared), this::report);
+    return Settings.check(qualify(""), declared, textsToParse(declared), this::report);
   }
 
   /** Returns the value of one setting; empty if it is invalid, or missing without a default. */
@@ -238,15 +269,15 @@ public final class Section {
       problem(setting.name(), qualify(setting.name()) + ": write a value, not an object.");
       return Optional.empty();
     }
-    Map<String, String> given = rawValues(List.of(setting));
+    Map<String, String> given = textsToParse(List.of(setting));
     given.keySet().removeIf(name -> !withoutIndex(name).equals(setting.name()));
     return Settings.check(qualify(""), List.of(setting), given, this::report).find(setting);
   }
 
   /**
    * Reports anything that would silently change a value: a nested list, an unquoted number, or
-   * surrounding whitespace that the setting ignores. Such whitespace is stripped, with a warning
-   * because a path may contain it on purpose.
+   * surrounding whitespace that the setting ignores. Such whitespace is stripped. That causes a
+   * warning, because a path may contain the whitespace on purpose.
    *
    * @param name the key of the setting in this section
    */
@@ -268,6 +299,7 @@ public final class Section {
           origins.get(name),
           problems);
     }
+    // A list in which whitespace matters, such as a program's arguments, needs its exact text.
     if (isFlat() && hasParsedElement(name) && isWhitespaceSignificant(setting, written)) {
       String message = ": put each value in quotes. Without them, 0755 or 1.10 loses its zero.";
       problems.warn(qualify(name), origins.get(name), qualify(name) + message);
@@ -287,6 +319,7 @@ public final class Section {
         .anyMatch(element -> element.parsed instanceof Number);
   }
 
+  /* Returns whether a space after each element changes the value, or the list is invalid. */
   private static boolean isWhitespaceSignificant(Setting<?> setting, List<String> list) {
     return !parseToSameValue(setting, list, list.stream().map(each -> each + " ").toList());
   }
@@ -298,9 +331,7 @@ public final class Section {
         .toList();
   }
 
-  /*
-   * Used to find out whether whitespace matters to a setting, as it does for a program's arguments.
-   */
+  /* Returns whether both lists are valid for the setting, and mean the same. */
   private static boolean parseToSameValue(
       Setting<?> setting, List<String> some, List<String> others) {
     try {
@@ -312,13 +343,13 @@ public final class Section {
 
   /*
    * Returns the texts for the settings to parse. HOCON has notations for an integer that a setting
-   * rejects, such as 1e6, so those are replaced with the normalized form.
+   * rejects, such as 1e6. Such a text is replaced with the number that HOCON has parsed.
    */
-  private Map<String, String> rawValues(List<Setting<?>> declared) {
+  private Map<String, String> textsToParse(List<Setting<?>> declared) {
     Map<String, String> given = new TreeMap<>(values());
     for (Setting<?> setting : declared) {
       checkText(setting.name(), setting);
-      String number = numbers.get(setting.name());
+      String number = parsedNumbers.get(setting.name());
       if (number != null && !accepts(setting, given.getOrDefault(setting.name(), ""))) {
         given.put(setting.name(), number);
       }
@@ -416,7 +447,7 @@ public final class Section {
     String name =
         fullKey.startsWith(qualify("")) ? fullKey.substring(qualify("").length()) : fullKey;
     SettingTree value = object.fields.get(name); // An object may be in an included file.
-    Object fallback = isEntry ? object.origin : value == null ? null : value.origin;
+    Object fallback = isEntry ? object.origin : (value == null ? null : value.origin);
     problems.add(fullKey, origins.getOrDefault(name, fallback), message);
   }
 
@@ -424,17 +455,20 @@ public final class Section {
     return key.isEmpty() ? name : key + "." + name;
   }
 
-  private Section empty(String name) {
+  private Section emptySubsection(String name) {
     return new Section(
-        qualify(name), SettingTree.object(Map.of(), null), /* isEntry= */ false, problems);
+        qualify(name),
+        SettingTree.object(Map.of(), /* origin= */ null),
+        /* isEntry= */ false,
+        problems);
   }
 
-  private Optional<Section> object(String name, String example, boolean asEntry) {
+  private Optional<Section> findSubsection(String name, String example, boolean asEntry) {
     SettingTree value = object.fields.get(name);
-    return value == null ? Optional.empty() : section(qualify(name), value, example, asEntry);
+    return value == null ? Optional.empty() : asSection(qualify(name), value, example, asEntry);
   }
 
-  private Optional<Section> section(
+  private Optional<Section> asSection(
       String fullKey, SettingTree value, String example, boolean asEntry) {
     if (value.isObject && !value.isList && value.written == null) {
       return Optional.of(new Section(fullKey, value, asEntry, problems));
@@ -457,14 +491,14 @@ public final class Section {
     warnIfMisread(name, value);
     value.elements.forEach(
         (index, element) -> {
-          values.put(name + "[" + index + "]", read(name, element));
+          values.put(name + "[" + index + "]", textOf(name, element));
           warnIfMisread(name + "[" + index + "]", element);
           if (!element.isText()) {
             nestedLists.add(name);
           }
         });
     if (value.elements.isEmpty()) {
-      values.put(name, value.isList ? "" : read(name, value));
+      values.put(name, value.isList ? "" : textOf(name, value));
     } else if (value.written != null) {
       String message =
           " is set both as one value and as a list, which wins. Remove one of the two.";
@@ -483,14 +517,14 @@ public final class Section {
   }
 
   /* Returns a value as written, except for a name that was parsed as a number: see withNameRule. */
-  private String read(String name, SettingTree value) {
+  private String textOf(String name, SettingTree value) {
     String written = value.asText();
     String number = Objects.toString(value.parsed, written);
     if (written.equals(number)) {
       return written;
     }
     if (!nameRule.isName(name, written, number)) {
-      numbers.put(name, number);
+      parsedNumbers.put(name, number);
       return written;
     }
     originalSpellings.put(name, written);
