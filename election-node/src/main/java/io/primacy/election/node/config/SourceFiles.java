@@ -40,12 +40,23 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Reads a configuration file and the files that it includes. Left to itself, the HOCON library
- * would ignore an unreadable include, and garble one in another encoding. This class also keeps
- * each file's original spelling and line numbers, as {@link WrittenText}, for messages.
+ * would ignore an unreadable include, and garble one in another encoding. So the library calls this
+ * class for the included files.
  *
- * <p>Primacy's first release ignored some includes, and may still run on other nodes during an
- * upgrade. This class can emulate it, so that callers can check that both releases read the same
- * {@link SharedNames}.
+ * <p>Suppose that line 1 of {@code node.conf} is {@code include "store.conf"}, and only root may
+ * read {@code store.conf}. The library would go on without the store's settings. This class fails
+ * with a message that begins "node.conf:1: the included file 'store.conf' cannot be read:
+ * permission denied." A file that does not exist causes only a warning, unless the include is
+ * {@code required}.
+ *
+ * <p>The library does not say in which line an include stands. So {@link TextScanner} scans each
+ * file first. The resulting {@link WrittenText} keeps the lines and the original spelling for
+ * messages.
+ *
+ * <p>Primacy's first release ignored a relative include if the path of the including file had no
+ * directory, as with {@code --config node.conf}. That release may still run on other nodes during
+ * an upgrade. {@link #asFirstRelease} emulates it, so that callers can check that both releases
+ * read the same {@link SharedNames}.
  */
 final class SourceFiles implements ConfigIncluder, ConfigIncluderFile {
 
@@ -65,8 +76,9 @@ final class SourceFiles implements ConfigIncluder, ConfigIncluderFile {
   }
 
   /*
-   * The limit for all files together, which is far more than any hand-written file. It depends on
-   * the heap, because the library needs up to 200 bytes of heap per character.
+   * The limit for all files together: 1/256 of the heap, but from 64 KB to 4 MB. That is far more
+   * than any hand-written file. The limit depends on the heap, because the library needs up to 200
+   * bytes of heap per character.
    */
   private static final long MAX_TOTAL_BYTES =
       Math.min(4 << 20, Math.max(64 << 10, Runtime.getRuntime().maxMemory() / 256));
@@ -79,11 +91,12 @@ final class SourceFiles implements ConfigIncluder, ConfigIncluderFile {
 
   private final Path main;
   private final boolean emulatesFirstRelease;
-  private final List<String> names = new ArrayList<>();
+  // The main file comes first. Place.file is an index into this list.
+  private final List<String> fileNames = new ArrayList<>();
   private final Map<String, WrittenText> texts = new HashMap<>();
-  private final Deque<Source> openFiles =
-      new ArrayDeque<>(); // The files being read, innermost first.
-  private final List<Missing> missing = new ArrayList<>();
+  // The files being read, innermost first.
+  private final Deque<Source> openFiles = new ArrayDeque<>();
+  private final List<Missing> missingIncludes = new ArrayList<>();
   private final ExpandedSize size = new ExpandedSize();
   private @Nullable ConfigIncluder defaultIncluder;
   private boolean firstReleaseIgnoresInclude;
@@ -112,7 +125,7 @@ final class SourceFiles implements ConfigIncluder, ConfigIncluderFile {
      * statement it is processing, so this relies on their order.
      */
     Include next() {
-      Include next = includes.hasNext() ? includes.next() : new Include("", -1);
+      Include next = includes.hasNext() ? includes.next() : new Include("", /* line= */ -1);
       String dot = parentKey.isEmpty() || next.parentKey().isEmpty() ? "" : ".";
       return new Include(parentKey + dot + next.parentKey(), next.line());
     }
@@ -121,7 +134,7 @@ final class SourceFiles implements ConfigIncluder, ConfigIncluderFile {
   private SourceFiles(Path main, boolean emulatesFirstRelease) {
     this.main = main;
     this.emulatesFirstRelease = emulatesFirstRelease;
-    names.add(String.valueOf(main.getFileName()));
+    fileNames.add(String.valueOf(main.getFileName()));
   }
 
   static boolean isNamedProperties(Path file) {
@@ -147,19 +160,19 @@ final class SourceFiles implements ConfigIncluder, ConfigIncluderFile {
 
   /** Returns the name of the main file, for messages. */
   String name() {
-    return names.get(0);
+    return fileNames.get(0);
   }
 
   /** Returns where a value is written, or the main file without a line if that is unknown. */
   Place place(@Nullable ConfigOrigin origin) {
     if (origin != null) {
       Matcher description = DESCRIPTION.matcher(origin.description());
-      if (description.matches() && names.contains(description.group(1))) {
+      if (description.matches() && fileNames.contains(description.group(1))) {
         int line = description.group(2) == null ? -1 : Integer.parseInt(description.group(2));
-        return new Place(names.indexOf(description.group(1)), description.group(1), line);
+        return new Place(fileNames.indexOf(description.group(1)), description.group(1), line);
       }
     }
-    return new Place(0, name(), -1);
+    return new Place(/* file= */ 0, name(), /* line= */ -1);
   }
 
   /**
@@ -173,15 +186,16 @@ final class SourceFiles implements ConfigIncluder, ConfigIncluderFile {
     if (origin == null || place.line() > 0) {
       return place;
     }
-    boolean comesFromFile = names.contains(origin.description());
+    boolean comesFromFile = fileNames.contains(origin.description());
     List<Place> found = new ArrayList<>();
-    for (String name : comesFromFile ? List.of(place.name()) : names) {
+    for (String name : comesFromFile ? List.of(place.name()) : fileNames) {
       for (WrittenText.Value value : texts.getOrDefault(name, WrittenText.NONE).values()) {
         // A suffix matches too, because an included file's keys are relative to where it is
         // included.
         boolean matchesKey = key.equals(value.key()) || key.endsWith("." + value.key());
+        // A value from outside the files can only have entered through a substitution.
         if (matchesKey && (comesFromFile || value.text().contains("${"))) {
-          found.add(new Place(names.indexOf(name), name, value.line()));
+          found.add(new Place(fileNames.indexOf(name), name, value.line()));
         }
       }
     }
@@ -208,12 +222,12 @@ final class SourceFiles implements ConfigIncluder, ConfigIncluderFile {
    * accepts.
    */
   void reportWarnings(ConfigProblems problems, Predicate<String> isPrimacyKey) {
-    missing.forEach(file -> problems.warnAt("", file.place(), file.message()));
-    for (String name : names) {
+    missingIncludes.forEach(file -> problems.warnAt("", file.place(), file.message()));
+    for (String name : fileNames) {
       WrittenText written = texts.get(name);
       if (written != null) {
         for (SuspiciousValues.Warning warning : SuspiciousValues.find(written, problems::quoting)) {
-          Place place = new Place(names.indexOf(name), name, warning.line());
+          Place place = new Place(fileNames.indexOf(name), name, warning.line());
           if (isPrimacyKey.test(warning.key().split("\\.", 2)[0])) {
             problems.warnAt(warning.key(), place, warning.message());
           }
@@ -232,7 +246,7 @@ final class SourceFiles implements ConfigIncluder, ConfigIncluderFile {
    * properties also allow.
    */
   String propertiesText() {
-    byte[] content = readBytes(main, mainFileMessagePrefix(), "");
+    byte[] content = readBytes(main, mainFileMessagePrefix(), /* advice= */ "");
     String text = new String(content, StandardCharsets.UTF_8);
     if (text.indexOf('\0') >= 0) {
       throw refused(mainFileMessagePrefix() + "is not text in UTF-8. Save it as UTF-8.");
@@ -253,7 +267,12 @@ final class SourceFiles implements ConfigIncluder, ConfigIncluderFile {
     // The syntax is set, so that the name of the file does not matter.
     ConfigParseOptions options =
         ConfigParseOptions.defaults().setSyntax(ConfigSyntax.CONF).setIncluder(this);
-    return parse(main, name(), "", read(main, messagePrefix, ""), options);
+    return parse(
+        main,
+        name(),
+        /* parentKey= */ "",
+        readText(main, messagePrefix, /* advice= */ ""),
+        options);
   }
 
   private ConfigObject parse(
@@ -277,7 +296,7 @@ final class SourceFiles implements ConfigIncluder, ConfigIncluderFile {
     if (isUrl(target)) {
       return includeWithLibrary(context, target, include);
     }
-    Path named = path(target, include);
+    Path named = parsePath(target, include);
     if (from.path.getParent() == null && !named.isAbsolute()) {
       if (emulatesFirstRelease) {
         return ConfigFactory.empty().root();
@@ -294,7 +313,7 @@ final class SourceFiles implements ConfigIncluder, ConfigIncluderFile {
   @Override
   public ConfigObject includeFile(ConfigIncludeContext context, File target) {
     Include include = openFiles.getFirst().next();
-    List<Path> found = existingFiles(path(target.getPath(), include));
+    List<Path> found = existingFiles(parsePath(target.getPath(), include));
     if (found.isEmpty()) {
       reportMissing(context, target.getPath(), include);
     }
@@ -328,7 +347,7 @@ final class SourceFiles implements ConfigIncluder, ConfigIncluderFile {
     if (!context.parseOptions().getAllowMissing()) {
       throw refused(place(include) + ": " + message);
     }
-    missing.add(new Missing(place(include), message));
+    missingIncludes.add(new Missing(place(include), message));
   }
 
   private ConfigObject includeAll(ConfigIncludeContext context, Include include, List<Path> files) {
@@ -341,19 +360,19 @@ final class SourceFiles implements ConfigIncluder, ConfigIncluderFile {
 
   private ConfigObject parseIncluded(ConfigIncludeContext context, Include include, Path file) {
     String name = nameOf(file);
-    String subject = place(include) + ": " + includeMessagePrefix(name);
+    String messagePrefix = place(include) + ": " + includeMessagePrefix(name);
     if (openFiles.size() > MAX_INCLUDE_DEPTH) {
       throw refused(
-          subject + "includes itself, or too many files include each other. Remove that.");
+          messagePrefix + "includes itself, or too many files include each other. Remove that.");
     }
-    if (!names.contains(name)) {
-      names.add(name);
+    if (!fileNames.contains(name)) {
+      fileNames.add(name);
     }
     ConfigSyntax syntax =
         name.endsWith(".json")
             ? ConfigSyntax.JSON
-            : name.endsWith(".properties") ? ConfigSyntax.PROPERTIES : ConfigSyntax.CONF;
-    String text = read(file, subject, STOP_NODES_ADVICE);
+            : (name.endsWith(".properties") ? ConfigSyntax.PROPERTIES : ConfigSyntax.CONF);
+    String text = readText(file, messagePrefix, STOP_NODES_ADVICE);
     return parse(file, name, include.parentKey(), text, context.parseOptions().setSyntax(syntax));
   }
 
@@ -363,9 +382,12 @@ final class SourceFiles implements ConfigIncluder, ConfigIncluderFile {
 
   private Place place(Include include) {
     String name = openFiles.getFirst().name;
-    return new Place(names.indexOf(name), name, include.line());
+    return new Place(fileNames.indexOf(name), name, include.line());
   }
 
+  /*
+   * Returns the name for messages, which is relative if the file is below the main file's folder.
+   */
   private String nameOf(Path file) {
     Path directory = main.toAbsolutePath().normalize().getParent();
     Path full = file.toAbsolutePath().normalize();
@@ -396,7 +418,7 @@ final class SourceFiles implements ConfigIncluder, ConfigIncluderFile {
     return !Files.notExists(file);
   }
 
-  private Path path(String text, Include include) {
+  private Path parsePath(String text, Include include) {
     try {
       return Path.of(text);
     } catch (InvalidPathException e) {
@@ -418,53 +440,55 @@ final class SourceFiles implements ConfigIncluder, ConfigIncluderFile {
   }
 
   /*
-   * Appended to errors about an included file. The first release ignored unreadable includes, so
-   * nodes may still be running with other node, namespace, election or store names than that file
-   * sets.
+   * Appended to errors about an included file. The first release ignored unreadable includes. So
+   * running nodes may use other names than that file sets, for the node, the namespace, an election
+   * or the store.
    */
   private static final String STOP_NODES_ADVICE =
       " If it contains the name of a node, namespace, election or store, stop all nodes first.";
 
-  /* Reads a file. An error message consists of 'subject', the reason and 'caution'. */
-  private byte[] readBytes(Path path, String subject, String caution) {
+  /* Reads a file. An error message consists of 'messagePrefix', the reason and 'advice'. */
+  private byte[] readBytes(Path path, String messagePrefix, String advice) {
     if (Files.isDirectory(path)) {
-      throw refused(subject + "is a directory. Name the file in it." + caution);
+      throw refused(messagePrefix + "is a directory. Name the file in it." + advice);
     }
     byte[] content;
     try (InputStream in = Files.newInputStream(path)) {
       content = in.readNBytes((int) (MAX_TOTAL_BYTES + 1 - totalBytes));
     } catch (AccessDeniedException e) {
       throw refused(
-          subject + "cannot be read: permission denied. Let this user read it." + caution);
+          messagePrefix + "cannot be read: permission denied. Let this user read it." + advice);
     } catch (IOException e) {
-      throw refused(subject + "cannot be read: " + e.getMessage() + ". Check the disk." + caution);
+      throw refused(
+          messagePrefix + "cannot be read: " + e.getMessage() + ". Check the disk." + advice);
     }
     totalBytes += content.length;
     if (totalBytes > MAX_TOTAL_BYTES) {
       throw refused(
-          subject
+          messagePrefix
               + "is too large: Primacy reads at most "
               + (MAX_TOTAL_BYTES >> 10)
               + " KB with this memory (-Xmx). Remove what is not configuration."
-              + caution);
+              + advice);
     }
     return content;
   }
 
-  private String read(Path path, String subject, String caution) {
-    byte[] content = readBytes(path, subject, caution);
+  private String readText(Path path, String messagePrefix, String advice) {
+    byte[] content = readBytes(path, messagePrefix, advice);
     ByteBuffer bytes = ByteBuffer.wrap(content);
     try {
       String text = StandardCharsets.UTF_8.newDecoder().decode(bytes).toString();
       // A NUL character suggests UTF-16 without a byte-order mark, which also decodes as UTF-8.
       if (text.indexOf('\0') >= 0) {
-        throw refused(subject + "is not text in UTF-8. Save it as UTF-8." + caution);
+        throw refused(messagePrefix + "is not text in UTF-8. Save it as UTF-8." + advice);
       }
       return text.contains("\n") ? text : text.replace('\r', '\n');
     } catch (CharacterCodingException e) {
       long line = new String(content, 0, bytes.position(), StandardCharsets.UTF_8).lines().count();
       String where = line > 1 ? " (line " + line + ")" : "";
-      throw refused(subject + "is not text in UTF-8" + where + ". Save it as UTF-8." + caution);
+      throw refused(
+          messagePrefix + "is not text in UTF-8" + where + ". Save it as UTF-8." + advice);
     }
   }
 

@@ -18,12 +18,31 @@ import org.jspecify.annotations.Nullable;
  * Scans the text of a HOCON file, even if it has syntax errors, so that warnings and errors can
  * name the line and the likely mistake. The HOCON library decides what is valid; this class only
  * records what was written where.
+ *
+ * <p>The library drops quotes and comments, and its errors describe the grammar rather than the
+ * mistake. For example:
+ *
+ * <pre>
+ * primacy.election.timing {
+ *   lease = 1,5s
+ * }
+ * </pre>
+ *
+ * <p>In HOCON, the comma ends the value, and {@code 5s} is a key without a value. The scanner
+ * records the value {@code 1} for {@code primacy.election.timing.lease} in line 2. It then sees a
+ * number with a unit after a number and a comma, and records a syntax error for line 2 that
+ * suggests {@code 1500ms}. When the library rejects the file, the user gets that message.
+ *
+ * <p>The scanner makes one pass, with a stack of the brackets that are open. A <em>member</em> is a
+ * key with its value, and an <em>element</em> is a value in a list. Scanning continues after a
+ * syntax error, but only the first error is kept.
  */
 final class TextScanner {
 
   /* Characters that unquoted strings must not contain, apart from those that end them. */
-  private static final String SPECIAL = "$\":=+`^?!@*&\\";
+  private static final String RESERVED = "$\":=+`^?!@*&\\";
   private static final Pattern SUBSTITUTIONS = Pattern.compile("(?:\\$\\{[^}]*}\\s*)*");
+  // Matches a text that begins with a key and one of =, :, { and +=.
   private static final Pattern ASSIGNMENT =
       Pattern.compile(
           "(?:\"[^\"\\n]*\"|[^\\s\"=:{}\\[\\],#]+)[ \\t]*(?:[=:{]|\\+=).*", Pattern.DOTALL);
@@ -43,10 +62,10 @@ final class TextScanner {
           Pattern.compile("\\[[\\w.-]+]"),
           "a section is written as name { ... }, not as [name].");
 
-  private static final Pattern COMMENTED = Pattern.compile("[=:]\\s*(?:#|//)");
+  private static final Pattern COMMENT_AFTER_SEPARATOR = Pattern.compile("[=:]\\s*(?:#|//)");
   private static final Pattern DIGITS = Pattern.compile("\\d+");
-  private static final Pattern DIGITS_FIRST = Pattern.compile("\\d+\\s*\\p{Alpha}*");
-  private static final int LOOK_AHEAD = 200;
+  private static final Pattern NUMBER_WITH_UNIT = Pattern.compile("\\d+\\s*\\p{Alpha}*");
+  private static final int LOOK_AHEAD_CHARS = 200;
 
   /** An object or list whose closing bracket has not been reached yet. */
   private record Frame(String fullKey, boolean isList, int line, int indentation) {}
@@ -54,7 +73,7 @@ final class TextScanner {
   private final String text;
   private final List<Value> values = new ArrayList<>();
   private final List<Include> includes = new ArrayList<>();
-  private final Deque<Frame> frames = new ArrayDeque<>();
+  private final Deque<Frame> openBrackets = new ArrayDeque<>();
   private int position;
   private int line = 1;
   private int lineStart;
@@ -77,7 +96,7 @@ final class TextScanner {
   private void scanMembers() {
     while (skipBlanks(/* acrossLines= */ true)) {
       char next = text.charAt(position);
-      Frame frame = frames.peek();
+      Frame frame = openBrackets.peek();
       if (next == '}' || next == ']') {
         closeBracket(next);
       } else if (frame != null && frame.isList()) {
@@ -88,8 +107,8 @@ final class TextScanner {
         scanMember();
       }
     }
-    Frame open = unclosed != null ? unclosed : frames.peek();
-    if (!frames.isEmpty() && open != null) {
+    Frame open = unclosed != null ? unclosed : openBrackets.peek();
+    if (!openBrackets.isEmpty() && open != null) {
       recordSyntaxError(
           open.line(), "a bracket that opens in this line is never closed. Close it.");
     }
@@ -134,7 +153,7 @@ final class TextScanner {
     } else {
       recordSyntaxError(startLine, missingValueMessage(name, start, startLine));
       if (position == start) {
-        position++;
+        position++; // Otherwise the scanner would never get past this character.
       }
     }
   }
@@ -146,13 +165,13 @@ final class TextScanner {
   private String missingValueMessage(String name, int start, int startLine) {
     Value before = values.isEmpty() ? null : values.get(values.size() - 1);
     if (before != null && before.line() == startLine && isAfterComma(start)) {
-      return DIGITS.matcher(before.text()).matches() && DIGITS_FIRST.matcher(name).matches()
+      return DIGITS.matcher(before.text()).matches() && NUMBER_WITH_UNIT.matcher(name).matches()
           ? "a comma ends the value. Write a whole number with a smaller unit, for example 1500ms"
               + " instead of 1,5s."
           : "a comma ends the value. If it belongs to the value, write the value in double quotes"
               + " (\"...\").";
     }
-    String rest = text.substring(start, Math.min(text.length(), start + LOOK_AHEAD));
+    String rest = text.substring(start, Math.min(text.length(), start + LOOK_AHEAD_CHARS));
     return FOREIGN_SYNTAX.entrySet().stream()
         .filter(other -> other.getKey().matcher(rest).lookingAt())
         .map(Map.Entry::getValue)
@@ -172,16 +191,17 @@ final class TextScanner {
     int startLine = line;
     boolean hasMoreText = skipBlanks(/* acrossLines= */ false);
     if (!hasMoreText || text.charAt(position) == '\n') {
+      // The value may stand in a later line, unless a key or a closing bracket comes first.
       String next = peekNextLine();
-      boolean isEmpty =
+      boolean hasNoValue =
           next.isEmpty()
               || "}],".indexOf(next.charAt(0)) >= 0
               || ASSIGNMENT.matcher(next).matches();
-      if (isEmpty) {
+      if (hasNoValue) {
         if (syntaxError == null) {
           boolean isYaml = text.charAt(position - 1) == ':' && nextIndentation > indentation();
           String remedy =
-              isYaml ? YAML_ADVICE : isValueCommentedOut() ? COMMENT_ADVICE : EMPTY_VALUE_ADVICE;
+              isYaml ? YAML_ADVICE : (isValueCommentedOut() ? COMMENT_ADVICE : EMPTY_VALUE_ADVICE);
           recordSyntaxError(startLine, "this line has no value. " + remedy);
         }
         return;
@@ -208,7 +228,7 @@ final class TextScanner {
               isElement,
               isAppended,
               /* isCutByComment= */ false));
-      openBracket(key, next == '[');
+      openBracket(key, /* isList= */ next == '[');
     } else if (next == ',' || next == '}' || next == ']') {
       recordSyntaxError(startLine, "a key in this line has no value. " + EMPTY_VALUE_ADVICE);
     } else {
@@ -226,7 +246,7 @@ final class TextScanner {
           + " (\"...\").";
 
   private boolean isValueCommentedOut() {
-    return COMMENTED.matcher(text.substring(lineStart, position)).find();
+    return COMMENT_AFTER_SEPARATOR.matcher(text.substring(lineStart, position)).find();
   }
 
   /* Consumes a string, number or substitution, up to the end of the value. */
@@ -258,17 +278,20 @@ final class TextScanner {
                 && text.charAt(position - 1) != '"';
         break;
       } else if (next == '{' || next == '[') {
+        // A bracket may follow substitutions, as in ${defaults} { ... }.
         if (SUBSTITUTIONS.matcher(text.substring(start, position)).matches()) {
           break;
         }
         recordSyntaxError(
             startLine, specialCharacterMessage(next, text.substring(start, position)));
         readUntil("\n");
-      } else if (SPECIAL.indexOf(next) >= 0) {
-        boolean isKey = isElement && next == '=';
+      } else if (RESERVED.indexOf(next) >= 0) {
+        boolean isKeyInList = isElement && next == '=';
         recordSyntaxError(
             startLine,
-            isKey ? KEY_IN_LIST : specialCharacterMessage(next, text.substring(start, position)));
+            isKeyInList
+                ? KEY_IN_LIST
+                : specialCharacterMessage(next, text.substring(start, position)));
         readUntil("\n");
       } else {
         position++;
@@ -277,6 +300,7 @@ final class TextScanner {
     String written = text.substring(start, position).strip();
     values.add(
         new Value(key, startLine, Shape.TEXT, written, isElement, isAppended, isCutByComment));
+    // The object or list extends the substitutions before it.
     if (position < text.length()
         && (text.charAt(position) == '{' || text.charAt(position) == '[')) {
       boolean isList = text.charAt(position) == '[';
@@ -325,6 +349,7 @@ final class TextScanner {
   private void skipQuoted() {
     if (text.startsWith("\"\"\"", position)) {
       int end = text.indexOf("\"\"\"", position + 3);
+      // If more than three quotes close the string, the first ones belong to its content.
       while (end >= 0 && text.startsWith("\"", end + 3)) {
         end++;
       }
@@ -360,31 +385,36 @@ final class TextScanner {
   }
 
   private void openBracket(String key, boolean isList) {
-    frames.push(new Frame(key, isList, line, indentation()));
+    openBrackets.push(new Frame(key, isList, line, indentation()));
     position++;
   }
 
   private void closeBracket(char bracket) {
-    Frame frame = frames.peek();
+    Frame frame = openBrackets.peek();
     if (frame == null || frame.isList() != (bracket == ']')) {
-      String inner = frame == null ? "" : frame.isList() ? " A [ is open." : " A { is open.";
+      String inner = frame == null ? "" : (frame.isList() ? " A [ is open." : " A { is open.");
       recordSyntaxError(
           line, "this " + bracket + " closes nothing." + inner + " Close or open the right one.");
     }
     if (frame != null) {
-      boolean isFirst = position == lineStart + indentation();
-      if (unclosed == null && isFirst && indentation() < frame.indentation()) {
+      // A closing bracket that is indented less than the line of its opening bracket probably
+      // belongs to an outer one. If a bracket is open at the end, the error names this inner one.
+      boolean startsLine = position == lineStart + indentation();
+      if (unclosed == null && startsLine && indentation() < frame.indentation()) {
         unclosed = frame;
       }
-      frames.pop();
+      openBrackets.pop();
     }
     position++;
     // The value continues, as in [a] ${others}.
     if (frame != null
         && skipBlanks(/* acrossLines= */ false)
         && "${[\"".indexOf(text.charAt(position)) >= 0) {
-      Frame outer = frames.peek();
-      scanValue(frame.fullKey(), outer != null && outer.isList(), /* isAppended= */ true);
+      Frame outer = openBrackets.peek();
+      scanValue(
+          frame.fullKey(),
+          /* isElement= */ outer != null && outer.isList(),
+          /* isAppended= */ true);
     }
   }
 
@@ -449,7 +479,7 @@ final class TextScanner {
   }
 
   private String lookAhead() {
-    return text.substring(position, Math.min(text.length(), position + LOOK_AHEAD));
+    return text.substring(position, Math.min(text.length(), position + LOOK_AHEAD_CHARS));
   }
 
   /* Reads up to one of these characters outside of quotes. */
@@ -466,7 +496,7 @@ final class TextScanner {
   }
 
   private String fullKey(String name) {
-    Frame frame = frames.peek();
+    Frame frame = openBrackets.peek();
     String outer = frame == null ? "" : frame.fullKey();
     String bare = name.replace("\"", "");
     return outer.isEmpty() || bare.isEmpty() ? outer + bare : outer + "." + bare;

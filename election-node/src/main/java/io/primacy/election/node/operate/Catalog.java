@@ -21,17 +21,33 @@ import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The elections, shard groups, sets of locks and nodes that a namespace contains, and whether a
- * name on the command line is one of them. "The file" below is the command's configuration file,
- * whose list of elections takes precedence over the store's.
+ * Knows the elections, shard groups, sets of locks and nodes of a namespace, and checks the names
+ * on a command line against them.
+ *
+ * <p>No single list of elections is always available, so the first of these three is used:
+ *
+ * <ul>
+ *   <li><em>The file</em>, which is the command's configuration file, if it lists elections.
+ *   <li>The <em>listing</em> of all records in the store. Not every store provides one, and a user
+ *       may lack the permission to read it.
+ *   <li>The elections that the nodes have <em>registered</em>. A new one can take a minute to
+ *       appear.
+ * </ul>
+ *
+ * <p>Suppose that the store contains the elections {@code ledger} and {@code reports}, and the
+ * shard {@code orders.0}. If the file lists no elections, {@link #requireElection} accepts all
+ * three, and refuses {@code ledgr} with the hint "Closest: ledger." If the file lists only
+ * {@code ledger}, then {@code reports} is refused as "not in this configuration". The shard is
+ * still accepted, because an application's file cannot list shards.
  */
 final class Catalog {
 
-  private final NamespaceConnection operator;
+  private final NamespaceConnection connection;
   private final CommandConfig commandConfig;
   private final String namespace;
+  // The store's listing. Empty until it has been read successfully.
   private Optional<StoreContents> contents;
-  private @Nullable List<String> names;
+  private @Nullable List<String> cachedElections;
 
   /**
    * Creates the catalog without calling the store.
@@ -39,8 +55,10 @@ final class Catalog {
    * @param contents the store's listing, if it has already been read
    */
   Catalog(
-      NamespaceConnection operator, CommandConfig commandConfig, Optional<StoreContents> contents) {
-    this.operator = operator;
+      NamespaceConnection connection,
+      CommandConfig commandConfig,
+      Optional<StoreContents> contents) {
+    this.connection = connection;
     this.commandConfig = commandConfig;
     this.namespace = commandConfig.store().namespace();
     this.contents = contents;
@@ -48,7 +66,7 @@ final class Catalog {
 
   /** Like {@link #electionNames}, but never calls the store, and so may return none. */
   List<String> electionsKnownSoFar() {
-    return Objects.requireNonNullElse(names, commandConfig.elections());
+    return Objects.requireNonNullElse(cachedElections, commandConfig.elections());
   }
 
   /** Explains that the store knows no election in this namespace. */
@@ -79,10 +97,11 @@ final class Catalog {
    * Returns the elections that the file lists, in its order, or else those that the store contains.
    */
   List<String> electionNames() {
-    if (names == null) {
-      names = commandConfig.elections().isEmpty() ? storedElections() : commandConfig.elections();
+    if (cachedElections == null) {
+      cachedElections =
+          commandConfig.elections().isEmpty() ? storedElections() : commandConfig.elections();
     }
-    return names;
+    return cachedElections;
   }
 
   /**
@@ -91,7 +110,7 @@ final class Catalog {
    */
   List<String> storedElections() {
     return contents()
-        .map(found -> operator.limitedReads().await(withoutShards(found)))
+        .map(found -> connection.limitedReads().await(withoutShards(found)))
         .orElseGet(this::registeredElections);
   }
 
@@ -109,9 +128,9 @@ final class Catalog {
         .forEach(
             name ->
                 requests.put(
-                    name, operator.withRetries(() -> operator.administration().plan(name))));
+                    name, connection.withRetries(() -> connection.administration().plan(name))));
     Map<String, ShardPlan> plans =
-        operator.awaitReadable("read the shards of ", requests, damaged -> {});
+        connection.awaitReadable("read the shards of ", requests, damaged -> {});
     plans.values().removeIf(plan -> plan.owners().isEmpty());
     return plans;
   }
@@ -120,8 +139,8 @@ final class Catalog {
    * Returns the elections that the nodes have registered. A new one can take a minute to appear.
    */
   private List<String> registeredElections() {
-    return operator.await(
-        "list the elections", operator.withRetries(operator.operations()::elections));
+    return connection.await(
+        "list the elections", connection.withRetries(connection.operations()::elections));
   }
 
   /**
@@ -145,13 +164,14 @@ final class Catalog {
     if (!commandConfig.elections().isEmpty()) {
       return CompletableFuture.completedFuture(commandConfig.elections());
     }
-    return list()
+    return readListing()
         .thenCompose(
-            listed -> listed.map(this::withoutShards).orElseGet(operator.operations()::elections));
+            listed ->
+                listed.map(this::withoutShards).orElseGet(connection.operations()::elections));
   }
 
   private CompletionStage<List<String>> withoutShards(StoreContents found) {
-    return new ShardFilter(operator.administration(), operator.limitedReads())
+    return new ShardFilter(connection.administration(), connection.limitedReads())
         .elections(found, namespace);
   }
 
@@ -161,13 +181,13 @@ final class Catalog {
    */
   private Optional<StoreContents> contents() {
     if (contents.isEmpty()) {
-      contents = list().exceptionally(failure -> Optional.empty()).join();
+      contents = readListing().exceptionally(failure -> Optional.empty()).join();
     }
     return contents;
   }
 
-  private CompletableFuture<Optional<StoreContents>> list() {
-    return StoreListing.listOnceUsing(operator.backends(), commandConfig);
+  private CompletableFuture<Optional<StoreContents>> readListing() {
+    return StoreListing.listOnceUsing(connection.backends(), commandConfig);
   }
 
   /**
@@ -186,9 +206,9 @@ final class Catalog {
   Duration longestLease() {
     Collection<String> nodes = contents.map(found -> found.nodes(namespace)).orElse(List.of());
     if (nodes.size() >= PiledUpNames.NAMESPACE_THRESHOLD) {
-      nodes = SnapshotReader.nodesOf(operator.views(electionNames(), damaged -> {}));
+      nodes = SnapshotReader.nodesOf(connection.views(electionNames(), damaged -> {}));
     }
-    return operator.snapshots().sessionsWithoutWaiting(nodes).values().stream()
+    return connection.snapshots().sessionsWithoutWaiting(nodes).values().stream()
         .filter(NodeView::open)
         .map(NodeView::lease)
         .max(Duration::compareTo)
@@ -196,8 +216,9 @@ final class Catalog {
   }
 
   /**
-   * Returns the name of an election if the file lists it or, without such a list, if it exists.
-   * Shards and their groups need not be listed, because an application's file cannot list them.
+   * Returns the name of an election if the file lists it. If the file lists no elections, the
+   * election must exist in the store instead. Shards and their groups need not be listed, because
+   * an application's file cannot list them.
    *
    * @throws CommandException otherwise, with the nearest name
    */
@@ -205,21 +226,21 @@ final class Catalog {
     if (electionNames().contains(requireValid("election", election))) {
       return election;
     }
-    boolean isListed = !commandConfig.elections().isEmpty();
+    boolean fileListsElections = !commandConfig.elections().isEmpty();
     boolean mayBeShard =
-        !isListed
+        !fileListsElections
             || electionNames().stream()
                 .anyMatch(group -> ShardPlan.isNamedLikeShard(election, group));
-    if (mayBeShard && operator.current(election).exists()) {
+    if (mayBeShard && connection.current(election).exists()) {
       return election; // It may be a shard's election, which is not listed.
     }
-    if (isListed && isInUnlistedGroup(election)) {
+    if (fileListsElections && isInUnlistedGroup(election)) {
       return election;
     }
     throw refused(
         "Election '"
             + election
-            + (isListed
+            + (fileListsElections
                 ? "' is not in this configuration."
                 : "' has never been seen in this namespace.")
             + Texts.suggestion(election, electionNames()));
@@ -269,8 +290,8 @@ final class Catalog {
   }
 
   /**
-   * Like {@link #requireNode}, but without a node's file, accepts any valid name, because the node
-   * may start later.
+   * Like {@link #requireNode}, but accepts any valid name if the file describes neither a node nor
+   * an application. The named node may start later.
    */
   String requireNodeOrNew(String name, List<ElectionView> views) {
     return commandConfig.isAnonymous() ? requireValid("node", name) : requireNode(name, views);
@@ -290,20 +311,20 @@ final class Catalog {
   }
 
   /**
-   * Explains that the node has never been seen or, if no node is given, that one of the elections
-   * has not.
+   * Returns a message if the given node has never been seen. Without a node, returns a message if
+   * one of the elections has never been seen.
    */
   Optional<String> neverSeenMessage(Optional<String> node, List<ElectionView> views) {
-    UnknownNames names = new UnknownNames(namespace, views, this::contents);
+    UnknownNames unknown = new UnknownNames(namespace, views, this::contents);
     return node.isEmpty()
-        ? names.describeUnusedElection()
-        : node.filter(name -> !names.containsNode(name) && !operator.hasSession(name))
-            .map(names::describeUnknownNode);
+        ? unknown.describeUnusedElection()
+        : node.filter(name -> !unknown.containsNode(name) && !connection.hasSession(name))
+            .map(unknown::describeUnknownNode);
   }
 
   /** Returns whether a node with this configured name has had a session in any namespace. */
   boolean hasEverRun(String name) {
-    return operator.hasSession(name)
+    return connection.hasSession(name)
         || contents().stream()
             .flatMap(found -> found.namespacesWithNodes().stream().map(found::nodes))
             .flatMap(List::stream)
