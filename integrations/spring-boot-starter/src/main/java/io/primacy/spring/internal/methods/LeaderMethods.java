@@ -23,10 +23,24 @@ import org.springframework.core.annotation.AnnotatedElementUtils;
 /**
  * Runs or refuses the calls of an election's {@link LeaderOnly} methods.
  *
- * <p>On the leader, this class classifies the caller as a {@link Source}, the {@link Gate} decides
- * whether to admit the call, and {@link RunningWork} tracks it so that a handover can wait for it.
- * A standby refuses all calls. A refused call of a void method is normally <em>skipped</em>, which
- * means that it returns without running. Other refused calls throw {@link NotLeadingException}.
+ * <p>On the leader, this class classifies the caller as a {@link Source}. The {@link Gate} decides
+ * whether to <em>admit</em> the call, which lets the call run. {@link RunningWork} tracks an
+ * admitted call, so that a handover can wait for it.
+ *
+ * <p>A standby refuses all calls, but no single way of refusing suits every caller. Take the method
+ * {@code @LeaderOnly void settle()}:
+ *
+ * <ul>
+ *   <li>If a scheduler calls the method, the call is <em>skipped</em>: it returns without running.
+ *       An exception would cancel the periodic task of a plain executor for good.
+ *   <li>If a controller calls the method, it throws {@link NotLeadingException}. After a skipped
+ *       call, the client would be told that its request has succeeded.
+ *   <li>If the call delivers a message, it throws too, so that the message is not acknowledged.
+ * </ul>
+ *
+ * <p>A method that has to return a value is never skipped. A <em>ticket</em> is an admission that
+ * is granted ahead of the work, as for a queued {@code @Async} call. A handover waits until the
+ * ticket is released.
  */
 public final class LeaderMethods {
 
@@ -110,7 +124,7 @@ public final class LeaderMethods {
    * null. A nested call counts as part of the outer call.
    */
   public @Nullable Object run(Method method, Origin origin, Body body) throws Exception {
-    Call outer = current();
+    Call outer = currentCall();
     if (outer != null) {
       return outer.leadership().whileHeld(() -> body.run(outer.leadership()));
     }
@@ -119,14 +133,14 @@ public final class LeaderMethods {
     Call call =
         runningWork == null || origin.isRefused() || (job != null && job.hasEnded())
             ? null
-            : runningWork.begin(method, () -> source(runningWork), origin.ticket());
+            : runningWork.begin(method, () -> sourceOfCall(runningWork), origin.ticket());
     if (runningWork == null || call == null) {
-      refuse(method, origin, runningWork != null);
+      skipOrThrow(method, origin, /* wasLeading= */ runningWork != null);
       return null;
     }
     Leadership leadership = call.leadership();
     try {
-      includeRequest(runningWork);
+      delayHandoverForRequest(runningWork);
       Object result = leadership.whileHeld(() -> body.run(leadership));
       if (call.wasInterrupted() && CallStack.hasListenerContainer()) {
         // The interrupted method may have returned early, so its message must not be acknowledged.
@@ -145,7 +159,7 @@ public final class LeaderMethods {
    * Makes a handover wait for the current HTTP request, if there is one. The request may make
    * further calls, or commit a transaction that encloses this call.
    */
-  private static void includeRequest(RunningWork runningWork) {
+  private static void delayHandoverForRequest(RunningWork runningWork) {
     ControllerDetector.markAdmitted(
         runningWork.leadership(),
         () -> {
@@ -154,8 +168,11 @@ public final class LeaderMethods {
         });
   }
 
-  /** Classifies the caller. A request counts as new only until its first call is admitted. */
-  private Source source(RunningWork runningWork) {
+  /**
+   * Classifies the caller. An HTTP request counts as {@link Source#REQUEST} only until this
+   * leadership has admitted one of its calls.
+   */
+  private Source sourceOfCall(RunningWork runningWork) {
     return ControllerDetector.isInController()
             && !runningWork.leadership().token().equals(ControllerDetector.admittedToken(election))
         ? Source.REQUEST
@@ -176,8 +193,12 @@ public final class LeaderMethods {
     return CallStack.hasListenerContainer() ? Source.MESSAGE : Source.OTHER;
   }
 
-  /** Refuses a call. Skips it instead of throwing only if nobody would mistake that for success. */
-  private void refuse(Method method, Origin origin, boolean wasLeading) {
+  /**
+   * Refuses a call. The call is skipped only if nobody would mistake that for success. So it throws
+   * if the method returns a value, if the call was admitted before it was queued, or if a
+   * controller makes the call. On a leader, a call from a message container throws too.
+   */
+  private void skipOrThrow(Method method, Origin origin, boolean wasLeading) {
     if (origin.job() != null) {
       origin.job().markInterrupted();
     }
@@ -211,15 +232,16 @@ public final class LeaderMethods {
     RunningWork runningWork = work;
     boolean isEnding = runningWork != null && runningWork.isOver();
     if (runningWork != null && isEnding) {
-      // The call may come from a job's worker thread, which may swallow the exception, so the
+      // The call may come from a job's worker thread, which may swallow the exception. So the
       // running jobs are recorded as unfinished.
       runningWork.abandonJobs();
     }
     if (runningWork != null && CallStack.hasListenerContainer()) {
       delayRedelivery(runningWork);
     }
-    // Work left over from the ending leadership must see the refusal. A scheduler is exempt,
-    // because an exception would cancel the periodic task of a plain executor for good.
+    // Work that is left over from the ending leadership must get an exception, even from a void
+    // method. An interrupted thread may be such work too. A scheduler is exempt, because an
+    // exception would cancel the periodic task of a plain executor for good.
     boolean mayBeLeftoverWork =
         (isEnding || (runningWork != null && Thread.currentThread().isInterrupted()))
             && !isListenerThatMustContinue()
@@ -280,7 +302,7 @@ public final class LeaderMethods {
       return false;
     }
     Call outer = runningWork.current();
-    Call call = outer != null ? outer : runningWork.begin(name, source, null);
+    Call call = outer != null ? outer : runningWork.begin(name, source, /* ticket= */ null);
     if (call == null) {
       return false;
     }
@@ -310,24 +332,27 @@ public final class LeaderMethods {
     Ticket ticket =
         runningWork == null
             ? null
-            : runningWork.reserve(method, () -> isRequest ? source(runningWork) : sourceOfThread());
+            : runningWork.reserve(
+                method, () -> isRequest ? sourceOfCall(runningWork) : sourceOfThread());
     if (runningWork != null && ticket != null) {
-      includeRequest(runningWork);
-    } else if (isRequest || current() != null || listeners.isDelivering(method)) {
+      delayHandoverForRequest(runningWork);
+    } else if (isRequest || currentCall() != null || listeners.isDelivering(method)) {
       rejectIfMessage(method);
       refuse(method, /* maySkip= */ false);
     }
     // A refusal is not reconsidered on the executor's thread, which would be mistaken for a job's
     // worker thread and could be admitted.
-    return runningWork == null ? null : new Origin(JobCall.take(), ticket, ticket == null);
+    return runningWork == null
+        ? null
+        : new Origin(JobCall.take(), ticket, /* isRefused= */ ticket == null);
   }
 
   /** Returns the call that this thread is running, which must exist. */
   public Call requireCurrentCall() {
-    return requireNonNull(current());
+    return requireNonNull(currentCall());
   }
 
-  private @Nullable Call current() {
+  private @Nullable Call currentCall() {
     RunningWork runningWork = work;
     return runningWork == null ? null : runningWork.current();
   }

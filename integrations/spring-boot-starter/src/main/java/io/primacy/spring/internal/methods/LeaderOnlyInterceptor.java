@@ -29,12 +29,24 @@ import org.springframework.core.MethodClassKey;
 import org.springframework.util.ClassUtils;
 
 /**
- * Ties each call of a {@link LeaderOnly} method, and any asynchronous work it returns, to the
- * leadership.
+ * Ties each call of a {@link LeaderOnly} method, and any asynchronous work that it returns, to the
+ * leadership. {@link LeaderCalls} routes the call to the {@link LeaderMethods} of its election,
+ * which runs, skips or rejects the call.
  *
- * <p>{@link LeaderCalls} routes the call to the {@link LeaderMethods} of its election, which runs,
- * skips or rejects it. An {@code @Async} call is seen twice: by {@link AsyncCalls} before it is
- * queued, and by this interceptor on the executor's thread.
+ * <p>Tracking only the call itself would not be enough. Suppose that
+ * {@code CompletableFuture<Report> export()} returns at once, and its future completes 5 s later. A
+ * handover after 1 s would find no running call, and the next leader would start while the export
+ * still runs. So this interceptor also looks at the result:
+ *
+ * <ul>
+ *   <li>An unfinished future counts as running work, for which a handover waits.
+ *   <li>A {@code Mono} or {@code Flux} does its work only when somebody subscribes.
+ *       {@link ReactiveWork} replaces it with a publisher that treats each subscription as a call.
+ * </ul>
+ *
+ * <p>An {@code @Async} call is seen twice. {@link AsyncCalls} has the call admitted or refused
+ * before it is queued. This interceptor then finds that decision, the call's {@link Origin}, on the
+ * executor's thread.
  */
 public final class LeaderOnlyInterceptor implements MethodInterceptor {
 
@@ -127,19 +139,18 @@ public final class LeaderOnlyInterceptor implements MethodInterceptor {
     LeaderCalls leaderCalls = calls();
     LeaderMethods methods = leaderCalls.methods(annotation.value());
     if (isReactive(method) && LeaderOnlyAnnotations.isScheduled(method)) {
-      // Spring calls a reactive @Scheduled method only once, before any instance leads, and
-      // subscribes for each run.
+      // Spring calls a reactive @Scheduled method only once, before any instance leads, and then
+      // subscribes to the result for each run. So the real call is deferred to each subscription.
       return ReactiveWork.deferred(
           methods, method, () -> proceed(((ProxyMethodInvocation) call).invocableClone()));
     }
-    // The origin holds what is already known about the call. An @Async call was admitted or refused
-    // before it moved to this thread. A direct call may belong to a job's run, but has neither an
-    // admission ticket (null) nor a refusal (false) yet.
+    // An @Async call was admitted or refused before it moved to this thread. Nothing has been
+    // decided about a direct call yet, but it may belong to a run of a job.
     AsyncCalls.Moved queuedCall = AsyncCalls.attachedTo(call);
     Origin origin =
         queuedCall != null
             ? queuedCall.origin()
-            : new Origin(JobCall.take(), null, /* isRefused= */ false);
+            : new Origin(JobCall.take(), /* ticket= */ null, /* isRefused= */ false);
     Callable<@Nullable Object> work =
         () ->
             leaderCalls.run(
@@ -150,7 +161,10 @@ public final class LeaderOnlyInterceptor implements MethodInterceptor {
     return queuedCall != null ? queuedCall.run(work) : work.call();
   }
 
-  /* Tracks asynchronous work. It inspects the result, because the declared type may be Object. */
+  /*
+   * Makes a handover, and the job's run if there is one, wait for the work that a method has
+   * returned. Inspects the result itself, because the declared type may be Object.
+   */
   private @Nullable Object trackAsyncResult(
       @Nullable Object result,
       LeaderMethods methods,
@@ -177,6 +191,7 @@ public final class LeaderOnlyInterceptor implements MethodInterceptor {
       try {
         return stage.toCompletableFuture();
       } catch (UnsupportedOperationException e) {
+        // A CompletionStage need not support the conversion, so mirror its end in a new future.
         CompletableFuture<Boolean> ended = new CompletableFuture<>();
         stage.handle(
             (value, failure) ->

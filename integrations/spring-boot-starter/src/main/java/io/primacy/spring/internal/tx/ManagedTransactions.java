@@ -26,9 +26,17 @@ import org.springframework.transaction.support.TransactionTemplate;
  * To <em>guard</em> a transaction is to check the leader's token against the fence inside that
  * transaction. A {@link FenceScope} represents the fenced method that a thread is running.
  *
+ * <p>Checking the lease would not be enough. Suppose that node A leads with token 7, and its fenced
+ * method begins a transaction. The lease is still valid in {@link #beforeBegin}, but A then stalls
+ * in a long garbage collection. Node B takes over, and stores token 8 in the fence. When A
+ * continues, {@link #afterBegin} guards the transaction and finds token 8. The transaction is
+ * rolled back, and the caller gets a {@link NotLeadingException}. A transaction that is already
+ * open when the fenced method is called goes through {@link #guardEnclosing} instead.
+ *
  * <p>Normally {@link DataSourceFences} has wrapped the data source, so the commit passes through a
- * {@link FencedConnection}. Otherwise this listener wraps the connection itself, and checks the
- * fence before Spring commits.
+ * {@link FencedConnection}. Otherwise this listener creates a <em>private wrapper</em> around the
+ * connection. Spring does not know that wrapper, so {@link #beforeCommit} checks the fence through
+ * it before Spring commits.
  */
 final class ManagedTransactions implements TransactionExecutionListener {
 
@@ -40,21 +48,22 @@ final class ManagedTransactions implements TransactionExecutionListener {
   private final boolean hasFence;
   // Whether the data source may choose a database or schema for each connection.
   private final boolean mayRoute;
+  // Whether the data source connects only when a connection is first used.
   private final boolean isLazy;
 
   /* The open transactions that do not commit through a fenced connection. */
-  private final Map<ConnectionHolder, Detached> privateWrappers =
+  private final Map<ConnectionHolder, PrivateWrapper> privateWrappers =
       Collections.synchronizedMap(new WeakHashMap<>());
 
   /**
    * A fenced wrapper that only this class uses. The commit does not pass through it, so it must be
    * told when the transaction ends.
    */
-  private static final class Detached {
+  private static final class PrivateWrapper {
     private final FencedConnection connection;
     private boolean isCommitting;
 
-    Detached(Connection connection) {
+    PrivateWrapper(Connection connection) {
       this.connection = FenceScope.wrap(connection);
     }
   }
@@ -105,16 +114,18 @@ final class ManagedTransactions implements TransactionExecutionListener {
   private void guard(FenceScope scope, boolean readOnly) throws SQLException {
     ConnectionHolder holder = holder();
     Connection connection = holder.getConnection();
-    // The guard can be deferred if the data source connects lazily, or if the connection is itself
-    // fenced and so sees the first statement. A lazy connection is then not unwrapped, because that
-    // would make it connect.
+    // Deferring is possible in two cases: the data source connects lazily, or the connection is
+    // itself fenced and so sees the first statement. A lazy connection must not be unwrapped,
+    // because unwrapping would make it connect.
     boolean deferGuard = mayRoute && (isLazy || connection instanceof FencedConnection);
     FencedConnection fenced =
         deferGuard && !(connection instanceof FencedConnection)
             ? null
             : DataSources.unwrap(connection, FencedConnection.class);
     if (fenced == null) {
-      fenced = privateWrappers.computeIfAbsent(holder, same -> new Detached(connection)).connection;
+      fenced =
+          privateWrappers.computeIfAbsent(holder, same -> new PrivateWrapper(connection))
+              .connection;
     }
     if (connection.getAutoCommit()) {
       throw notInDatabase();
@@ -146,9 +157,9 @@ final class ManagedTransactions implements TransactionExecutionListener {
   }
 
   /*
-   * Guards a new transaction. If that fails, just throwing would leave the transaction open, and
-   * the next one on this thread would join it. So roll back first, or close the connection so that
-   * it cannot commit.
+   * Guards a new transaction. If the guard fails, just throwing would leave the transaction open,
+   * and the next transaction on this thread would join it. So this method either rolls back before
+   * it throws, or aborts the transaction.
    */
   @Override
   public void afterBegin(TransactionExecution transaction, @Nullable Throwable failure) {
@@ -159,8 +170,8 @@ final class ManagedTransactions implements TransactionExecutionListener {
     try {
       guard(scope, transaction.isReadOnly());
     } catch (NotLeadingException refusal) {
-      // Spring resumes a suspended outer transaction both after a rollback and after an exception
-      // from this listener. To avoid resuming it twice, only abort if there is such a transaction.
+      // Spring resumes a suspended outer transaction after a rollback, and again after an exception
+      // from this listener. So roll back and throw only if no transaction is suspended.
       if (transaction instanceof DefaultTransactionStatus status
           && status.getSuspendedResources() == null) {
         manager.rollback(status);
@@ -184,7 +195,8 @@ final class ManagedTransactions implements TransactionExecutionListener {
     if (scope != null && !scope.isHeld() && handleIfConnectionLost(transaction)) {
       throw new IllegalStateException("The connection was closed before the commit.");
     }
-    Detached wrapper = privateWrappers.get(TransactionSynchronizationManager.getResource(source));
+    PrivateWrapper wrapper =
+        privateWrappers.get(TransactionSynchronizationManager.getResource(source));
     if (wrapper == null || !transaction.isNewTransaction()) {
       return;
     }
@@ -220,7 +232,7 @@ final class ManagedTransactions implements TransactionExecutionListener {
     if (!LostConnection.isLost(connection)) {
       return false;
     }
-    Detached wrapper = privateWrappers.get(holder());
+    PrivateWrapper wrapper = privateWrappers.get(holder());
     scope.lostConnection(wrapper != null && wrapper.isCommitting);
     LostConnection.skipRollback(manager, transaction, connection);
     return true;
@@ -242,7 +254,7 @@ final class ManagedTransactions implements TransactionExecutionListener {
       handleIfConnectionLost(transaction);
     }
     if (transaction.isNewTransaction()) {
-      Detached ended =
+      PrivateWrapper ended =
           privateWrappers.remove(TransactionSynchronizationManager.getResource(source));
       if (ended != null) {
         ended.connection.release();
@@ -250,6 +262,7 @@ final class ManagedTransactions implements TransactionExecutionListener {
     }
   }
 
+  /* Makes sure that a transaction cannot commit, and closes its connection, without throwing. */
   private void abort(TransactionExecution transaction, RuntimeException guardFailure) {
     if (transaction.isReadOnly() || !TransactionSynchronizationManager.isSynchronizationActive()) {
       transaction.setRollbackOnly();
@@ -265,9 +278,10 @@ final class ManagedTransactions implements TransactionExecutionListener {
   }
 
   /*
-   * The closed connection can go unnoticed: JPA may send nothing until the commit, and a lazy data
-   * source may connect only later. After setRollbackOnly, Spring would then discard the writes and
-   * let the method return normally.
+   * Returns a callback that fails the commit of an aborted transaction. The closed connection alone
+   * can go unnoticed: JPA may send nothing until the commit, and a lazy data source may connect
+   * only later. With setRollbackOnly, Spring would discard the writes and let the method return
+   * normally.
    */
   private TransactionSynchronization refuseCommit(
       TransactionExecution transaction, RuntimeException guardFailure) {
