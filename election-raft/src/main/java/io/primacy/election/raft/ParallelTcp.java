@@ -44,6 +44,17 @@ import org.jspecify.annotations.Nullable;
  * connection. The remaining voters then cannot communicate either. The JGroups bundler with one
  * thread for each destination solves only the first problem.
  *
+ * <p>Suppose that the failure timeout is 2.5 s, and that voter C loses power. Each attempt of A to
+ * connect to C blocks for the connect timeout of 1.25 s, and A's heartbeats to B wait behind it.
+ * Two attempts in a row keep A silent for a whole failure timeout, so B can suspect A too. Here,
+ * {@code send} only adds a message to the destination's queue, its {@code Outbox}. Each queue has
+ * its own thread, which connects without the lock. So only the messages to C wait. They are dropped
+ * when the attempt fails, and the protocols above the transport retransmit what is still needed.
+ *
+ * <p>This transport also checks each incoming connection before JGroups gets it, parses messages
+ * without Java deserialization, suspects a voter whose last connection has closed, and reports
+ * JGroups threads that end with an error.
+ *
  * <p>Public because JGroups instantiates it for a stack file that names TCP.
  *
  * @hidden Internal: not for applications.
@@ -51,12 +62,12 @@ import org.jspecify.annotations.Nullable;
 @SuppressWarnings("InvalidBlockTag") // Error Prone does not know that types can be hidden.
 public final class ParallelTcp extends TCP {
 
-  private static final int MAX_BYTES_WAITING = 4 * 1024 * 1024; // For each voter.
+  private static final int MAX_QUEUED_BYTES = 4 * 1024 * 1024; // For each voter.
   private static final int MAX_MESSAGE_BYTES = 1024 * 1024; // Longer ones are sent in fragments.
-  private static final long IDLE_SECONDS = 10;
+  private static final long SENDER_IDLE_SECONDS = 10;
 
   private final Map<Address, Outbox> outboxes = new ConcurrentHashMap<>(); // One for each member.
-  private volatile @Nullable ExecutorService senders;
+  private volatile @Nullable ExecutorService senders; // Null while the transport is stopped.
   private volatile Consumer<Throwable> threadFailureListener = error -> {};
   private volatile @Nullable HandshakeLimiter limiter;
   private volatile Optional<RaftTls> raftTls = Optional.empty();
@@ -95,9 +106,9 @@ public final class ParallelTcp extends TCP {
   public void start() throws Exception {
     senders =
         new ThreadPoolExecutor(
-            0,
-            Integer.MAX_VALUE,
-            IDLE_SECONDS,
+            /* corePoolSize= */ 0,
+            /* maximumPoolSize= */ Integer.MAX_VALUE,
+            SENDER_IDLE_SECONDS,
             TimeUnit.SECONDS,
             new SynchronousQueue<>(),
             task -> getThreadFactory().newThread(task, "raft-tcp"));
@@ -190,6 +201,7 @@ public final class ParallelTcp extends TCP {
     super.receive(sender, new ByteArrayDataInputStream(whole), length);
   }
 
+  /* This method and the next replace JGroups' parser, which instantiates any named class. */
   @Override
   protected void handleSingleMessage(DataInput in, boolean multicast) {
     try {
@@ -208,11 +220,11 @@ public final class ParallelTcp extends TCP {
     try {
       Address to = Util.readAddress(in);
       Address from = Util.readAddress(in);
-      byte[] name = new byte[Math.max(0, in.readShort())];
-      in.readFully(name);
-      MessageBatch regular = batch(to, from, name, multicast, MessageBatch.Mode.REG);
-      MessageBatch outOfBand = batch(to, from, name, multicast, MessageBatch.Mode.OOB);
-      for (int left = in.readInt(); left > 0; left--) {
+      byte[] clusterName = new byte[Math.max(0, in.readShort())];
+      in.readFully(clusterName);
+      MessageBatch regular = batch(to, from, clusterName, multicast, MessageBatch.Mode.REG);
+      MessageBatch outOfBand = batch(to, from, clusterName, multicast, MessageBatch.Mode.OOB);
+      for (int remaining = in.readInt(); remaining > 0; remaining--) {
         Message message = PlainMessages.read((ByteArrayDataInputStream) in).setDest(to);
         if (message.getSrc() == null) {
           message.setSrc(from);
@@ -236,10 +248,11 @@ public final class ParallelTcp extends TCP {
   }
 
   /*
-   * Accepts a voter's connection. If both sides connect at the same time, the connection from the
-   * higher address wins, as in JGroups.
+   * Checks a voter's connection and hands it to JGroups, on a thread of the limiter. If both sides
+   * connect at the same time, the connection from the higher address wins, as in JGroups.
    */
-  private Runnable greet(Socket socket, HandshakeLimiter handshakeLimiter) throws IOException {
+  private Runnable acceptVoter(Socket socket, HandshakeLimiter handshakeLimiter)
+      throws IOException {
     if (!(socket instanceof SSLSocket) && !handshakeLimiter.isMember(socket.getInetAddress())) {
       throw new IOException(
           "it is not from a member's address, and without TLS there is no other way to"
@@ -260,7 +273,7 @@ public final class ParallelTcp extends TCP {
       } else {
         connection.close();
       }
-      return () -> {};
+      return () -> {}; // Nothing is left to run, because JGroups reads on its own thread.
     } catch (IOException e) {
       throw e;
     } catch (Exception e) {
@@ -307,7 +320,7 @@ public final class ParallelTcp extends TCP {
         @Override
         public Socket accept() throws IOException {
           throw handshakeLimiter.acceptUntilClosed(
-              this, super::accept, (socket, plainSocket) -> greet(socket, handshakeLimiter));
+              this, super::accept, (socket, plainSocket) -> acceptVoter(socket, handshakeLimiter));
         }
       };
     }
@@ -343,7 +356,7 @@ public final class ParallelTcp extends TCP {
     private final Queue<byte[]> waiting = new ArrayDeque<>(); // Guarded by this.
     private int queuedBytes; // Guarded by this.
     private boolean sending; // Guarded by this.
-    private volatile @Nullable Opening opening;
+    private volatile @Nullable OutgoingConnection connecting; // For stop() to abort.
 
     Outbox(Address to) {
       this.to = to;
@@ -352,7 +365,7 @@ public final class ParallelTcp extends TCP {
     void add(byte[] message, ExecutorService threads) {
       synchronized (this) {
         // A full queue drops the message, which the protocols above retransmit.
-        if (queuedBytes > 0 && queuedBytes + message.length > MAX_BYTES_WAITING) {
+        if (queuedBytes > 0 && queuedBytes + message.length > MAX_QUEUED_BYTES) {
           return;
         }
         waiting.add(message);
@@ -395,7 +408,7 @@ public final class ParallelTcp extends TCP {
     }
 
     void stop() {
-      Util.close(opening);
+      Util.close(connecting);
     }
 
     private synchronized byte @Nullable [] next() {
@@ -427,10 +440,13 @@ public final class ParallelTcp extends TCP {
       }
     }
 
-    /* The same rule as in greet() decides which connection stays. */
+    /*
+     * Connects without JGroups' lock on all connections. If the other voter has connected
+     * meanwhile, the connection from the higher address wins, as in acceptVoter().
+     */
     private void connect(TcpServer server) throws Exception {
-      Opening outgoing = new Opening(to, server);
-      opening = outgoing;
+      OutgoingConnection outgoing = new OutgoingConnection(to, server);
+      connecting = outgoing;
       try {
         if (senders == null) {
           throw new IllegalStateException("stopped");
@@ -445,15 +461,15 @@ public final class ParallelTcp extends TCP {
         outgoing.close();
         throw e;
       } finally {
-        opening = null;
+        connecting = null;
       }
     }
   }
 
   /** A connection that is being opened. */
-  private static final class Opening extends TcpConnection {
+  private static final class OutgoingConnection extends TcpConnection {
 
-    Opening(Address to, TcpServer server) throws Exception {
+    OutgoingConnection(Address to, TcpServer server) throws Exception {
       super(to, server);
     }
 
@@ -465,7 +481,7 @@ public final class ParallelTcp extends TCP {
       sock.setSoTimeout(handshakeMillis);
       connect(peerAddress());
       RaftTls.requireVoter(sock);
-      sock.setSoTimeout(0);
+      sock.setSoTimeout(0); // No timeout from now on.
     }
   }
 }

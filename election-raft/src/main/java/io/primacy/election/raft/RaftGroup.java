@@ -31,6 +31,26 @@ import org.jspecify.annotations.Nullable;
 /**
  * Manages the JGroups channel that connects this voter to the other voters. Keeps trying to join
  * them, rejoins with a new channel after a failure, and sends commands to the Raft leader.
+ *
+ * <p>Connecting once would not be enough. The other voters exclude a voter only when it falls
+ * silent, and a voter that cannot do its work may still send heartbeats. Such a voter has to leave
+ * by itself. Suppose that the failure timeout is 2.5 s, and that the disk of the leader A hangs:
+ *
+ * <ol>
+ *   <li>{@link #tick} runs every 1.25 s, and finds A in a disk operation.
+ *   <li>Three ticks later, after 3.75 s, A is still in the same operation, and counts as
+ *       <em>stuck</em>. The other voters depend on A, so the tick gives the signal to leave.
+ *   <li>The joining thread closes the channel. The other voters elect a new leader.
+ *   <li>The joining thread waits until the disk operation has ended, because two channels must not
+ *       write to one log. It then joins with a new channel, {@link SafeRaft} and {@link
+ *       SafeElection}.
+ * </ol>
+ *
+ * <p>A voter also leaves and rejoins if it could not apply an entry, has lost a JGroups thread, has
+ * a new address, or sees another process with its id. After {@link #fail}, it does not rejoin.
+ *
+ * <p>Only the joining thread opens and closes channels. Other threads ask it to leave through the
+ * channel's leave signal. The <em>view</em> is JGroups' list of the connected voters.
  */
 final class RaftGroup {
 
@@ -62,10 +82,10 @@ final class RaftGroup {
   private final CountDownLatch closed = new CountDownLatch(1);
   private final Thread joinThread;
 
-  private long lastTask; // Used by tick() only.
-  private int observations; // How often that task was seen again. Used by tick() only.
+  private long lastDiskTask; // What currentDiskTask() last returned. Used by tick() only.
+  private int repeatedObservations; // How often that task was seen again. Used by tick() only.
   private volatile boolean stuck;
-  private volatile @Nullable Joined joined;
+  private volatile @Nullable Joined joined; // Null between two channels.
   private volatile boolean failed;
   private volatile Executor fatalErrorExecutor = Runnable::run;
   private volatile String unavailableReason = "it is joining the others";
@@ -169,25 +189,26 @@ final class RaftGroup {
     }
     // Count observations instead of measuring time, because the whole process may have been paused.
     long task = currentDiskTask(current.raft());
-    observations = task != 0 && task == lastTask ? observations + 1 : 0;
-    lastTask = task;
-    stuck = observations >= MAX_OBSERVATIONS;
+    repeatedObservations = task != 0 && task == lastDiskTask ? repeatedObservations + 1 : 0;
+    lastDiskTask = task;
+    stuck = repeatedObservations >= MAX_OBSERVATIONS;
     if (current.raft().hasFailed()) {
-      joinAgain("it could not apply an entry of the log", null, current.leaveSignal());
+      joinAgain("it could not apply an entry of the log", /* error= */ null, current.leaveSignal());
     } else if (stuck && current.election().isNeededByOthers()) {
-      joinAgain(hungDiskMessage(), null, current.leaveSignal());
+      joinAgain(hungDiskMessage(), /* error= */ null, current.leaveSignal());
     } else {
       current.election().tick();
       addressTracker.leaveIfMoved(leader().isPresent(), current.leaveSignal()::countDown);
-      if (observations == MAX_OBSERVATIONS) {
+      if (repeatedObservations == MAX_OBSERVATIONS) { // Warn once for each stuck operation.
         LOG.log(Level.WARNING, "No reads are answered at the moment: " + describeVoters());
       }
     }
   }
 
   /*
-   * Returns an id for the disk operation in progress, or 0 if there is none. Terms, votes and the
-   * admission are not stored by the task thread of JGroups-raft, so they get negative numbers.
+   * Returns an id for the disk operation in progress, or 0 if there is none. A task of SafeRaft's
+   * runner has a positive id. Other threads store terms, votes and the admission. Those operations
+   * get negative ids, so that they cannot be mistaken for a task of the runner.
    */
   private long currentDiskTask(SafeRaft raft) {
     if (admission.isBeingStored()) {
@@ -209,8 +230,8 @@ final class RaftGroup {
   }
 
   /**
-   * Leaves the other voters, because the log cannot be continued. If this voter stayed as the
-   * leader, the others would wait for it.
+   * Leaves the other voters until the next start, because the log cannot be continued. If this
+   * voter stayed as the leader, the others would wait for it.
    */
   synchronized void fail(String reason) {
     if (failed || isClosed()) {
@@ -237,9 +258,9 @@ final class RaftGroup {
       return self + " cannot serve: " + unavailableReason;
     }
     List<String> connected = connected();
-    Optional<String> outnumbered = foreignVoters.unavailableReason(connected);
-    if (outnumbered.isPresent()) {
-      return self + " cannot serve: " + outnumbered.get();
+    Optional<String> foreignLogProblem = foreignVoters.unavailableReason(connected);
+    if (foreignLogProblem.isPresent()) {
+      return self + " cannot serve: " + foreignLogProblem.get();
     }
     List<String> ignored = foreignVoters.names(connected);
     return self
@@ -341,15 +362,16 @@ final class RaftGroup {
    * duplicate of this voter was detected.
    */
   private void keepJoined() {
-    Set<Class<?>> logged = new HashSet<>(); // The kinds of failures since the last success.
+    // Each kind of failure is logged once, until a join succeeds.
+    Set<Class<?>> loggedFailures = new HashSet<>();
     while (!isClosed() && !failed) {
       Inbox inbox = new Inbox();
       try {
         Joined current = join(inbox);
-        if (!logged.isEmpty()) {
+        if (!loggedFailures.isEmpty()) {
           logIfPossible(Level.INFO, "The voter " + stack.self().id() + " has joined the others");
         }
-        logged.clear();
+        loggedFailures.clear();
         if (failed) {
           inbox.leaveSignal.countDown(); // The log has failed while joining.
         }
@@ -357,17 +379,17 @@ final class RaftGroup {
         try {
           leave(current);
         } finally {
-          awaitEnd(current.raft());
+          failAndAwaitDiskTask(current.raft());
         }
       } catch (InterruptedException e) {
         // Closing; the loop ends.
       } catch (LinkageError e) {
-        giveUp(e);
+        failFatally(e);
       } catch (Exception | Error e) { // Even an OutOfMemoryError can be temporary.
         if (!failed) {
           unavailableReason = describeJoinFailure(e);
         }
-        if (!isClosed() && logged.add(e.getClass())) {
+        if (!isClosed() && loggedFailures.add(e.getClass())) {
           logIfPossible(
               Level.WARNING,
               "The voter " + stack.self().id() + ": " + unavailableReason + "; trying again");
@@ -394,6 +416,7 @@ final class RaftGroup {
     OwnAddress address = addressTracker.update();
     addressTracker.requireNoConflict(address);
     if (!applier.isComplete()) {
+      // The previous channel has applied only a part of an entry, so rebuild the records.
       log.replayInto(applier);
       applier.markComplete();
     }
@@ -426,12 +449,13 @@ final class RaftGroup {
     } catch (Exception | Error e) {
       joined = null;
       channel.close();
-      awaitEnd(raft);
+      failAndAwaitDiskTask(raft);
       throw e;
     }
   }
 
-  private void giveUp(LinkageError error) {
+  /* Ends the node's elections and this voter, because no retry can repair a LinkageError. */
+  private void failFatally(LinkageError error) {
     LinkageError explained = JgroupsVersion.explain(error);
     fatalErrorExecutor.execute(
         () -> {
@@ -440,9 +464,10 @@ final class RaftGroup {
     fail(explained.toString());
   }
 
+  /* Tells the joining thread to replace the channel that this signal belongs to. */
   private void joinAgain(String reason, @Nullable Throwable error, CountDownLatch leaveSignal) {
     if (error instanceof LinkageError linkage) {
-      giveUp(linkage);
+      failFatally(linkage);
     } else if (leaveSignal.getCount() > 0 && !isClosed()) {
       unavailableReason = reason + ", so it has left the others and joins them again";
       leaveSignal.countDown();
@@ -454,7 +479,7 @@ final class RaftGroup {
    * Waits for the old channel's task to finish, because two channels must not write to the log at
    * the same time.
    */
-  private void awaitEnd(SafeRaft oldRaft) {
+  private void failAndAwaitDiskTask(SafeRaft oldRaft) {
     oldRaft.fail();
     while (currentDiskTask(oldRaft) != 0 && !isClosed()) {
       backOff();

@@ -22,17 +22,35 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The leader election of JGroups-raft ("the library"), with fixes. Section numbers refer to the
- * Raft paper that {@link SafeRaft} cites. In the library, the coordinator of the JGroups view
- * collects the votes in rounds, one per term, and announces the voter with the best log as leader.
+ * Raft paper that {@link SafeRaft} cites.
  *
- * <p>A voter casts one vote at a time (§5.2), none while it is accepting entries (§5.4.1), and none
- * while two processes have the same voter id. The election continues until all voters know the
- * result. A voter that sends a message about an earlier term is told the current term (§5.1).
+ * <p>Unlike in the paper, voters do not stand for election themselves. JGroups keeps a
+ * <em>view</em>, the list of the connected voters, whose first member is the <em>coordinator</em>.
+ * In each <em>round</em>, the coordinator begins a new term and requests votes. A vote reports the
+ * voter's last entry. With the votes of a majority, the coordinator announces the voter with the
+ * most recent log as leader.
  *
- * <p>The paper assumes that no voter loses its term, vote or log (Figure 2). Here, a voter that is
- * not {@linkplain Admission admitted} marks its votes with a negative term. Such votes count only
- * if a majority of all voters is not admitted, as when the cluster starts for the first time. Such
- * a voter also ignores all leaders until its {@link TermSurvey} is complete.
+ * <p>The library can elect a voter that lacks committed entries. Suppose that A requests votes for
+ * term 7. B's vote reports entry 40, but is delayed by a network partition. Meanwhile B and C elect
+ * a leader in term 8, and commit entry 41. The old vote arrives during A's round for term 9. The
+ * library counts it, and can announce A as leader, although A lacks entry 41. Here, a vote counts
+ * only in its own term.
+ *
+ * <p>The paper assumes that no voter loses its term, vote or log (Figure 2). But suppose that only
+ * B and C have entry 41, C is down, and B restarts with an empty disk. A and B are a majority, and
+ * neither has the entry. So until B has caught up and is {@linkplain Admission admitted}, it sends
+ * its vote for term 9 with the term -9. Such a vote does not count, and the election waits for C.
+ * The exception is a majority of such votes, as at a cluster's first start. B also ignores all
+ * leaders until its {@link TermSurvey} is complete.
+ *
+ * <p>The other fixes are:
+ *
+ * <ul>
+ *   <li>A voter casts one vote at a time (§5.2), and none while it is accepting entries (§5.4.1).
+ *   <li>No election is held while two processes have the same voter id.
+ *   <li>The result is repeated, so that all voters learn it.
+ *   <li>A voter that sends a message about an earlier term is told the current term (§5.1).
+ * </ul>
  */
 final class SafeElection extends ELECTION2 {
 
@@ -48,19 +66,19 @@ final class SafeElection extends ELECTION2 {
   private final Admission admission;
   private final TermSurvey termSurvey = new TermSurvey();
   private final Duration leaderlessTimeout;
-  private final Map<Address, VoteResponse> unadmittedVotes =
-      new HashMap<>(); // Guarded by the vote lock.
+  // The votes with a negative term in the round unadmittedVotesTerm. Guarded by the vote lock.
+  private final Map<Address, VoteResponse> unadmittedVotes = new HashMap<>();
   private final Object viewLock = new Object(); // Held while a new view is handled.
 
   private volatile boolean stopRequested;
-  private volatile boolean hasKnownLeader;
+  private volatile boolean hasEverKnownLeader;
   private int abandonedRounds; // Guarded by the vote lock.
   // The last round that had a late vote or was abandoned. Guarded by the vote lock.
-  private long lateTerm;
+  private long lastLateVoteTerm;
   private volatile long firstVoteTimeout;
   private long unadmittedVotesTerm; // Guarded by the vote lock.
-  private volatile long lastLeaderNanos =
-      System.nanoTime(); // The last time when the voters had a leader.
+  // The leaderless timeout counts from this time. It restarts while no election is possible.
+  private volatile long lastLeaderNanos = System.nanoTime();
 
   /**
    * Creates the election protocol for one channel.
@@ -93,22 +111,23 @@ final class SafeElection extends ELECTION2 {
     askForTerms();
     View currentView = view;
     Address leader = safeRaft.leader();
-    long time = System.nanoTime();
+    long now = System.nanoTime();
     if (leader != null) {
-      hasKnownLeader = true;
+      hasEverKnownLeader = true;
     }
     if (currentView == null
         || !isViewCoordinator()
         || !isMajorityAvailable()
         || safeRaft.hasFailed()) {
-      lastLeaderNanos = time;
+      // This voter cannot hold an election at the moment.
+      lastLeaderNanos = now;
     } else if (leader != null) {
-      lastLeaderNanos = time;
+      lastLeaderNanos = now;
       voteTimeout(firstVoteTimeout);
       sendLeaderElectedMessage(leader, safeRaft.currentTerm());
-    } else if (time - lastLeaderNanos > leaderlessTimeout.toNanos()
+    } else if (now - lastLeaderNanos > leaderlessTimeout.toNanos()
         && !safeRaft.hasDuplicates(currentView)) {
-      lastLeaderNanos = time;
+      lastLeaderNanos = now;
       startVotingThread();
     }
   }
@@ -221,8 +240,9 @@ final class SafeElection extends ELECTION2 {
   }
 
   /*
-   * The library marks its voting thread as running before it starts the thread. If the process is
-   * out of threads, the mark would stay, and this coordinator would never hold an election again.
+   * The library sets the "running" flag of its voting thread before it starts the thread. If the
+   * process is out of threads, the flag would stay set, and this coordinator would never hold an
+   * election again.
    */
   @Override
   public synchronized BaseElection startVotingThread() {
@@ -238,7 +258,10 @@ final class SafeElection extends ELECTION2 {
     }
   }
 
-  /* Only a round of voting can clear the mark. If interrupted, it consumes the interrupt and ends. */
+  /*
+   * Only a round of voting can clear the "running" flag. So this method runs a round on the calling
+   * thread, with an interrupt pending. The round consumes the interrupt and ends at once.
+   */
   private void markVotingThreadStopped() {
     boolean wasInterrupted = Thread.currentThread().isInterrupted();
     Thread.currentThread().interrupt();
@@ -314,7 +337,7 @@ final class SafeElection extends ELECTION2 {
         if (abandonsRound) {
           abandonedRounds++;
           // Late votes of an abandoned round must not lengthen the vote timeout.
-          lateTerm = header.currTerm();
+          lastLateVoteTerm = header.currTerm();
         }
       }
       if (abandonsRound) {
@@ -343,11 +366,11 @@ final class SafeElection extends ELECTION2 {
    * Returns whether a refused round may be abandoned, so that the next one begins at once. A
    * restarted coordinator may request votes for a term that the other voters have already used, and
    * the library would wait for those votes until its timeout. Abandoning is safe, because the round
-   * elects nobody. It requires admission, because before that a refusal looks like a response to
-   * the TermSurvey.
+   * elects nobody. Only an admitted voter abandons a round, because any other voter cannot tell a
+   * refusal from a response to its TermSurvey.
    */
   private boolean mayAbandonRound() {
-    return !hasKnownLeader && admission.isAdmitted() && abandonedRounds < MAX_ABANDONED_ROUNDS;
+    return !hasEverKnownLeader && admission.isAdmitted() && abandonedRounds < MAX_ABANDONED_ROUNDS;
   }
 
   private boolean hasVotedForAnother(Address candidate, RaftHeader header) {
@@ -384,7 +407,9 @@ final class SafeElection extends ELECTION2 {
    * view. No other voter can lead in that term, so a new election need not wait (§5.1).
    */
   private void adoptTerm(RaftHeader header) {
+    // currentTerm(term) returns a positive number if it has raised this voter's term.
     if (header instanceof LeaderElected && safeRaft.currentTerm(header.currTerm()) > 0) {
+      // Backdate the timeout, so that the next tick() can start an election.
       lastLeaderNanos = System.nanoTime() - leaderlessTimeout.toNanos();
     }
   }
@@ -407,7 +432,7 @@ final class SafeElection extends ELECTION2 {
       waitLongerForVotes(term);
       return;
     }
-    if (vote.currTerm() > 0) {
+    if (vote.currTerm() > 0) { // The voter is admitted.
       getVotes().add(voter, vote);
       return;
     }
@@ -424,11 +449,12 @@ final class SafeElection extends ELECTION2 {
   /* Returns null if nobody is elected; the library then begins another round. */
   @Override
   protected @Nullable Address determineLeader() {
-    int withoutLog;
+    int unadmittedCount;
     synchronized (safeRaft.voteLock()) {
-      withoutLog = unadmittedVotesTerm == safeRaft.currentTerm() ? unadmittedVotes.size() : 0;
+      unadmittedCount = unadmittedVotesTerm == safeRaft.currentTerm() ? unadmittedVotes.size() : 0;
     }
-    if (withoutLog >= safeRaft.majority() && getVotes().numberOfValidResponses() > withoutLog) {
+    if (unadmittedCount >= safeRaft.majority()
+        && getVotes().numberOfValidResponses() > unadmittedCount) {
       LOG.log(
           Level.WARNING,
           "Most voters have started with empty directories, and the cluster continues with the log that"
@@ -445,11 +471,12 @@ final class SafeElection extends ELECTION2 {
 
   /*
    * Doubles the vote timeout after a late vote. A voter saves its vote before it sends it, so if
-   * its disk is slower than a round, rounds of that length would never elect a leader (§5.6).
+   * its disk is slower than a round, rounds of that length would never elect a leader (§5.6). For
+   * example, a timeout of 1.25 s grows to 2.5 s, then 5 s, and at most 20 s.
    */
   private void waitLongerForVotes(long term) {
-    if (term > lateTerm && safeRaft.leader() == null) {
-      lateTerm = term;
+    if (term > lastLateVoteTerm && safeRaft.leader() == null) {
+      lastLateVoteTerm = term;
       voteTimeout(Math.min(voteTimeout() * 2, firstVoteTimeout * MAX_VOTE_TIMEOUT_FACTOR));
     }
   }

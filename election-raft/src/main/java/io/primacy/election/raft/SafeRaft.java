@@ -34,6 +34,20 @@ import org.jspecify.annotations.Nullable;
  * Sections and figures are those of Ongaro and Ousterhout, "In Search of an Understandable
  * Consensus Algorithm (Extended Version)".
  *
+ * <p>For example, the library commits any entry that a majority has. With the voters A, B and C,
+ * that goes wrong like this:
+ *
+ * <ol>
+ *   <li>A leads in term 1, appends x at index 5, and stops before anybody has a copy.
+ *   <li>B leads in term 2, appends y at index 5, and also stops before anybody has a copy.
+ *   <li>A returns, leads in term 3, and copies x to C. The library commits x, and C applies it.
+ *   <li>A stops, and B returns. B is elected, because its last entry has a later term than C's. B
+ *       then applies y where C has applied x.
+ * </ol>
+ *
+ * <p>Here, A commits x in step 3 only when C also has an entry of term 3, at index 6. C's log is
+ * then more recent than B's, so B cannot be elected. These are all the rules that this class adds:
+ *
  * <ul>
  *   <li>A leader commits only entries of its own term by counting copies; earlier entries are
  *       committed with them (§5.4.2, Figure 8).
@@ -52,11 +66,20 @@ import org.jspecify.annotations.Nullable;
  *       paper assumes a single cluster.
  * </ul>
  *
- * <p>The <em>runner</em> is the library's single thread that processes all messages and commands.
+ * <p>Terms:
+ *
+ * <ul>
+ *   <li>A <em>command</em> is the content of a new entry, which the leader is asked to append.
+ *   <li>The <em>runner</em> is the library's single thread that processes all messages and
+ *       commands. A <em>task</em> is one message, or one batch of commands, on that thread.
+ *   <li>The <em>view</em> is JGroups' list of the voters that are connected at the moment.
+ *   <li>The <em>commit table</em> is the leader's record of each follower's progress: the last
+ *       entry that the follower has confirmed (match index), and the next one to send (next index).
+ * </ul>
  */
 final class SafeRaft extends RAFT {
 
-  private static final long CATCH_UP_EVERY_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
+  private static final long MIN_CATCH_UP_INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
   /** The maximum backoff before entries are resent to a follower that acknowledges nothing. */
   private static final long MAX_BACKOFF_NANOS = TimeUnit.SECONDS.toNanos(2);
@@ -68,14 +91,16 @@ final class SafeRaft extends RAFT {
   private final Object viewLock = new Object(); // Held while a new view is handled.
 
   private long requestTerm; // Guarded by voteLock.
-  private long resentAt; // Used by the library's runner only.
-  private long caughtUpAt; // Used by the library's runner only.
-  private final Map<Address, Stall> stalls = new HashMap<>(); // Used by the library's runner only.
-  private final Map<Address, InFlightEntries> inFlight =
-      new HashMap<>(); // Used by the runner only.
-  private @Nullable CommitTable trackedCommitTable; // Used by the library's runner only.
-  private volatile Optional<ClusterId> proposedClusterId =
-      Optional.empty(); // Sent, but not appended yet.
+
+  // These five fields pace the resending of entries. Only the runner uses them.
+  private long lastResendNanos;
+  private long lastCatchUpNanos;
+  private final Map<Address, Stall> stalls = new HashMap<>();
+  private final Map<Address, InFlightEntries> inFlight = new HashMap<>();
+  private @Nullable CommitTable trackedCommitTable; // The table that the two maps belong to.
+
+  // The id that this leader has sent to the followers, but not yet appended to its own log.
+  private volatile Optional<ClusterId> proposedClusterId = Optional.empty();
   private volatile boolean failed;
   private long taskCount; // Used by the library's runner only.
   private volatile long currentTaskId; // The number of the runner's current task; 0 if it has none.
@@ -84,13 +109,13 @@ final class SafeRaft extends RAFT {
   private static final class Stall {
     private final long matchIndex;
     private final long nextIndex;
-    private long since;
+    private long backoffStartNanos;
     private long backoffNanos;
 
-    Stall(CommitTable.Entry state, long since, long backoffNanos) {
+    Stall(CommitTable.Entry state, long backoffStartNanos, long backoffNanos) {
       this.matchIndex = state.matchIndex();
       this.nextIndex = state.nextIndex();
-      this.since = since;
+      this.backoffStartNanos = backoffStartNanos;
       this.backoffNanos = backoffNanos;
     }
 
@@ -240,9 +265,9 @@ final class SafeRaft extends RAFT {
     if (failed || (commitsAsLeader && termAt(Math.min(index, last_appended)) != currentTerm())) {
       return this;
     }
-    long before = commit_index;
+    long commitIndexBefore = commit_index;
     super.commitLogTo(index, serializeResponse);
-    if (commitsAsLeader && commit_index > before) {
+    if (commitsAsLeader && commit_index > commitIndexBefore) {
       broadcastCommitIndex();
     }
     return this;
@@ -258,6 +283,7 @@ final class SafeRaft extends RAFT {
     }
     long term = currentTerm();
     for (Address follower : commit_table.keys()) {
+      // A request without entries names no previous entry: its index and its term are 0.
       AppendEntriesRequest request =
           new AppendEntriesRequest(getAddress(), term, 0, 0, term, commit_index);
       down_prot.down(new ObjectMessage(follower, null).putHeader(id, request));
@@ -325,15 +351,15 @@ final class SafeRaft extends RAFT {
    * a failure starts a new term (§5.3).
    */
   private void appendCommands(List<Request> commands) {
-    boolean leads = isLeader();
-    long before = last_appended;
-    boolean done = false;
+    boolean wasLeader = isLeader();
+    long lastIndexBefore = last_appended;
+    boolean succeeded = false;
     try {
       super.process(commands.isEmpty() ? commands : withClusterId(commands));
-      done = true;
+      succeeded = true;
     } finally {
       proposedClusterId = Optional.empty();
-      if (!done && leads && last_appended == before && isLeader() && !failed) {
+      if (!succeeded && wasLeader && last_appended == lastIndexBefore && isLeader() && !failed) {
         createNewTerm();
       }
     }
@@ -366,8 +392,8 @@ final class SafeRaft extends RAFT {
   }
 
   /*
-   * Holds the vote lock. Otherwise the term could change during a vote, and the vote would be stored for
-   * the next term (§5.2).
+   * Holds the vote lock. Otherwise the term could change during a vote, and the vote would be
+   * stored for the next term (§5.2).
    */
   @Override
   public long createNewTerm() {
@@ -389,8 +415,9 @@ final class SafeRaft extends RAFT {
    */
   private void resendIfDue() {
     long now = System.nanoTime();
-    if (commit_table != null && now - resentAt > TimeUnit.MILLISECONDS.toNanos(resend_interval)) {
-      resentAt = now;
+    if (commit_table != null
+        && now - lastResendNanos > TimeUnit.MILLISECONDS.toNanos(resend_interval)) {
+      lastResendNanos = now;
       commit_table.forEach(this::sendAppendEntriesMessage);
     }
   }
@@ -399,11 +426,15 @@ final class SafeRaft extends RAFT {
    * Backs off between resends (§5.5). The library always sends all entries that a follower has not
    * acknowledged, even if they are still in flight. On a slow connection, that queues data faster
    * than it is transferred, until memory runs out.
+   *
+   * Nothing is resent while it may still be in flight. Beyond that, a follower that acknowledges
+   * nothing gets the entries again after the resend interval of 100 ms, then after 200 ms, 400 ms
+   * and so on, up to 2 s. For a snapshot, the backoff is 2 s from the start.
    */
   @Override
   protected void sendAppendEntriesMessage(Address follower, CommitTable.Entry state) {
-    if (trackedCommitTable
-        != commit_table) { // A new commit table means that a new leadership has begun.
+    // A new commit table means that a new leadership has begun.
+    if (trackedCommitTable != commit_table) {
       stalls.clear();
       inFlight.clear();
       trackedCommitTable = commit_table;
@@ -422,10 +453,10 @@ final class SafeRaft extends RAFT {
       if (stall != null && !isSnapshot) {
         return; // The follower is making progress, and the next entries are in flight.
       }
-    } else if (now - stall.since < stall.backoffNanos) {
+    } else if (now - stall.backoffStartNanos < stall.backoffNanos) {
       return;
     } else {
-      stall.since = now;
+      stall.backoffStartNanos = now;
       stall.backoffNanos = Math.min(2 * stall.backoffNanos, MAX_BACKOFF_NANOS);
     }
     if (isSnapshot) {
@@ -436,9 +467,9 @@ final class SafeRaft extends RAFT {
   }
 
   /*
-   * A snapshot is also needed if the next entry is the placeholder for a snapshot that this voter
-   * installed. The placeholder has no command, so a follower that appended it would miss the real
-   * one (§7).
+   * A follower needs a snapshot if the leader's log no longer has the follower's next entry. That
+   * entry may also be a placeholder: an entry without a command, which stands for a snapshot that
+   * this voter has installed. A follower that appended it would miss the real command (§7).
    */
   private boolean needsSnapshot(CommitTable.Entry state) {
     if (state.nextIndex() > last_appended && state.matchIndex() >= last_appended) {
@@ -453,9 +484,11 @@ final class SafeRaft extends RAFT {
   protected void resend(Address follower, long from, long to) {
     CommitTable table = commit_table;
     CommitTable.Entry state = table == null ? null : table.get(follower);
-    LogEntry common =
+    LogEntry lastCommitted =
         state != null && state.commitIndex() == from - 1 ? log_impl.get(from - 1) : null;
-    super.resend(follower, common != null && common.length() > 0 ? from - 1 : from, to);
+    // An entry of length 0 is the placeholder for a snapshot, and must not be sent.
+    super.resend(
+        follower, lastCommitted != null && lastCommitted.length() > 0 ? from - 1 : from, to);
     if (state != null) {
       inFlight.put(
           follower,
@@ -469,21 +502,23 @@ final class SafeRaft extends RAFT {
       inFlight.put(
           follower,
           new InFlightEntries(
-              state, 0, commit_index, durableLog.snapshotSize(), System.nanoTime()));
+              state, /* first= */ 0, commit_index, durableLog.snapshotSize(), System.nanoTime()));
     } catch (Exception e) {
       log.error("%s: cannot send a snapshot to %s: %s", local_addr, follower, e);
     }
   }
 
   /*
-   * Immediately sends the entries that a follower has reported missing (§5.3). The library would send
-   * only one of them, after a delay.
+   * Immediately sends the entries that a follower has reported missing (§5.3). The library would
+   * only set the flag sendSingleMessage, and send one of the entries after a delay.
    */
   private void catchUp(Address follower) {
     CommitTable.Entry state = commit_table == null ? null : commit_table.get(follower);
     long now = System.nanoTime();
-    if (state != null && state.sendSingleMessage() && now - caughtUpAt > CATCH_UP_EVERY_NANOS) {
-      caughtUpAt = now;
+    if (state != null
+        && state.sendSingleMessage()
+        && now - lastCatchUpNanos > MIN_CATCH_UP_INTERVAL_NANOS) {
+      lastCatchUpNanos = now;
       state.sendSingleMessage(false);
       Stall stall = stalls.get(follower);
       if (stall != null && stall.nextIndex != state.nextIndex()) {
@@ -504,7 +539,7 @@ final class SafeRaft extends RAFT {
   private void handle(Message message, RaftHeader header) {
     LogOrigin localOrigin = applier.records().origin();
     if (isFromLeader(header) && !LogOrigin.of(message).map(localOrigin::mayFollow).orElse(true)) {
-      return;
+      return; // The leader's log belongs to another cluster.
     }
     requestTerm = header.currTerm();
     try {
@@ -551,7 +586,14 @@ final class SafeRaft extends RAFT {
     num_successful_append_requests += entries.size();
   }
 
-  /** A follower as the Raft paper describes it (§5.3, Figure 2). All callers hold the vote lock. */
+  /**
+   * A follower as the Raft paper describes it (§5.3, Figure 2). All callers hold the vote lock.
+   *
+   * <p>Suppose that this voter has committed entry 4, and has entries 5 and 6 from a deposed
+   * leader. The new leader has other entries there, and sends a request without entries. The
+   * library would confirm entry 6, and the leader would count a copy that does not exist. This
+   * follower confirms entry 4, until the leader's entries 5 and 6 have replaced its own.
+   */
   static final class SafeFollower extends Follower {
 
     private final SafeRaft safeRaft;
@@ -590,11 +632,11 @@ final class SafeRaft extends RAFT {
     public void handleInstallSnapshotRequest(
         Message message, Address leader, long snapshotIndex, long term) {
       follow(leader);
-      boolean known =
+      boolean hasSnapshotEntries =
           snapshotIndex <= safeRaft.commitIndex()
               || (snapshotIndex <= safeRaft.lastAppended()
                   && safeRaft.termAt(snapshotIndex) == term);
-      if (known) {
+      if (hasSnapshotEntries) {
         // Later entries may have been acknowledged, so they must not be dropped (§7).
         verifiedIndex = Math.max(verifiedIndex, snapshotIndex);
         safeRaft.commitLogTo(snapshotIndex, /* serializeResponse= */ false);
