@@ -25,9 +25,17 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks a voter's log before Atomix opens it. Atomix would drop all entries after the first
- * damaged one, including acknowledged ones, and continue. It would also skip commands of a later
- * version. Only a {@link TornEntry} is dropped here.
+ * Checks a voter's log before Atomix opens it. Atomix would silently drop all entries from the
+ * first damaged one on. It would also skip commands of a later version.
+ *
+ * <p>Suppose that a log has two files, or <em>segments</em>, with the entries 1 to 100 and 101 to
+ * 150, and that a bit flips in entry 120. Atomix would start with 119 entries. The voter could then
+ * elect a leader that lacks the entries 120 to 150, although it has acknowledged them. This class
+ * refuses to start the voter instead. It does the same if a segment is missing.
+ *
+ * <p>Refusing every unreadable entry would be too strict. If the power fails while entry 151 is
+ * being written, that entry is incomplete, but it was never acknowledged. Such a {@link TornEntry}
+ * at the very end of the log is erased, and the voter starts with 150 entries.
  */
 final class LogCheck {
 
@@ -37,7 +45,7 @@ final class LogCheck {
   private final String name;
 
   /* Files without entries, which a full disk or a crash has left behind. */
-  private final List<Path> obsolete = new ArrayList<>();
+  private final List<Path> filesToDelete = new ArrayList<>();
 
   private @Nullable TornEntry torn;
   private long lastEntryTerm;
@@ -82,7 +90,7 @@ final class LogCheck {
 
   /* Checks and cleans up the log. Returns whether it has a snapshot but no entry. */
   private boolean check() throws IOException {
-    List<Segment> segments = segments();
+    List<Segment> segments = readDescriptors();
     boolean hasEntries = !segments.isEmpty() && requireIntact(segments) > 0;
     if (segments.isEmpty() && hasTerm()) {
       throw damaged("this voter has taken part, but there are no entries");
@@ -90,7 +98,7 @@ final class LogCheck {
     if (torn != null) {
       torn.erase();
     }
-    for (Path file : obsolete) {
+    for (Path file : filesToDelete) {
       Files.delete(file);
     }
     if (hasEntries) {
@@ -98,8 +106,9 @@ final class LogCheck {
     }
     NewestSegment.delete(logDir);
     if (!segments.isEmpty() && segments.get(0).firstIndex() > 1) {
-      // An earlier release died while replacing its log. If the next leader's log began before this
-      // one, Atomix would store its entries under the wrong indexes.
+      // An earlier release died while replacing its log, and left an empty segment that begins at,
+      // say, entry 101. If the next leader sent entries from 90 on, Atomix would store them under
+      // the wrong indexes.
       try (FileChannel empty = FileChannel.open(segments.get(0).file(), StandardOpenOption.WRITE)) {
         Segments.setFirstIndex(empty, 1);
       }
@@ -107,6 +116,7 @@ final class LogCheck {
     return !segments.isEmpty() && latestSnapshotIndex() > 0;
   }
 
+  /* Returns whether this voter has ever stored a term. Atomix's meta file begins with it. */
   private boolean hasTerm() throws IOException {
     Path meta = logDir.resolve(name + ".meta");
     byte[] bytes = Files.exists(meta) ? DataDirectory.read(meta) : new byte[0];
@@ -137,17 +147,18 @@ final class LogCheck {
     // Delete an empty last segment. Atomix looks for its last entry only in that file, and votes
     // for any candidate if it finds none.
     if (segments.size() > 1 && last.firstIndex() == nextIndex) {
-      obsolete.add(last.file());
+      filesToDelete.add(last.file());
     }
     return nextIndex - firstIndex;
   }
 
-  private List<Segment> segments() throws IOException {
+  /* Returns the segments in order. Each begins with a descriptor, which names its first index. */
+  private List<Segment> readDescriptors() throws IOException {
     List<Segment> found = new ArrayList<>();
     for (Path file : Segments.files(logDir, name)) {
       ByteBuffer bytes = ByteBuffer.wrap(DataDirectory.read(file));
       if (wasNeverSynced(bytes)) {
-        obsolete.add(file); // Atomix cannot open such a file.
+        filesToDelete.add(file); // Atomix cannot open such a file.
         continue;
       }
       if (bytes.remaining() < JournalSegmentDescriptor.BYTES) {
@@ -164,12 +175,15 @@ final class LogCheck {
     return found;
   }
 
-  /* A new segment's descriptor is synced together with its first entry. */
+  /*
+   * A new segment's descriptor is synced together with its first entry. So a segment was never
+   * synced if it is all zeros, or if its descriptor is zeros and its first entry is torn.
+   */
   private static boolean wasNeverSynced(ByteBuffer bytes) {
     return Segments.usedLength(bytes) == 0
         || (bytes.limit() >= FIRST_ENTRY_OFFSET + HEADER_BYTES
             && Segments.usedLength(bytes.slice(0, FIRST_ENTRY_OFFSET + HEADER_BYTES)) == 0
-            && TornEntry.isAt(bytes, FIRST_ENTRY_OFFSET, 0));
+            && TornEntry.isAt(bytes, FIRST_ENTRY_OFFSET, /* term= */ 0));
   }
 
   /*
@@ -185,9 +199,11 @@ final class LogCheck {
       requireKnown(segment.firstIndex() + count++, entry);
       lastEntryTerm = entry.term();
     }
-    int used = Segments.usedLength(bytes);
-    // In an earlier segment, the next one's first index shows whether entries are missing.
-    if (used <= offset
+    int usedLength = Segments.usedLength(bytes);
+    // The entries end cleanly if only zeros follow, or if there is no room for another header.
+    // In an earlier segment, a header of zeros is enough, because the next segment's first index
+    // shows whether entries are missing.
+    if (usedLength <= offset
         || bytes.limit() - offset < HEADER_BYTES
         || (!isLast && bytes.getLong(offset) == 0)) {
       return count;
@@ -195,12 +211,13 @@ final class LogCheck {
     if (!isLast || !TornEntry.isAt(bytes, offset, lastEntryTerm)) {
       throw damaged("entry " + (segment.firstIndex() + count) + " has a wrong length or checksum");
     }
-    torn = new TornEntry(segment.file(), segment.firstIndex() + count, offset, used);
+    torn = new TornEntry(segment.file(), segment.firstIndex() + count, offset, usedLength);
     return count;
   }
 
   /*
-   * Applies to uncommitted entries too, because this voter may have acknowledged them.
+   * Refuses an entry that a later version has written. This applies to uncommitted entries too,
+   * because this voter may have acknowledged them.
    */
   private void requireKnown(long index, RaftLogEntry entry) {
     KnownCommands.problem(entry)
@@ -225,7 +242,7 @@ final class LogCheck {
           HeapBuffer.wrap(
               Arrays.copyOf(DataDirectory.read(file), SnapshotDescriptor.BYTES + Integer.BYTES));
       try (SnapshotDescriptor descriptor = new SnapshotDescriptor(head)) {
-        if (descriptor.isLocked()) {
+        if (descriptor.isLocked()) { // Atomix locks a snapshot when it is complete.
           String index = fileName(file).substring(name.length() + 1).replace(SNAPSHOT_SUFFIX, "");
           if (Long.parseLong(index) != descriptor.index() || head.readInt() <= 0) {
             throw damaged(fileName(file) + " has a wrong index or length");

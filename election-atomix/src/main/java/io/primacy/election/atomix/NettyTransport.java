@@ -58,6 +58,24 @@ import org.jspecify.annotations.Nullable;
  * the Raft thread. A name server that does not answer, or a client without a reverse DNS entry,
  * could cost the leader its lease. They also wait for a greeting without a timeout, accept messages
  * of any size, and need two seconds to close.
+ *
+ * <p>Each message has a <em>subject</em>, a name that selects its {@link Receiver}. Suppose that
+ * voter A sends a request to voter B, and has no connection yet:
+ *
+ * <ol>
+ *   <li>The subject's hash selects one of two <em>routes</em> to B. Each route has one connection.
+ *       Later messages on this route wait in order until the connection is usable.
+ *   <li>A separate thread looks up B's host name. If the lookup fails or takes over 1 s, A uses B's
+ *       last known address, if there is one.
+ *   <li>A connects within 1 s. Both sides then have 5 s for the TLS handshake and the
+ *       <em>greeting</em>, the first bytes of Atomix's protocol.
+ *   <li>Because both sides are voters, they exchange an <em>introduction</em>, from which {@link
+ *       VoterIdentity} checks that the address really leads to B.
+ *   <li>A sends the request, and matches the reply by the request's id.
+ * </ol>
+ *
+ * <p>If the request times out, A sends a ping. If nothing arrives on the connection for another 5
+ * s, A closes it, and the next message begins at step 1.
  */
 final class NettyTransport {
 
@@ -65,20 +83,20 @@ final class NettyTransport {
 
   // Connections per peer, so that a long message delays only some subjects.
   private static final int CONNECTIONS_PER_PEER = 2;
-  private static final int MAX_FROM_ONE_ADDRESS = 2000;
-  private static final int MAX_UNREAD_BYTES =
-      16 * 1024 * 1024; // Bytes that the other side has not read.
+  private static final int MAX_CONNECTIONS_PER_ADDRESS = 2000;
+  // A connection is closed if more bytes than this wait for the other side to read them.
+  private static final int MAX_UNREAD_BYTES = 16 * 1024 * 1024;
   private static final int CONNECT_TIMEOUT_MILLIS = 1000;
-  private static final Duration GREETING_TIMEOUT =
-      Duration.ofSeconds(5); // Includes the TLS handshake.
+  // Includes the TLS handshake. Also how long a peer may be silent after a ping or an introduction.
+  private static final Duration GREETING_TIMEOUT = Duration.ofSeconds(5);
   // If a DNS lookup takes longer than this, the last known address is used.
   private static final Duration LOOKUP_TIMEOUT = Duration.ofSeconds(1);
-  private static final int MAX_LOOKUPS = 16;
+  private static final int MAX_CONCURRENT_LOOKUPS = 16;
 
   /** A subject with no receiver. Every release rejects it at once, which proves the link works. */
-  private static final String PING = "primacy-ping";
+  private static final String PING_SUBJECT = "primacy-ping";
 
-  private final int cluster;
+  private final int clusterHash;
   private final Address self;
   private final Optional<AtomixTls> tls;
   private final EventLoop loop;
@@ -88,13 +106,12 @@ final class NettyTransport {
 
   private final Map<String, Receiver> receivers = new ConcurrentHashMap<>();
   private final Map<Route, CompletableFuture<Connection>> routes = new ConcurrentHashMap<>();
-  private final Map<String, InetAddress> lastAddresses = new ConcurrentHashMap<>();
-  private final Set<String> unresolved = ConcurrentHashMap.newKeySet();
+  private final Map<String, InetAddress> lastKnownAddresses = new ConcurrentHashMap<>();
+  private final Set<String> unresolvedHosts = ConcurrentHashMap.newKeySet();
   // The voters whose port refused the last connection attempt.
   private final Set<Address> closedPorts = ConcurrentHashMap.newKeySet();
   private final Map<InetAddress, Integer> connectionCounts = new ConcurrentHashMap<>();
-  private final Map<Address, String> tlsProblems =
-      new ConcurrentHashMap<>(); // TLS problems, by peer.
+  private final Map<Address, String> tlsProblems = new ConcurrentHashMap<>();
   private final Set<Channel> incoming = ConcurrentHashMap.newKeySet();
   private final RefusalLog refusals = new RefusalLog();
   private final AtomicLong lastRequestId = new AtomicLong();
@@ -123,17 +140,18 @@ final class NettyTransport {
    * @param loop times out requests
    */
   NettyTransport(String cluster, Address self, Optional<AtomixTls> tls, EventLoop loop) {
-    this.cluster = cluster.hashCode();
+    this.clusterHash = cluster.hashCode();
     this.self = self;
     this.tls = tls;
     this.loop = loop;
     this.acceptorGroup = new NioEventLoopGroup(1, AtomixThreads.pool("atomix-accepts"));
+    // With 0, Netty chooses the number of threads.
     this.workerGroup = new NioEventLoopGroup(0, AtomixThreads.pool("atomix-connections"));
     this.lookups =
         new ThreadPoolExecutor(
-            0,
-            MAX_LOOKUPS,
-            10,
+            /* corePoolSize= */ 0,
+            MAX_CONCURRENT_LOOKUPS,
+            /* keepAliveTime= */ 10,
             TimeUnit.SECONDS,
             new SynchronousQueue<>(),
             AtomixThreads.pool("atomix-looks-up"));
@@ -170,7 +188,7 @@ final class NettyTransport {
 
   /** Describes the DNS failure or wrong identity that keeps a voter unreachable, if any. */
   Optional<String> addressProblem(Address to) {
-    return unresolved.contains(to.host())
+    return unresolvedHosts.contains(to.host())
         ? Optional.of("its name " + to.host() + " has no address")
         : Optional.ofNullable(identity).flatMap(voter -> voter.problem(to));
   }
@@ -207,7 +225,7 @@ final class NettyTransport {
         .whenComplete(
             (connection, error) -> {
               if (error == null) {
-                connection.sendRequest(message(subject, content), answer);
+                connection.sendRequest(newRequest(subject, content), answer);
               } else {
                 answer.completeExceptionally(error);
               }
@@ -218,11 +236,11 @@ final class NettyTransport {
   /** Sends a message that expects no response. */
   CompletableFuture<Void> sendOneWay(Address to, String subject, byte[] content) {
     if (to.equals(self)) {
-      receive(subject, content);
+      deliver(subject, content);
       return CompletableFuture.completedFuture(null);
     }
     return connection(to, subject)
-        .thenAccept(connection -> connection.send(message(subject, content)));
+        .thenAccept(connection -> connection.send(newRequest(subject, content)));
   }
 
   /**
@@ -236,7 +254,8 @@ final class NettyTransport {
 
   /** Checks whether another voter's port refuses connections. Always false in a client. */
   CompletableFuture<Boolean> isPortClosed(Address voter) {
-    return sendRequest(voter, PING, new byte[0], LOOKUP_TIMEOUT.plusMillis(CONNECT_TIMEOUT_MILLIS))
+    return sendRequest(
+            voter, PING_SUBJECT, new byte[0], LOOKUP_TIMEOUT.plusMillis(CONNECT_TIMEOUT_MILLIS))
         .handle(
             (answer, failure) ->
                 failure instanceof ConnectException && closedPorts.contains(voter));
@@ -247,7 +266,7 @@ final class NettyTransport {
    */
   CompletableFuture<Void> close() {
     CompletableFuture<Void> free = freePort();
-    workerGroup.shutdownGracefully(0, 1, TimeUnit.SECONDS);
+    workerGroup.shutdownGracefully(/* quietPeriod= */ 0, /* timeout= */ 1, TimeUnit.SECONDS);
     lookups.shutdownNow();
     return free;
   }
@@ -264,18 +283,18 @@ final class NettyTransport {
     CompletableFuture<Void> free = new CompletableFuture<>();
     // The JDK frees the port when the loop ends, not when the channel is closed.
     acceptorGroup
-        .shutdownGracefully(0, 1, TimeUnit.SECONDS)
+        .shutdownGracefully(/* quietPeriod= */ 0, /* timeout= */ 1, TimeUnit.SECONDS)
         .addListener(ended -> free.complete(null));
     return free;
   }
 
-  private Message message(String subject, byte[] content) {
+  private Message newRequest(String subject, byte[] content) {
     return Message.request(lastRequestId.incrementAndGet(), subject, content);
   }
 
   private void handleLocally(String subject, byte[] content, CompletableFuture<byte[]> answer) {
     try {
-      CompletableFuture<byte[]> localResponse = receive(subject, content);
+      CompletableFuture<byte[]> localResponse = deliver(subject, content);
       if (localResponse != null) {
         localResponse.whenComplete(
             (value, error) -> {
@@ -291,13 +310,14 @@ final class NettyTransport {
     }
   }
 
-  private @Nullable CompletableFuture<byte[]> receive(String subject, byte[] content) {
+  private @Nullable CompletableFuture<byte[]> deliver(String subject, byte[] content) {
     Receiver receiver = receivers.get(subject);
     return receiver == null
         ? CompletableFuture.failedFuture(new NoHandlerException(subject))
         : receiver.receive(content);
   }
 
+  /* Returns the connection of the subject's route, and opens it if there is none. */
   private CompletableFuture<Connection> connection(Address to, String subject) {
     Route route = new Route(to, Math.floorMod(subject.hashCode(), CONNECTIONS_PER_PEER));
     CompletableFuture<Connection> known = routes.get(route);
@@ -385,7 +405,7 @@ final class NettyTransport {
     if (literal != null) {
       return CompletableFuture.completedFuture(literal);
     }
-    InetAddress last = lastAddresses.get(host);
+    InetAddress last = lastKnownAddresses.get(host);
     try {
       CompletableFuture<InetAddress> resolved =
           CompletableFuture.supplyAsync(() -> lookUp(host), lookups);
@@ -405,11 +425,11 @@ final class NettyTransport {
   private InetAddress lookUp(String host) {
     try {
       InetAddress resolved = InetAddress.getByName(host);
-      lastAddresses.put(host, resolved);
-      unresolved.remove(host);
+      lastKnownAddresses.put(host, resolved);
+      unresolvedHosts.remove(host);
       return resolved;
     } catch (UnknownHostException e) {
-      unresolved.add(host);
+      unresolvedHosts.add(host);
       throw new CompletionException(e);
     }
   }
@@ -422,13 +442,14 @@ final class NettyTransport {
         .closeFuture()
         .addListener(
             closed -> connectionCounts.computeIfPresent(from, (same, n) -> n == 1 ? null : n - 1));
-    if (connectionCounts.merge(from, 1, Integer::sum) > MAX_FROM_ONE_ADDRESS) {
-      refuse(channel, "it has " + MAX_FROM_ONE_ADDRESS + " connections already");
+    if (connectionCounts.merge(from, 1, Integer::sum) > MAX_CONNECTIONS_PER_ADDRESS) {
+      refuse(channel, "it has " + MAX_CONNECTIONS_PER_ADDRESS + " connections already");
       return;
     }
-    initPipeline(channel, null, null);
+    initPipeline(channel, /* to= */ null, /* connected= */ null);
   }
 
+  /* For an incoming connection, "to" and "connected" are null. */
   private void initPipeline(
       SocketChannel channel,
       @Nullable Address to,
@@ -445,8 +466,8 @@ final class NettyTransport {
     channel
         .pipeline()
         .addLast(
-            new Message.Decoder(cluster),
-            new Message.Encoder(cluster),
+            new Message.Decoder(clusterHash),
+            new Message.Encoder(clusterHash),
             new Connection(channel, to, connected));
   }
 
@@ -534,25 +555,25 @@ final class NettyTransport {
     private void ping() {
       if (!isPinging) {
         isPinging = true;
-        requestOrCloseIfSilent(PING, new byte[0]);
+        requestOrCloseIfSilent(PING_SUBJECT, new byte[0]);
       }
     }
 
     private CompletableFuture<byte[]> requestOrCloseIfSilent(String subject, byte[] content) {
-      long before = messagesRead;
+      long messagesReadBefore = messagesRead;
       channel
           .eventLoop()
           .schedule(
               () -> {
                 isPinging = false;
-                if (messagesRead == before) {
+                if (messagesRead == messagesReadBefore) {
                   channel.close();
                 }
               },
               GREETING_TIMEOUT.toMillis(),
               TimeUnit.MILLISECONDS);
       CompletableFuture<byte[]> answer = new CompletableFuture<>();
-      sendRequest(message(subject, content), answer);
+      sendRequest(newRequest(subject, content), answer);
       return answer;
     }
 
@@ -569,6 +590,7 @@ final class NettyTransport {
           .whenComplete(
               (answer, error) -> {
                 peerIntroduction = answer;
+                // An earlier release has no handler for the introduction. The answer is then null.
                 Optional<String> problem =
                     error == null || error.getCause() instanceof NoHandlerException
                         ? localIdentity.check(voter, answer)
@@ -585,7 +607,7 @@ final class NettyTransport {
     private @Nullable CompletableFuture<byte[]> handle(String subject, byte[] content) {
       VoterIdentity localIdentity = identity;
       if (localIdentity == null || !subject.equals(VoterIdentity.SUBJECT)) {
-        return receive(subject, content);
+        return deliver(subject, content);
       }
       peerIntroduction = Introduction.parse(content);
       return CompletableFuture.completedFuture(localIdentity.introduction());
@@ -637,6 +659,7 @@ final class NettyTransport {
         }
         return;
       }
+      // The other side's greeting has arrived. The side that has connected greets first.
       greeted = true;
       if (connected == null) {
         context.writeAndFlush(new Message.Greeting());
