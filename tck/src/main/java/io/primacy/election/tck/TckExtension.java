@@ -48,8 +48,8 @@ import org.opentest4j.TestAbortedException;
  *
  * <p>JUnit's own result would not be enough. A correct store can miss a time limit on a busy
  * machine, and a wrong store can pass if the harness's fault has no effect. So a rule can get
- * several <em>attempts</em>, each with a new {@link TckCluster}. For example, HINT-4 deletes a
- * record and waits for a hint:
+ * several <em>attempts</em>, each with a new {@link TckCluster}, and its faults are verified. For
+ * example, HINT-4 deletes a record and waits for a hint:
  *
  * <ol>
  *   <li>{@link #evaluateExecutionCondition} skips the rule if it does not apply to the store.

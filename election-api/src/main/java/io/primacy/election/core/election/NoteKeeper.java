@@ -99,8 +99,8 @@ final class NoteKeeper {
   void onWorkStopped(long now) {
     startIsSlowAt = Timer.NEVER;
     if (isStopSlow(now)) {
-      // The record names this node as the leader until the next write. Meanwhile, the note must not
-      // return to its earlier state.
+      // The record names this node as the leader until its next write, so the state stays
+      // "stopping" although stopIsSlowAt is reset.
       work = WorkState.STOPPING;
     }
     stopIsSlowAt = Timer.NEVER;
