@@ -21,7 +21,7 @@ import java.util.TreeSet;
  *       after the 7th. If too few hints come, it reads 120 ms after the first skipped one.
  *   <li>Without a waiting request, it only has to notice an overwritten record and the claims of
  *       dead nodes. It leaves the read to the next <em>review</em>, a check that runs at most once
- *       per renewal interval. While the record is watched and no hint comes, nothing is read.
+ *       per renewal interval. A review does not read a watched record that has had no hint.
  * </ul>
  */
 final class BucketWatch {
@@ -133,7 +133,7 @@ final class BucketWatch {
     } else if (!record.isFollowed()) {
       follow();
     } else if (skippedHints > 0 || sessionsAhead > 0) {
-      read(); // A waiting request reads even without a hint, because hints can be lost.
+      read();
     }
     hasWaitedSinceReview = false;
     hasWrittenSinceReview = false;

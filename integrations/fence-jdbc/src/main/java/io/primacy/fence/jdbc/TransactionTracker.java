@@ -185,9 +185,10 @@ final class TransactionTracker {
   }
 
   /**
-   * Updates the state after a JDBC call has executed these statements. A COMMIT or ROLLBACK
-   * releases the guards only if it is the last statement. An earlier one may belong to the body of
-   * a routine, or may not have been reached, so it only causes the guards to run again.
+   * Updates the state after a JDBC call has executed these statements. With autocommit off, a
+   * COMMIT or ROLLBACK releases the guards only if it is the last statement. An earlier one may
+   * belong to the body of a routine, or may not have been reached, so it only causes the guards to
+   * run again.
    */
   void afterExecution(
       Caller caller, List<StatementKind> kinds, boolean wasInTransaction, boolean hasFailed) {
