@@ -193,7 +193,7 @@ final class SourceFiles implements ConfigIncluder, ConfigIncluderFile {
         // A suffix matches too, because an included file's keys are relative to where it is
         // included.
         boolean matchesKey = key.equals(value.key()) || key.endsWith("." + value.key());
-        // A value from outside the files can only have entered through a substitution.
+        // The value of an environment variable enters through a substitution.
         if (matchesKey && (comesFromFile || value.text().contains("${"))) {
           found.add(new Place(fileNames.indexOf(name), name, value.line()));
         }

@@ -28,11 +28,11 @@ import org.jspecify.annotations.Nullable;
  * is the resourceVersion plus an <em>offset</em>, which never decreases (see
  * {@link VersionHistory}).
  *
- * <p>For example, with an offset of 1,000,000, a Lease with the resourceVersion 4,711 is read as
- * version 1,004,711. A write that expects this version sends the resourceVersion 4,711. If a later
- * read of that Lease returns 4,000, etcd has been restored. All calls are then refused until
- * {@link KubernetesRecovery} has raised all versions. They are also refused while the marker shows
- * that another process has begun a recovery.
+ * <p>For example, with an offset of 18,000,000,000,000, a Lease with the resourceVersion 4,711 is
+ * read as version 18,000,000,004,711. A write that expects this version sends the resourceVersion
+ * 4,711. If a later read of that Lease returns 4,000, etcd has been restored. All calls are then
+ * refused until {@link KubernetesRecovery} has raised all versions. They are also refused while the
+ * marker shows that another process has begun a recovery.
  *
  * <p>Terms:
  *
@@ -101,9 +101,8 @@ public final class LeaseRecords {
 
   /*
    * Checks that the Kubernetes namespace exists, because Kubernetes reports an object in a missing
-   * namespace like any other missing object. Only a response that the namespace is missing fails
-   * the check. A node may lack the permission to read its namespace, but the node's Role could not
-   * exist without the namespace.
+   * namespace like any other missing object. A node may lack the permission to read its namespace.
+   * Such a refusal passes the check, because the node's Role could not exist without the namespace.
    */
   private CompletableFuture<?> requireNamespace(long deadline) {
     CompletableFuture<Answer> check = namespaceCheck;

@@ -38,9 +38,9 @@ import org.springframework.core.annotation.AnnotatedElementUtils;
  *   <li>If the call delivers a message, it throws too, so that the message is not acknowledged.
  * </ul>
  *
- * <p>A method that has to return a value is never skipped. A <em>ticket</em> is an admission that
- * is granted ahead of the work, as for a queued {@code @Async} call. A handover waits until the
- * ticket is released.
+ * <p>A refused call that has to return a value always throws. A <em>ticket</em> is an admission
+ * that is granted ahead of the work, as for a queued {@code @Async} call. A handover waits for
+ * tickets as it does for running calls.
  */
 public final class LeaderMethods {
 

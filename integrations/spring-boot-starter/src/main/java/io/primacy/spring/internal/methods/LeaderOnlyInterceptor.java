@@ -44,9 +44,9 @@ import org.springframework.util.ClassUtils;
  *       {@link ReactiveWork} replaces it with a publisher that treats each subscription as a call.
  * </ul>
  *
- * <p>An {@code @Async} call is seen twice. {@link AsyncCalls} has the call admitted or refused
- * before it is queued. This interceptor then finds that decision, the call's {@link Origin}, on the
- * executor's thread.
+ * <p>An {@code @Async} call is seen twice. On the leader, {@link AsyncCalls} has the call admitted
+ * or refused before it is queued. This interceptor then finds that decision, the call's {@link
+ * Origin}, on the executor's thread.
  */
 public final class LeaderOnlyInterceptor implements MethodInterceptor {
 

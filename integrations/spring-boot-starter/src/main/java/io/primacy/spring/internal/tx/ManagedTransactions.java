@@ -27,11 +27,11 @@ import org.springframework.transaction.support.TransactionTemplate;
  * transaction. A {@link FenceScope} represents the fenced method that a thread is running.
  *
  * <p>Checking the lease would not be enough. Suppose that node A leads with token 7, and its fenced
- * method begins a transaction. The lease is still valid in {@link #beforeBegin}, but A then stalls
- * in a long garbage collection. Node B takes over, and stores token 8 in the fence. When A
- * continues, {@link #afterBegin} guards the transaction and finds token 8. The transaction is
- * rolled back, and the caller gets a {@link NotLeadingException}. A transaction that is already
- * open when the fenced method is called goes through {@link #guardEnclosing} instead.
+ * method begins a transaction. {@link #afterBegin} finds the lease still valid, but A stalls in a
+ * long garbage collection just before it queries the fence. Node B takes over, and stores token 8
+ * in the fence. When A continues, the query finds token 8. The transaction is rolled back, and the
+ * caller gets a {@link NotLeadingException}. A transaction that is already open when the fenced
+ * method is called goes through {@link #guardEnclosing} instead.
  *
  * <p>Normally {@link DataSourceFences} has wrapped the data source, so the commit passes through a
  * {@link FencedConnection}. Otherwise this listener creates a <em>private wrapper</em> around the
