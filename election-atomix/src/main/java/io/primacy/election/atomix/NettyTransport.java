@@ -74,8 +74,8 @@ import org.jspecify.annotations.Nullable;
  *   <li>A sends the request, and matches the reply by the request's id.
  * </ol>
  *
- * <p>If the request times out, A sends a ping. If nothing arrives on the connection for another 5
- * s, A closes it, and the next message begins at step 1.
+ * <p>If the request times out, A sends a ping. If nothing arrives within 5 s of that ping, A closes
+ * the connection, and the next message begins at step 1.
  */
 final class NettyTransport {
 

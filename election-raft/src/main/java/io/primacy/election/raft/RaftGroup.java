@@ -32,9 +32,10 @@ import org.jspecify.annotations.Nullable;
  * Manages the JGroups channel that connects this voter to the other voters. Keeps trying to join
  * them, rejoins with a new channel after a failure, and sends commands to the Raft leader.
  *
- * <p>Connecting once would not be enough. The other voters exclude a voter only when it falls
- * silent, and a voter that cannot do its work may still send heartbeats. Such a voter has to leave
- * by itself. Suppose that the failure timeout is 2.5 s, and that the disk of the leader A hangs:
+ * <p>Connecting once would not be enough. The other voters exclude a voter when it falls silent or
+ * its connections close, but a voter that cannot do its work may still send heartbeats. Such a
+ * voter has to leave by itself. Suppose that the failure timeout is 2.5 s, and that the disk of the
+ * leader A hangs:
  *
  * <ol>
  *   <li>{@link #tick} runs every 1.25 s, and finds A in a disk operation.

@@ -43,7 +43,7 @@ import org.jspecify.annotations.Nullable;
  * The exception is a majority of such votes, as at a cluster's first start. B also ignores all
  * leaders until its {@link TermSurvey} is complete.
  *
- * <p>The other fixes are:
+ * <p>Further fixes include:
  *
  * <ul>
  *   <li>A voter casts one vote at a time (§5.2), and none while it is accepting entries (§5.4.1).
@@ -77,7 +77,7 @@ final class SafeElection extends ELECTION2 {
   private long lastLateVoteTerm;
   private volatile long firstVoteTimeout;
   private long unadmittedVotesTerm; // Guarded by the vote lock.
-  // The leaderless timeout counts from this time. It restarts while no election is possible.
+  // When the leaderless timeout began. It restarts while a leader exists or none can be elected.
   private volatile long lastLeaderNanos = System.nanoTime();
 
   /**

@@ -46,7 +46,7 @@ import org.jspecify.annotations.Nullable;
  * </ol>
  *
  * <p>Here, A commits x in step 3 only when C also has an entry of term 3, at index 6. C's log is
- * then more recent than B's, so B cannot be elected. These are all the rules that this class adds:
+ * then more recent than B's, so B cannot be elected. This class enforces these rules:
  *
  * <ul>
  *   <li>A leader commits only entries of its own term by counting copies; earlier entries are
