@@ -23,8 +23,8 @@ import org.jspecify.annotations.Nullable;
  * <p>Suppose that this process has seen version 500, and the database is then restored from a
  * backup that ends at version 420. The restored server responds normally, and would issue the
  * versions from 421 again. After reconnecting, {@link #check} finds that 420 is below 500, and
- * refuses the server. No ordinary call reaches that server until it has been
- * {@linkplain SqlRecovery recovered}.
+ * refuses the server. No ordinary call reaches that server until it has been {@linkplain
+ * SqlRecovery recovered}.
  *
  * <p>Comparing versions is not enough, because a process that has just started remembers none. So
  * the tables also store the name of the server on which they were last used. If the tables name

@@ -260,8 +260,7 @@ final class TckExtension
     Attempt attempt = cluster.finish(thrownBy(invocation::proceed));
     Leniency leniency = cluster.leniency();
     // A "late" rule gets one attempt, because its fault is injected once, at the start of the run.
-    while (!rule(context).late()
-        && cluster.nanoTime() - repetitionDeadline < 0) {
+    while (!rule(context).late() && cluster.nanoTime() - repetitionDeadline < 0) {
       Optional<String> reason = reasonToRepeat(context, cluster, attempt, leniency.repetitions());
       if (reason.isEmpty()) {
         break;

@@ -451,8 +451,8 @@ public final class Session implements RecordClient.Listener<SessionRecord> {
   }
 
   /**
-   * Returns the timeout and the retry delay of a renewal. Both depend on the current lease or
-   * on the lease that the renewal contains, whichever is shorter.
+   * Returns the timeout and the retry delay of a renewal. Both depend on the current lease or on
+   * the lease that the renewal contains, whichever is shorter.
    */
   private Attempt attempt(Moment sentAt, long leaseMillis) {
     long sinceFirstAttempt = writes.addRenewalAttempt(sentAt);

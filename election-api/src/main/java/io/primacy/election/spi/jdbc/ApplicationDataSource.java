@@ -37,8 +37,8 @@ import org.jspecify.annotations.Nullable;
  * <ul>
  *   <li>The proxy has no URL, so {@link #levels} follows its {@code getTargetDataSource}.
  *   <li>The pool's {@code getJdbcUrl} returns {@code jdbc:p6spy:postgresql://db1/ledger}, so the
- *       pool is the last level. Without the prefix of the tracing driver, the store's URL is
- *       {@code jdbc:postgresql://db1/ledger}.
+ *       pool is the last level. Without the prefix of the tracing driver, the store's URL is {@code
+ *       jdbc:postgresql://db1/ledger}.
  *   <li>The driver options come from the last level too.
  *   <li>The user and the password come from the first level that has credentials, here the pool.
  * </ul>

@@ -36,9 +36,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Suppose that the store contains the elections {@code ledger} and {@code reports}, and the
  * shard {@code orders.0}. If the file lists no elections, {@link #requireElection} accepts all
- * three, and refuses {@code ledgr} with the hint "Closest: ledger." If the file lists only
- * {@code ledger}, then {@code reports} is refused as "not in this configuration". The shard is
- * still accepted, because an application's file cannot list shards.
+ * three, and refuses {@code ledgr} with the hint "Closest: ledger." If the file lists only {@code
+ * ledger}, then {@code reports} is refused as "not in this configuration". The shard is still
+ * accepted, because an application's file cannot list shards.
  */
 final class Catalog {
 

@@ -25,8 +25,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A record's version must never fall, or a fencing token could repeat. The resourceVersion alone
  * cannot promise that, because it goes backwards when etcd is restored from a backup. So a version
- * is the resourceVersion plus an <em>offset</em>, which never decreases (see
- * {@link VersionHistory}).
+ * is the resourceVersion plus an <em>offset</em>, which never decreases (see {@link
+ * VersionHistory}).
  *
  * <p>For example, with an offset of 18,000,000,000,000, a Lease with the resourceVersion 4,711 is
  * read as version 18,000,000,004,711. A write that expects this version sends the resourceVersion
@@ -37,8 +37,8 @@ import org.jspecify.annotations.Nullable;
  * <p>Terms:
  *
  * <ul>
- *   <li>The <em>marker</em> is the Lease that holds the progress of a recovery
- *       ({@link RecoveryMarker}).
+ *   <li>The <em>marker</em> is the Lease that holds the progress of a recovery ({@link
+ *       RecoveryMarker}).
  *   <li>The <em>floor</em> is the version above which the last recovery has raised all records.
  *   <li>The <em>era</em> is a counter that increases with each recovery. The resourceVersions of
  *       different eras cannot be compared.

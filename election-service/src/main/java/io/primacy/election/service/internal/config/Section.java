@@ -37,9 +37,9 @@ import org.jspecify.annotations.Nullable;
  * </pre>
  *
  * <p>The <em>full key</em> of this section is {@code primacy.http}. Its {@link #values()} have the
- * relative keys {@code names[0]}, {@code names[1]} and {@code prt}.
- * {@link #refuseUnknownKeys(Collection)} reports for line 2: "primacy.http.prt is not a setting.
- * Closest: primacy.http.port."
+ * relative keys {@code names[0]}, {@code names[1]} and {@code prt}. {@link
+ * #refuseUnknownKeys(Collection)} reports for line 2: "primacy.http.prt is not a setting. Closest:
+ * primacy.http.port."
  *
  * <p>Terms:
  *

@@ -33,15 +33,15 @@ import org.springframework.util.ClassUtils;
  * leadership. {@link LeaderCalls} routes the call to the {@link LeaderMethods} of its election,
  * which runs, skips or rejects the call.
  *
- * <p>Tracking only the call itself would not be enough. Suppose that
- * {@code CompletableFuture<Report> export()} returns at once, and its future completes 5 s later. A
+ * <p>Tracking only the call itself would not be enough. Suppose that {@code
+ * CompletableFuture<Report> export()} returns at once, and its future completes 5 s later. A
  * handover after 1 s would find no running call, and the next leader would start while the export
  * still runs. So this interceptor also looks at the result:
  *
  * <ul>
  *   <li>An unfinished future counts as running work, for which a handover waits.
- *   <li>A {@code Mono} or {@code Flux} does its work only when somebody subscribes.
- *       {@link ReactiveWork} replaces it with a publisher that treats each subscription as a call.
+ *   <li>A {@code Mono} or {@code Flux} does its work only when somebody subscribes. {@link
+ *       ReactiveWork} replaces it with a publisher that treats each subscription as a call.
  * </ul>
  *
  * <p>An {@code @Async} call is seen twice. On the leader, {@link AsyncCalls} has the call admitted
