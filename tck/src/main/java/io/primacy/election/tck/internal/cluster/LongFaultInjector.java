@@ -136,8 +136,7 @@ public final class LongFaultInjector implements LongFaults {
   }
 
   @Override
-  public void requireHint(TckCluster rule) {
-    Client writer = rule.client("b", namespace(), rule.lease());
+  public void requireHint(RuleContext rule, Client writer) {
     rule.settle(); // Lets the hints of the reconnection arrive.
     int hintsBefore = requireNonNull(watch).count();
     long version = writer.commitWhenPossible(KEY, 0, "after the outage");

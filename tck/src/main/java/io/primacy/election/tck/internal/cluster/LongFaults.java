@@ -49,5 +49,5 @@ public interface LongFaults {
   /**
    * Fails unless a watch that this client opened before the outage gets a hint for a new change.
    */
-  void requireHint(TckCluster rule);
+  void requireHint(RuleContext rule, Client writer);
 }
