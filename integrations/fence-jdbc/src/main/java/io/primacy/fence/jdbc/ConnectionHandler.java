@@ -6,7 +6,6 @@ import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Method;
 import java.sql.Connection;
 import java.sql.SQLException;
-import java.sql.SQLNonTransientConnectionException;
 import java.sql.Statement;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -106,9 +105,7 @@ final class ConnectionHandler implements InvocationHandler {
       case "isClosed" -> true;
       case "isValid" -> false;
       case "abort", "toString" -> call.run();
-      default ->
-          throw new SQLNonTransientConnectionException(
-              "Another thread has closed the connection.", "08003");
+      default -> throw ConnectionGuard.closedByAnotherThread();
     };
   }
 
