@@ -73,7 +73,7 @@ class StretchedLimitTest {
     assertReport(
         "json",
         "\"status\": \"INCONCLUSIVE\"",
-        "\"passed\": " + (TckRun.rules().size() - 2) + ",", // FAULT-10 is not claimed.
+        "\"passed\": " + (TckRun.rules().size() - 3) + ",", // Two rules need HOLD_REQUESTS.
         "\"inconclusive\": 1,",
         "\"CUT_OFF_FOR_LONG\": \"claimed\"",
         "CALL-9 is inconclusive, so this run certifies nothing: Expected within ");
