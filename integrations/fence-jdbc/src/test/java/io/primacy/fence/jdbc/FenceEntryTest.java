@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.primacy.election.LockHolder;
 import io.primacy.postgres.PostgresServer;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
@@ -16,6 +17,7 @@ import java.sql.SQLException;
 import java.sql.SQLTransientConnectionException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.Callable;
@@ -134,6 +136,11 @@ class FenceEntryTest {
           "The connection is in autocommit mode, so the guard would end with its own statement. Call"
               + " setAutoCommit(false), then guard again.",
           assertThrows(IllegalStateException.class, () -> entry.guard(connection)).getMessage());
+      assertThrows(IllegalStateException.class, () -> entry.guardUntilReleased(connection));
+      LockEntry lock =
+          LockFence.of(server.dataSource())
+              .enter(Ledger.unaware(new LockHolder("default", "n1", 1, Map.of(), 0)));
+      assertThrows(IllegalStateException.class, () -> lock.guard(connection));
     }
   }
 

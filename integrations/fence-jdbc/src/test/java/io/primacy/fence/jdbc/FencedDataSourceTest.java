@@ -6,6 +6,8 @@ import static io.primacy.fence.jdbc.Ledger.token;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.primacy.election.Leadership;
+import io.primacy.election.NotLeadingException;
 import io.primacy.mysql.MysqlServer;
 import io.primacy.mysql.NeedsMysql;
 import io.primacy.postgres.PostgresServer;
@@ -14,11 +16,13 @@ import java.io.StringReader;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
+import java.sql.SQLFeatureNotSupportedException;
 import java.sql.Savepoint;
 import java.sql.Statement;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 import java.util.logging.Level;
@@ -32,6 +36,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.Parameter;
 import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.postgresql.PGConnection;
 import org.postgresql.ds.PGSimpleDataSource;
@@ -137,6 +142,7 @@ class FencedDataSourceTest {
           connection -> commit(connection, "set transaction isolation level serializable", INSERT),
           connection -> commit(connection, "savepoint a", INSERT, "rollback to a", INSERT),
           connection -> run(connection, "begin", INSERT, "commit"),
+          connection -> commit(connection.createStatement().getConnection(), INSERT),
           connection ->
               run(connection, "begin", INSERT, "rollback", "start transaction", INSERT, "commit"),
           connection -> {
@@ -159,6 +165,99 @@ class FencedDataSourceTest {
         assertThat(connection.getAutoCommit()).isTrue();
       }
       assertThat(ledger.lines()).hasSize(2);
+    }
+
+    @Test
+    void nothingRunsAfterTheLeaseEvenIfNoOtherLeaderHasEntered() throws Exception {
+      Map<String, Object> ended = Map.of("isHeld", false, "election", "ledger", "token", token(1));
+      caller
+          .entries()
+          .get(0)
+          .setLeadership(
+              Forwarding.proxy(
+                  Leadership.class, (proxy, method, arguments) -> ended.get(method.getName())));
+      List<Way> ways =
+          List.of(
+              connection -> run(connection, INSERT),
+              connection -> run(connection, "select * from line"),
+              connection -> run(connection, "set transaction read write;" + INSERT + "; commit"),
+              connection -> connection.createStatement().executeLargeUpdate(INSERT),
+              connection -> connection.unwrap(Connection.class),
+              connection -> connection.createStatement().unwrap(Statement.class),
+              connection -> {
+                connection.setReadOnly(true);
+                run(connection, "call book()");
+              });
+      for (Way way : ways) {
+        for (boolean autoCommit : new boolean[] {true, false}) {
+          try (Connection connection = lenient(pool)) {
+            connection.setAutoCommit(autoCommit);
+            assertThatThrownBy(() -> way.write(connection))
+                .hasCauseInstanceOf(NotLeadingException.class);
+          }
+        }
+      }
+      try (Connection strict = fenced.getConnection()) {
+        strict.setReadOnly(true);
+        assertThatThrownBy(() -> commit(strict, "select * from line"))
+            .hasCauseInstanceOf(NotLeadingException.class);
+      }
+    }
+
+    @Test
+    void aTransactionOfSeveralElectionsNeedsTheTokenOfEach() throws Exception {
+      FenceEntry current = JdbcFence.of(pool, "other").enter(token(1), "n1");
+      FenceEntry stale = caller.entries().get(0);
+      replaceLeader();
+      for (DataSource stacked :
+          List.of(
+              FencedDataSource.of(fenced, current),
+              FencedDataSource.of(FencedDataSource.of(pool, current), stale))) {
+        try (Connection connection = stacked.getConnection()) {
+          assertRefused(() -> commit(connection, INSERT));
+          connection.rollback();
+        }
+      }
+      caller = new Lenient(List.of(current), warnings);
+      try (Connection connection = lenient(pool)) {
+        run(connection, "begin", INSERT);
+        caller = new Lenient(List.of(current, stale), warnings);
+        assertRefused(() -> run(connection, INSERT));
+      }
+      try (Connection connection = lenient(pool)) {
+        assertRefused(() -> commit(connection, INSERT));
+      }
+      assertThat(ledger.lines()).isEmpty();
+    }
+
+    /* Some pools lend a connection with its last borrower's transaction. */
+    @Test
+    void enteringDoesNotCommitAbandonedWork() throws Exception {
+      Connection abandoned = ledger.open();
+      run(abandoned, INSERT);
+      DataSource careless =
+          Forwarding.proxy(DataSource.class, (source, getConnection, none) -> abandoned);
+      JdbcFence.of(careless, Ledger.ELECTION).enter(token(2), "n2");
+      assertThat(ledger.lines()).isEmpty();
+    }
+
+    @Test
+    void anOptionalGuardThatFailsStopsItsTransaction() throws Exception {
+      ledger.run("delete from primacy_fence");
+      try (Connection connection = lenient(pool)) {
+        assertThatThrownBy(() -> commit(connection, INSERT)).hasMessageContaining("is missing");
+      }
+    }
+
+    @Test
+    void theDriversWorkIsFencedAfterItsCallerHasReturned() throws Exception {
+      try (Connection connection = lenient(pool)) {
+        connection.setAutoCommit(false);
+        run(connection.unwrap(Connection.class), INSERT);
+        caller = null;
+        replaceLeader();
+        assertRefused(connection::commit);
+      }
     }
 
     @Test
@@ -256,6 +355,59 @@ class FencedDataSourceTest {
     }
 
     @Test
+    void theDataSourceOffersNoUnfencedConnection() throws Exception {
+      assertThat(fenced.unwrap(DataSource.class)).isSameAs(fenced);
+      assertThatThrownBy(fenced::createConnectionBuilder)
+          .isInstanceOf(SQLFeatureNotSupportedException.class)
+          .hasMessageContaining("would not be fenced");
+    }
+
+    /* MySQL rolls back at a refusal, but here the earlier work is still there. */
+    @Test
+    void aRefusedTransactionFindsNoOtherWayToCommit() throws Exception {
+      ledger.run("create role guest");
+      replaceLeader();
+      DataSource committingOnClose =
+          Pool.hidingTheDriver(Pool.intercepting(pool, "close", Connection::commit));
+      for (Way way :
+          List.<Way>of(
+              connection -> {},
+              connection -> assertRefused(() -> run(connection, "rollback to early; commit")),
+              connection ->
+                  assertThatThrownBy(() -> commit(connection, "set local role guest"))
+                      .isInstanceOf(SQLException.class))) {
+        AtomicReference<FencedConnection.Caller> current = new AtomicReference<>();
+        try (Connection connection =
+            FencedDataSource.wrap(committingOnClose.getConnection(), current::get)) {
+          connection.setAutoCommit(false);
+          run(connection, INSERT, "savepoint early");
+          current.set(caller);
+          assertRefused(() -> run(connection, INSERT));
+          way.write(connection);
+        }
+      }
+      assertThat(ledger.lines()).isEmpty();
+    }
+
+    @Test
+    void aRefusedTransactionThatCannotBeRolledBackLosesItsConnection() throws Exception {
+      DataSource failing =
+          Pool.intercepting(
+              pool,
+              "rollback",
+              connection -> {
+                throw new SQLException("no rollback");
+              });
+      try (Connection connection = lenient(failing)) {
+        connection.setAutoCommit(false);
+        run(connection.unwrap(Connection.class), INSERT);
+        replaceLeader();
+        assertRefused(connection::commit);
+        assertThat(connection.isClosed()).isTrue();
+      }
+    }
+
+    @Test
     void tenantsScriptsAndCopyAreFenced() throws Exception {
       ledger.run("create schema north");
       String copy = "copy line (token, word) from stdin";
@@ -292,6 +444,46 @@ class FencedDataSourceTest {
         assertThat(driver.getNotifications(60_000)).hasSize(1);
         assertThat(connection.getMetaData().getConnection()).isSameAs(connection);
       }
+    }
+
+    @Test
+    void aFrameworkCanGuardEarlyAndCommitElsewhere() throws Exception {
+      try (FencedConnection connection = FencedDataSource.wrap(ledger.open(), () -> null)) {
+        connection.enlist(caller, true);
+        assertThatThrownBy(() -> run(connection, INSERT)).hasMessageContaining("read-only");
+        connection.rollback();
+
+        connection.enlist(caller, false);
+        connection.guard();
+        connection.unfenced().commit();
+        connection.release();
+        replaceLeader();
+        connection.enlist(caller, false);
+        assertRefused(connection::guard);
+        connection.rollback();
+
+        connection.enlist(caller, false);
+        assertRefused(() -> connection.unwrap(Connection.class));
+      }
+    }
+
+    @Test
+    void anotherUrlOfTheSameDatabaseIsFenced() throws Exception {
+      PGSimpleDataSource reports = new PGSimpleDataSource();
+      reports.setUrl(server.url() + "&ApplicationName=reports");
+      pool = reports;
+      assertFenced(connection -> commit(connection, INSERT));
+    }
+
+    @Test
+    void aRefusedCommitRollsBackATransactionThatSqlHasBegun() throws Exception {
+      try (FencedConnection connection = (FencedConnection) fenced.getConnection()) {
+        run(connection, "begin;" + INSERT);
+        replaceLeader();
+        assertRefused(() -> run(connection, "commit"));
+        run(connection.unfenced(), "commit");
+      }
+      assertThat(ledger.lines()).isEmpty();
     }
 
     @Test
@@ -337,8 +529,11 @@ class FencedDataSourceTest {
         commit(clerk, "set local role clerk", INSERT);
         commit(other, "create table a ()");
         assertThatThrownBy(() -> commit(strict, "table a")).hasMessageContaining("one database");
+        run(other, "table a");
+        ((FencedConnection) other).enlist(caller, false);
+        assertThatThrownBy(other::commit).hasMessageContaining("one database");
       }
-      assertThat(warnings).hasSize(2).allMatch(text -> text.contains("not fenced"));
+      assertThat(warnings).hasSize(3).allMatch(text -> text.contains("not fenced"));
       assertThat(ledger.lines()).hasSize(1);
     }
   }
@@ -381,13 +576,15 @@ class FencedDataSourceTest {
       assertThat(warnings).singleElement().asString().contains("may not disconnect");
     }
 
-    @Test
-    void theCommitIsCheckedAfterDdlHasEndedTheGuard() throws Exception {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void theCommitIsCheckedAfterDdlHasEndedTheGuard(boolean isCommittedElsewhere) throws Exception {
       try (Connection connection = fenced.getConnection()) {
         connection.setAutoCommit(false);
         run(connection, "truncate line", INSERT);
         ledger.run("update primacy_fence set token = 2");
-        assertRefused(connection::commit);
+        assertRefused(
+            isCommittedElsewhere ? ((FencedConnection) connection)::guard : connection::commit);
       }
       assertThat(ledger.lines()).isEmpty();
     }

@@ -1,6 +1,8 @@
 package io.primacy.fence.jdbc;
 
 import io.primacy.election.FencingToken;
+import io.primacy.election.HeldLock;
+import io.primacy.election.LockHolder;
 import io.primacy.mysql.MysqlServer;
 import io.primacy.postgres.PostgresServer;
 import io.primacy.testing.Await;
@@ -12,6 +14,8 @@ import java.sql.Statement;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import javax.sql.DataSource;
@@ -114,6 +118,15 @@ final class Ledger {
 
   static FencingToken token(long value) {
     return new FencingToken(value);
+  }
+
+  /** The lock as a process sees it that has not noticed any change since it was granted. */
+  static HeldLock unaware(LockHolder holder) {
+    HeldLock.Pin pin = Forwarding.proxy(HeldLock.Pin.class, (proxy, method, arguments) -> null);
+    Map<String, Object> results =
+        Map.of("isHeld", true, "holder", holder, "pin", Optional.of(pin), "toString", "lock");
+    return Forwarding.proxy(
+        HeldLock.class, (proxy, method, arguments) -> results.get(method.getName()));
   }
 
   static void write(Connection connection, FencingToken token, String word) throws SQLException {

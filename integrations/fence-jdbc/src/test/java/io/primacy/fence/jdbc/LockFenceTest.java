@@ -1,8 +1,10 @@
 package io.primacy.fence.jdbc;
 
 import static io.primacy.fence.jdbc.Ledger.token;
+import static io.primacy.fence.jdbc.Ledger.unaware;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.junit.jupiter.api.Assumptions.assumeFalse;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -33,6 +35,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
@@ -42,6 +45,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.Parameter;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.postgresql.ds.PGSimpleDataSource;
 
@@ -66,6 +70,7 @@ class LockFenceTest {
   private final SimulatedStore store = SimulatedStore.in(time);
   private final Elections n1 = store.elections("n1");
   private final Elections n2 = store.elections("n2");
+  private final Queue<Connection> nextConnections = new ArrayDeque<>();
   private Ledger ledger;
   private LockFence fence1;
   private LockFence fence2;
@@ -109,23 +114,11 @@ class LockFenceTest {
     return tryLock(node, key, LEASE.multipliedBy(3)).orElseThrow();
   }
 
-  /** The lock as a process sees it that has not noticed any change since it was granted. */
-  private static HeldLock unaware(LockHolder holder) {
-    HeldLock.Pin pin = stub(HeldLock.Pin.class, Map.of());
-    return stub(
-        HeldLock.class,
-        Map.of("isHeld", true, "holder", holder, "pin", Optional.of(pin), "toString", "lock"));
-  }
-
-  private static <T> T stub(Class<T> type, Map<String, Object> results) {
-    return proxy(type, (self, method, arguments) -> results.get(method.getName()));
-  }
-
   private static <T> T proxy(Class<T> type, InvocationHandler handler) {
     return type.cast(Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, handler));
   }
 
-  private static HeldLock unaware(String node, long generation, long floor) {
+  private static HeldLock held(String node, long generation, long floor) {
     return unaware(new LockHolder("default", node, generation, Map.of(), floor));
   }
 
@@ -328,6 +321,7 @@ class LockFenceTest {
     assertThatThrownBy(() -> entry.transact(writes("released")))
         .isInstanceOf(StaleTokenException.class)
         .hasMessageStartingWith("The lock on [a] was released or lost.");
+    assertThatThrownBy(() -> fence1.enter(lock)).hasMessageContaining("was released or lost");
     assertThat(lock(n2, "a").holder().lost()).isEmpty();
     assertThat(ledger.lines()).containsExactly("1 pinned");
   }
@@ -352,15 +346,8 @@ class LockFenceTest {
   @Test
   void aCommitInFlightCannotLandAfterTheNextHolderEnters() throws Exception {
     try (Connection real = ledger.open()) {
-      Queue<Connection> next = new ArrayDeque<>();
-      DataSource source = source(url());
-      DataSource pool =
-          proxy(
-              DataSource.class,
-              (self, method, none) -> next.isEmpty() ? source.getConnection() : next.remove());
       HeldLock lock = lock(n1, "a");
-      LockEntry entry = LockFence.of(pool).enter(lock);
-      next.add(brokenDuringItsCommit(real));
+      LockEntry entry = entryThatFirstUses(brokenDuringItsCommit(real), lock);
 
       assertThatThrownBy(() -> entry.transact(writes("late"))).hasMessage("connection lost");
 
@@ -381,6 +368,108 @@ class LockFenceTest {
 
       requireShutOut(lock, real);
     }
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "commit, HY000, nothing",
+    "commit, HY000, prepareStatement",
+    "createStatement, 08006, nothing",
+    "createStatement, HY000, isValid"
+  })
+  void transactGivesUpTheLockIfItsTransactionMayStillBeOpen(
+      String failingCall, String state, String nextFailingCall) throws Exception {
+    try (Connection real = ledger.open()) {
+      HeldLock lock = lock(n1, "a");
+      LockEntry entry =
+          entryThatFirstUses(reconnecting(real, failingCall, state, nextFailingCall), lock);
+
+      assertThatThrownBy(() -> entry.transact(connection -> execute(connection, "select 1")))
+          .hasMessage("connection lost");
+
+      assertThat(lock.isHeld()).isFalse();
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"true, nothing", "true, prepareStatement", "false, isValid"})
+  void closeGivesUpTheLockIfItsTransactionMayStillBeOpen(boolean isInDoubt, String nextFailingCall)
+      throws Exception {
+    HeldLock lock = lock(n1, "a");
+    try (Connection real = ledger.open();
+        Connection connection = reconnecting(real, "commit", "08006", nextFailingCall);
+        LockEntry.Transaction transaction = fence1.enter(lock).guard(connection)) {
+      assertThatThrownBy(connection::commit).hasMessage("connection lost");
+      if (isInDoubt) {
+        transaction.inDoubt();
+      }
+    }
+    assertThat(lock.isHeld()).isFalse();
+  }
+
+  /* A StaleTokenException promises a rollback, so the caller would repeat the work. */
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void aCommitWhoseAnswerIsLostIsNotCalledRefused(boolean canAsk) throws Exception {
+    DataSource answerless =
+        Pool.intercepting(
+            source(url()),
+            "commit",
+            real -> {
+              real.commit();
+              real.close();
+              fence2.enter(held("n2", 20, 10));
+              throw new SQLException("connection lost", "08006");
+            });
+    LockEntry entry = entryThatFirstUses(answerless.getConnection(), held("n1", 10, 0));
+    if (!canAsk) {
+      Connection closed = ledger.open();
+      closed.close();
+      nextConnections.add(closed);
+    }
+
+    Throwable failure = catchThrowable(() -> entry.transact(writes("booked")));
+
+    if (isPostgres() && canAsk) {
+      assertThat(failure).isNull(); // Only PostgreSQL can confirm the commit.
+    } else {
+      assertThat(failure).hasMessage("connection lost");
+    }
+    assertThat(ledger.lines()).containsExactly("1 booked");
+  }
+
+  /** Enters on working connections, and returns an entry whose first transaction gets this one. */
+  private LockEntry entryThatFirstUses(Connection first, HeldLock lock) throws Exception {
+    DataSource source = source(url());
+    DataSource pool =
+        proxy(
+            DataSource.class,
+            (self, method, none) ->
+                nextConnections.isEmpty() ? source.getConnection() : nextConnections.remove());
+    LockEntry entry = LockFence.of(pool).enter(lock);
+    nextConnections.add(first);
+    return entry;
+  }
+
+  /**
+   * After the failing call, the driver continues in a new session, while the server keeps the
+   * transaction open. The new session is lost at the next failing call.
+   */
+  private Connection reconnecting(
+      Connection real, String failingCall, String state, String nextFailingCall) {
+    AtomicReference<Connection> session = new AtomicReference<>(real);
+    return Forwarding.proxy(
+        Connection.class,
+        (self, method, arguments) -> {
+          if (session.get().equals(real) && method.getName().equals(failingCall)) {
+            session.set(
+                Pool.intercepting(source(url()), nextFailingCall, Connection::close)
+                    .getConnection());
+            session.get().setAutoCommit(false);
+            throw new SQLException("connection lost", state);
+          }
+          return Forwarding.call(session.get(), method, arguments);
+        });
   }
 
   private void requireShutOut(HeldLock lock, Connection pending) throws Exception {
@@ -416,21 +505,21 @@ class LockFenceTest {
 
   @Test
   void afterARecoveryAllEarlierSessionsAreShutOutEvenWithoutAClaimOrARow() throws Exception {
-    LockEntry idle = fence1.enter(unaware("idle", 90, 0));
+    LockEntry idle = fence1.enter(held("idle", 90, 0));
     LockEntry elsewhere = fence1.enter(unaware(new LockHolder("other", "n1", 5, Map.of(), 0)));
     try (Connection frozen = ledger.open()) {
-      fence1.enter(unaware("frozen", 100, 0)).guard(frozen);
+      fence1.enter(held("frozen", 100, 0)).guard(frozen);
       writes("late").in(frozen);
 
-      fence2.enter(unaware("n2", 101, 100)).transact(writes("next"));
+      fence2.enter(held("n2", 101, 100)).transact(writes("next"));
 
       assertThatThrownBy(frozen::commit).isInstanceOf(SQLException.class);
       Jdbc.discard(frozen);
     }
     assertThatThrownBy(() -> idle.transact(writes("late"))).isInstanceOf(StaleTokenException.class);
-    assertThatThrownBy(() -> fence1.enter(unaware("unknown", 100, 0)))
+    assertThatThrownBy(() -> fence1.enter(held("unknown", 100, 0)))
         .isInstanceOf(StaleTokenException.class);
-    fence1.enter(unaware("frozen", 101, 100)).transact(writes("new session"));
+    fence1.enter(held("frozen", 101, 100)).transact(writes("new session"));
     elsewhere.transact(writes("other namespace"));
     assertThat(ledger.lines()).containsExactly("1 next", "1 new session", "1 other namespace");
   }
@@ -439,7 +528,7 @@ class LockFenceTest {
   void enteringCompletesTheFencingThatADeadNodeBegan() throws Exception {
     assumeFalse(isPostgres(), "only MySQL and MariaDB need a second step");
     try (Connection frozen = ledger.open()) {
-      fence1.enter(unaware("n1", 10, 0)).guard(frozen);
+      fence1.enter(held("n1", 10, 0)).guard(frozen);
       frozen.commit(); // As a stored procedure does. The work goes on without a guard.
       ledger.run("update primacy_fence set token = 21 where election = 'locks:default/n1'");
 

@@ -49,6 +49,27 @@ enum Pool {
         });
   }
 
+  interface Interceptor {
+    void run(Connection real) throws Exception;
+  }
+
+  /** Runs the interceptor before each call of a connection's method. */
+  static DataSource intercepting(DataSource source, String methodName, Interceptor interceptor) {
+    return Forwarding.proxy(
+        DataSource.class,
+        (pool, getConnection, none) -> {
+          Connection real = source.getConnection();
+          return Forwarding.proxy(
+              Connection.class,
+              (proxy, method, arguments) -> {
+                if (method.getName().equals(methodName)) {
+                  interceptor.run(real);
+                }
+                return Forwarding.call(real, method, arguments);
+              });
+        });
+  }
+
   static Open agroal(String url, ExceptionSorter sorter) throws SQLException {
     var settings = new AgroalDataSourceConfigurationSupplier();
     settings

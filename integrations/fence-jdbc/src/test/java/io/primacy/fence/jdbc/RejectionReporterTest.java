@@ -94,6 +94,24 @@ class RejectionReporterTest {
     assertThat(node.election("ledger").refusedWrites()).isOne();
   }
 
+  /* The code may have started some of its work before it threw. */
+  @Test
+  void aFencedContenderRevokesAfterAFailedStart() throws Exception {
+    List<String> calls = new ArrayList<>();
+    FencedContender.Code code =
+        Forwarding.proxy(
+            FencedContender.Code.class,
+            (proxy, method, arguments) -> {
+              calls.add(method.getName());
+              throw new IllegalStateException("of the application");
+            });
+    Contender contender = new FencedContender(node.election("ledger"), ledger.fence(), "n1", code);
+
+    assertThrows(IllegalStateException.class, () -> contender.granted(first));
+    assertThrows(IllegalStateException.class, () -> contender.revoked(first, EndReason.CLOSED));
+    assertThat(calls).containsExactly("granted", "revoked");
+  }
+
   @Test
   void aClosedNodeStillLearnsThatItsTokenIsStale() throws Exception {
     FenceEntry entry = ledger.fence().enter(first, node);
