@@ -163,6 +163,7 @@ class EndedRunTest {
     if (onlyPinned) {
       assertThat(lock.pin()).isPresent();
       lock.close();
+      lock.close(); // Must not count for the pin.
     }
 
     withoutMajority(

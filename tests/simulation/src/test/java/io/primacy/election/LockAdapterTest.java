@@ -61,6 +61,30 @@ class LockAdapterTest {
   }
 
   @Test
+  void aThreadKeepsEachKeyUntilItsLastUnlock() {
+    Lock second = n1.locks("coins").asLock("b");
+    here.lock();
+    here.lock();
+    here.lock();
+    second.lock();
+    here.unlock();
+    here.unlock();
+    List<Boolean> wereFree = List.of(isFree(there), isFree(n2.locks("coins").asLock("b")));
+    second.unlock();
+    here.unlock();
+
+    assertThat(wereFree).containsExactly(false, false);
+  }
+
+  private static boolean isFree(Lock lock) {
+    boolean isFree = lock.tryLock();
+    if (isFree) {
+      lock.unlock();
+    }
+    return isFree;
+  }
+
+  @Test
   void threadsOfTwoNodesExcludeEachOther() throws Exception {
     for (Future<Void> done :
         threads.invokeAll(List.of(counts(here), counts(here), counts(there)))) {
@@ -111,6 +135,7 @@ class LockAdapterTest {
     store.loseLeadershipNow("n1");
 
     assertThatThrownBy(here::lock).isInstanceOf(IllegalMonitorStateException.class);
+    assertThatThrownBy(here::lockInterruptibly).isInstanceOf(IllegalMonitorStateException.class);
     assertThatThrownBy(here::unlock)
         .isInstanceOf(IllegalMonitorStateException.class)
         .hasMessageStartingWith("The lock on 'a' in 'coins' was lost");

@@ -111,6 +111,46 @@ class LockRulesTest {
             entry(4L, new QueuePosition.Blocked(Set.of(alive))));
   }
 
+  /* Every process numbers its requests from 1. */
+  @Test
+  void aRequestNeitherTakesNorRemovesTheClaimOfAnotherSessionWithItsNumber() {
+    Holder predecessor = new Holder("n1", 5, 5000);
+    Holder waiter = new Holder("n2", 20, 5000);
+    ClaimRequest request = request(1, "a", "b");
+    List<LockRecord.Claim> others = new ArrayList<>(request(1, "a").claims(predecessor, 5, 40));
+    others.addAll(request(1, "a").claims(waiter, 20, 41));
+    List<LockRecord.Claim> claims = new ArrayList<>(others);
+    claims.addAll(request.claims(ME.holder(), 11, 42));
+
+    Decision decision =
+        new LockRules(
+                LockSafety.CHECKS, new LockRecord(claims, Map.of(), List.of()), 50, ME, Set.of())
+            .decide(List.of(request), Set.of(1L));
+
+    assertThat(decision.next().claims()).isEqualTo(others);
+    assertThat(decision.positions())
+        .containsOnly(entry(1L, new QueuePosition.Behind(Set.of(predecessor, waiter))));
+  }
+
+  /* The first line is the one that a full record drops. */
+  @Test
+  void aLostNodeKeepsItsHighestGenerationAndMovesToTheEnd() throws Exception {
+    String stored =
+        """
+        primacy/1
+        lock key=a node=n3 session=30 lease=5000ms request=1 token=40 at=1 owner=dead
+        lock key=b node=n4 session=7 lease=5000ms generation=9 request=1 token=41 at=1 owner=dead
+        lost node=n4 generation=8
+        lost node=n3 generation=31
+        lost node=n6 generation=1
+        lost node=n5 generation=2
+        """;
+    Set<Holder> gone = Set.of(new Holder("n3", 30, 5000), new Holder("n4", 7, 5000));
+
+    assertThat(decide(LockRecord.decode(stored.getBytes(UTF_8)), gone, List.of()).next().lost())
+        .containsExactly(entry("n6", 1L), entry("n5", 2L), entry("n3", 31L), entry("n4", 9L));
+  }
+
   @Test
   void theFullestRecordFitsIntoEveryStore() {
     List<LockRecord.Claim> dead = new ArrayList<>();

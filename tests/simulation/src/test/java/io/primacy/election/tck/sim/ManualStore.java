@@ -13,6 +13,7 @@ import io.primacy.election.spi.StoreRecovery;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -58,6 +59,9 @@ public final class ManualStore implements ElectionBackend {
 
   /** Neither applies nor answers writes. */
   public boolean ignoresWrites;
+
+  /** Neither applies nor answers the writes of these records. */
+  public final Set<RecordKey> ignoresWritesTo = new HashSet<>();
 
   /** Ignores reads and writes. */
   public boolean silent;
@@ -181,7 +185,7 @@ public final class ManualStore implements ElectionBackend {
     if (!key.equals(StoreState.KEY)) {
       runNext(beforeWrites);
     }
-    if (ignoresWrites || silent) {
+    if (ignoresWrites || silent || ignoresWritesTo.contains(key)) {
       return leaveUnanswered(unansweredWrites);
     }
     if (writeFailure != null) {
