@@ -37,7 +37,11 @@ class ShardGroupTest {
 
   @Test
   void inANamedGroupTheIdIsTheShard() {
-    ShardGroup banks = ShardGroup.named("banks", Map.of("alder", 5, "birch", 1));
+    ShardGroup banks =
+        ShardGroup.named("banks", Map.of("alder", 5, "birch", 1))
+            .withZone("east")
+            .withCapacity(2)
+            .withDrainsAtOnce(1);
 
     assertThat(banks.shardOf("birch")).isEqualTo("birch");
     assertThatIllegalArgumentException()

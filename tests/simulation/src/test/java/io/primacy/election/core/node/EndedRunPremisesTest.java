@@ -1,5 +1,6 @@
 package io.primacy.election.core.node;
 
+import static io.primacy.testing.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.primacy.election.Candidacy;
@@ -7,6 +8,9 @@ import io.primacy.election.ElectionsConfig;
 import io.primacy.election.EndReason;
 import io.primacy.election.LeaderElection;
 import io.primacy.election.Leadership;
+import io.primacy.election.OwnedShard;
+import io.primacy.election.ShardWorker;
+import io.primacy.election.Shards;
 import io.primacy.election.Timing;
 import io.primacy.election.internal.ReportingContender;
 import io.primacy.election.internal.StoppedVoters;
@@ -17,7 +21,10 @@ import java.lang.reflect.Proxy;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicReference;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -25,6 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
 class EndedRunPremisesTest extends ManualNodeFixture {
 
   @TempDir Path directory;
+  private boolean haveOthersStopped;
 
   /** Returns from its calls, but may leave a component running. */
   private static final class Service implements ReportingContender {
@@ -76,6 +84,50 @@ class EndedRunPremisesTest extends ManualNodeFixture {
     assertThat(directory).isEmptyDirectory();
   }
 
+  @Test
+  void theLastVoterStillWaitsForALockOfAnySet() {
+    Node voter = openVoter();
+    voter.locks("accounts");
+    var request = voter.locks("coins").tryLockAsync(Set.of("a"), "test", Duration.ZERO);
+    pass(1_000);
+    haveOthersStopped = true;
+    store.silent = true;
+    voter.closeAsync();
+    pass(5_000);
+
+    assertThat(request.toCompletableFuture().getNow(null).orElseThrow().isHeld()).isTrue();
+  }
+
+  @Test
+  @Tag("no-pit")
+  void theLastVoterLeavesAShardGroupOnlyWhenItsWorkerHasStopped() throws InterruptedException {
+    AtomicReference<Thread> closing = new AtomicReference<>();
+    CompletableFuture<Boolean> hasWaited = new CompletableFuture<>();
+    ShardWorker slow =
+        new ShardWorker() {
+          @Override
+          public void granted(OwnedShard owned) {}
+
+          @Override
+          public void revoked(OwnedShard owned, EndReason reason) throws InterruptedException {
+            pass(1_000);
+            closing.get().join(100); // Gives it the chance to return too early.
+            hasWaited.complete(closing.get().isAlive());
+          }
+        };
+    Shards shards = openVoter().shards("flows", 1, shard -> slow);
+    pass(5_000);
+    haveOthersStopped = true;
+    store.silent = true;
+    closing.set(new Thread(shards::close));
+    closing.get().start();
+    await().until(closing.get()::getState, Thread.State.TIMED_WAITING::equals);
+    pass(60_000);
+    closing.get().join();
+
+    assertThat(hasWaited).isCompletedWithValue(true);
+  }
+
   private Service leadAndGetStuck(Node voter) {
     Service service = new Service();
     LeaderElection election = voter.election("ledger");
@@ -109,7 +161,8 @@ class EndedRunPremisesTest extends ManualNodeFixture {
                 (proxy, method, arguments) ->
                     switch (method.getName()) {
                       case "isVoter" -> true;
-                      case "haveTooManyStopped" -> CompletableFuture.completedFuture(false);
+                      case "haveTooManyStopped" ->
+                          CompletableFuture.completedFuture(haveOthersStopped);
                       case "voterDirectory" -> Optional.of(directory);
                       default -> method.invoke(store, arguments);
                     });
