@@ -132,14 +132,14 @@ class LockRulesTest {
         .containsOnly(entry(1L, new QueuePosition.Behind(Set.of(predecessor, waiter))));
   }
 
-  /* The first line is the one that a full record drops. */
+  /* A full record drops its first line. The generation of n4 happens to equal that of n1. */
   @Test
   void aLostNodeKeepsItsHighestGenerationAndMovesToTheEnd() throws Exception {
     String stored =
         """
         primacy/1
         lock key=a node=n3 session=30 lease=5000ms request=1 token=40 at=1 owner=dead
-        lock key=b node=n4 session=7 lease=5000ms generation=9 request=1 token=41 at=1 owner=dead
+        lock key=b node=n4 session=7 lease=5000ms generation=11 request=1 token=41 at=1 owner=dead
         lost node=n4 generation=8
         lost node=n3 generation=31
         lost node=n6 generation=1
@@ -148,7 +148,7 @@ class LockRulesTest {
     Set<Holder> gone = Set.of(new Holder("n3", 30, 5000), new Holder("n4", 7, 5000));
 
     assertThat(decide(LockRecord.decode(stored.getBytes(UTF_8)), gone, List.of()).next().lost())
-        .containsExactly(entry("n6", 1L), entry("n5", 2L), entry("n3", 31L), entry("n4", 9L));
+        .containsExactly(entry("n6", 1L), entry("n5", 2L), entry("n3", 31L), entry("n4", 11L));
   }
 
   @Test

@@ -87,6 +87,14 @@ class LockPremisesTest extends ManualNodeFixture {
   }
 
   @Test
+  void aHeldLockKeepsItsClaimInANewGeneration() {
+    HeldLock lock = lock(LOW);
+    lock(HIGH).pin().orElseThrow().abandon();
+
+    assertIsStored(lock);
+  }
+
+  @Test
   void aRequestThatHasWaitedStillNamesTheLostHoldersOfItsFirstBucket() {
     store.put(bucket(LOW), "primacy/1\nlost node=n3 generation=7\n");
     release(lock(LOW));
@@ -190,6 +198,9 @@ class LockPremisesTest extends ManualNodeFixture {
     store.unansweredWrites.get(0).complete(new WriteOutcome.Unknown(new Exception("a test")));
     passUntil(released::isDone);
     assertThat(record(HIGH)).isEqualTo(LockRecord.EMPTY);
+    var again = lock.release();
+    pass(100);
+    assertThat(again).isCompleted();
   }
 
   @Test
