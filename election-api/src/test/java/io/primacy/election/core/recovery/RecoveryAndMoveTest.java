@@ -3,57 +3,32 @@ package io.primacy.election.core.recovery;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.primacy.election.Actor;
-import io.primacy.election.Timing;
-import io.primacy.election.core.move.MoveRules;
-import io.primacy.election.core.record.ElectionRecord;
+import io.primacy.election.LastRecovery;
 import io.primacy.election.core.record.MoveMark;
-import io.primacy.election.core.record.RecoveryProgress;
+import io.primacy.election.core.record.RecoveryRecord;
 import io.primacy.election.core.record.SessionRecord;
 import io.primacy.election.core.record.StoreState;
 import io.primacy.election.core.record.UnreadableRecordException;
 import io.primacy.election.core.recovery.RecoveryRules.Decision;
 import io.primacy.election.core.recovery.RecoveryRules.Obstacle;
 import io.primacy.election.core.safety.RecoverySafety;
-import io.primacy.election.spi.ElectionBackend.StoredRecord;
-import io.primacy.election.spi.StoreRecovery.Findings;
 import io.primacy.election.spi.StoreRecovery.Policy;
-import io.primacy.election.spi.StoreRecovery.Rewrite;
-import io.primacy.election.spi.StoreRecovery.Servers;
-import io.primacy.election.spi.StoreRecovery.VersionClock;
-import java.time.Duration;
-import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
-import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
 /** The recovery of a store into which, or out of which, elections move or have moved. */
-class RecoveryAndMoveTest {
+class RecoveryAndMoveTest extends RecoveryFixture {
 
   private static final long BASE = 1L << 44;
-  private static final long FLOOR = 1_000_000;
-  private static final VersionClock CLOCK =
-      new VersionClock(Instant.ofEpochMilli(10_000), Instant.EPOCH, 100);
   private static final StoreState OLD = StoreState.inUse("a", "shop");
   private static final StoreState ARRIVING = StoreState.reserved("b", OLD, "old");
   private static final StoreState LEAVING = OLD.leaving(ARRIVING, BASE, "new");
 
-  private final Map<String, StoredRecord> records = new TreeMap<>();
-  private Policy policy = Policy.ALWAYS;
-  private Optional<Actor> acceptance = Optional.empty();
-  private RecoveryProgress progress =
-      new RecoveryProgress(
-          "r",
-          "s2",
-          "db2",
-          Set.of("db1"),
-          "promoted",
-          0,
-          Optional.empty(),
-          Optional.empty(),
-          false);
+  RecoveryAndMoveTest() {
+    policy = Policy.ALWAYS;
+  }
 
   @Test
   void onlyAnOperatorRecoversAStoreDuringAMoveOrAfterItWasLeft() {
@@ -131,54 +106,45 @@ class RecoveryAndMoveTest {
     assertThat(epoch(raised.get("shop/elections/ledger"))).isEqualTo(FLOOR / 2);
   }
 
-  private void put(String path, byte[] value) {
-    records.put(path, new StoredRecord(10, value));
+  /* An epoch is above its record's version if a resource has reported a higher token. */
+  @Test
+  void aLiftedEpochGetsAFloorOfItsOwnAboveTheBase() throws UnreadableRecordException {
+    put("shop/moves/store", ARRIVING.home(BASE).encode());
+    put("shop/sessions/n1", session("x").withNote(SessionRecord.AT, "4000").encode());
+    put("shop/elections/ledger", withEpoch(BASE + 5 * FLOOR));
+
+    Map<String, Optional<byte[]>> raised = raise();
+
+    assertThat(epoch(raised.get("shop/elections/ledger"))).isEqualTo(BASE + 5 * FLOOR + 600_000);
+    assertThat(outcome().recovery().floor()).isEqualTo(BASE + FLOOR);
   }
 
-  private static byte[] withEpoch(long epoch) {
-    return ElectionRecord.EMPTY.recovered(epoch, 1).encode();
+  @Test
+  void aMissingVersionIsANewLossOnlyAboveTheFloorOfThePreviousRecovery() {
+    put("shop/moves/store", ARRIVING.home(BASE).encode());
+    put("shop/recovery/last", RecoveryRecord.encode(new LastRecovery(1, "a", "b", BASE + 500)));
+    lostWrites = Optional.of(Map.of("shop/jobs/ledger", 500L));
+    assertThat(saved().hasLoss()).isFalse();
+    lostWrites = Optional.of(Map.of("shop/jobs/ledger", 501L));
+    assertThat(saved().hasLoss()).isTrue();
   }
 
-  private static long epoch(Optional<byte[]> value) throws UnreadableRecordException {
-    return ElectionRecord.decode(value.orElseThrow()).epoch();
-  }
-
-  private Map<String, Optional<byte[]>> raise() {
-    progress =
-        progress.withEvidence("accepted").withFloor(new RecoveryProgress.Floor(FLOOR, 10_000));
-    Map<String, Optional<byte[]>> values = new TreeMap<>();
-    for (Rewrite rewrite : ((Decision.Raise) decide()).records()) {
-      values.put(rewrite.path(), rewrite.value());
+  @Test
+  void noJobsAreIntactDuringAMove() throws UnreadableRecordException {
+    putLeaderThatMissesNothing();
+    for (StoreState state : List.of(ARRIVING, LEAVING)) {
+      put("shop/moves/store", state.encode());
+      assertThat(outcome().intact()).isEmpty();
     }
-    return values;
   }
 
-  private Decision decide() {
-    Servers servers = new Servers("s2", "db2", Set.of("db1"), Set.of(), List.of(), false);
-    Optional<String> cause = Optional.of("promoted");
-    Findings found =
-        new Findings(
-            "A database",
-            cause,
-            Optional.of(progress.encode()),
-            servers,
-            records,
-            0,
-            CLOCK,
-            Optional.empty(),
-            true);
-    SuspectRecords suspect = SuspectRecords.of(records);
-    return new RecoveryRules(
-            Timing.ofLease(Duration.ofSeconds(1)),
-            RecoverySafety.CHECKS,
-            policy,
-            "run",
-            acceptance,
-            found,
-            Optional.empty(),
-            Optional.empty(),
-            suspect,
-            MoveRules.needsOperatorForRecovery(suspect.states(), "shop"))
-        .next(cause, Duration.ZERO, "new");
+  @Test
+  void theBaseCountsTowardsTheLimitOfTokens() {
+    put("other/moves/store", ARRIVING.home(RecoveryRules.TOKEN_LIMIT - FLOOR).encode());
+    progress = progress.withEvidence("accepted");
+    assertThat(decide()).isEqualTo(new Decision.Blocked(Obstacle.NO_TOKENS_LEFT, List.of()));
+    assertThat(
+            RaiseRules.of(RecoverySafety.CHECKS, new byte[0], 0, false).next("s2", records, CLOCK))
+        .isEmpty();
   }
 }

@@ -32,6 +32,15 @@ class SuspectRecordsTest {
     assertThat(longestLease()).isEqualTo(60_000);
   }
 
+  /* After a failover, the same version can have another content. */
+  @Test
+  void aRecordIsDecodedAgainIfOnlyItsContentHasChanged() {
+    put("shop/sessions/n1", new SessionRecord(2, 1, "x", 1, 4_000, true).encode());
+    SuspectRecords earlier = SuspectRecords.of(records);
+    put("shop/sessions/n1", new SessionRecord(2, 1, "x", 2, 4_000, true).encode());
+    assertThat(earlier.updated(records).renewals()).isNotEqualTo(earlier.renewals());
+  }
+
   private void put(String path, byte[] value) {
     records.put(path, new StoredRecord(10, value));
   }

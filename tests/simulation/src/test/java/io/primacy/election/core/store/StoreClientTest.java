@@ -20,6 +20,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import java.util.logging.Level;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -57,6 +58,28 @@ class StoreClientTest {
     WriteOutcome.Unknown unknown =
         assertInstanceOf(WriteOutcome.Unknown.class, write(expected, answer));
     return assertInstanceOf(BackendException.class, unknown.cause()).getMessage();
+  }
+
+  /* The caller takes a refusal as proof that its write had no effect. */
+  @Test
+  void aRecoveryDoesNotTurnAnUnknownOutcomeIntoARefusal() {
+    store.diagnoseWith(
+        new StoreClient.Diagnosis() {
+          @Override
+          public boolean applies() {
+            return true;
+          }
+
+          @Override
+          public void describe(Consumer<Optional<String>> callback) {
+            callback.accept(Optional.of("recovering"));
+          }
+        });
+    for (var cause : List.of(new BackendException("lost"), BackendException.refused("suspect"))) {
+      var outcome = (WriteOutcome.Unknown) write(0, new WriteOutcome.Unknown(cause));
+      assertEquals("recovering", outcome.cause().getMessage());
+      assertEquals(cause.isRefusal(), StoreFailures.isRefusal(outcome.cause()));
+    }
   }
 
   @Test

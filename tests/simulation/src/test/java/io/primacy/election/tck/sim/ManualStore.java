@@ -9,6 +9,7 @@ import io.primacy.election.internal.HintedRead;
 import io.primacy.election.spi.BackendException;
 import io.primacy.election.spi.ElectionBackend;
 import io.primacy.election.spi.Registration;
+import io.primacy.election.spi.SharedSessions;
 import io.primacy.election.spi.StoreRecovery;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -81,6 +82,9 @@ public final class ManualStore implements ElectionBackend {
    */
   public final ArrayDeque<Runnable> beforeWrites = new ArrayDeque<>();
 
+  /** Runs once before the next write of a record. A write that only serves to read is skipped. */
+  public final Map<RecordKey, Runnable> beforeChange = new ConcurrentHashMap<>();
+
   /** Each of the next commits runs one of these before it is answered. */
   public final ArrayDeque<Runnable> afterWrites = new ArrayDeque<>();
 
@@ -92,6 +96,8 @@ public final class ManualStore implements ElectionBackend {
   public Supplier<CompletionStage<List<String>>> warnings = () -> completedFuture(List.of());
   public Set<String> applicationSchemas = Set.of();
   public Optional<StoreRecovery> recovery = Optional.empty();
+  public Optional<SharedSessions> sharedSessions = Optional.empty();
+  public Supplier<Optional<Set<String>>> listing = Optional::empty;
 
   private final RecordTable<RecordKey> records = new RecordTable<>();
   private final Map<RecordKey, List<Hint>> watches = new ConcurrentHashMap<>();
@@ -185,6 +191,9 @@ public final class ManualStore implements ElectionBackend {
     if (!key.equals(StoreState.KEY)) {
       runNext(beforeWrites);
     }
+    if (value.length > 0) {
+      Optional.ofNullable(beforeChange.remove(key)).ifPresent(Runnable::run);
+    }
     if (ignoresWrites || silent || ignoresWritesTo.contains(key)) {
       return leaveUnanswered(unansweredWrites);
     }
@@ -252,6 +261,16 @@ public final class ManualStore implements ElectionBackend {
   @Override
   public Optional<StoreRecovery> recovery() {
     return recovery;
+  }
+
+  @Override
+  public Optional<SharedSessions> sharedSessions() {
+    return sharedSessions;
+  }
+
+  @Override
+  public CompletionStage<Optional<Set<String>>> listRecords(int limit) {
+    return completedFuture(listing).thenApply(Supplier::get);
   }
 
   /** Always throws, so that every test also shows that a node closes in spite of that. */
