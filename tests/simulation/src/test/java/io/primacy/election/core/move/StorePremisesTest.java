@@ -1,48 +1,28 @@
 package io.primacy.election.core.move;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.primacy.election.core.record.MoveMark;
 import io.primacy.election.core.record.StoreState;
-import io.primacy.election.core.safety.MoveSafety;
-import io.primacy.election.spi.BackendContext;
 import io.primacy.election.spi.BackendException;
 import io.primacy.election.spi.ElectionBackend.Hint;
-import io.primacy.election.spi.ElectionBackend.RecordKey;
-import io.primacy.election.spi.ElectionBackend.StoredRecord;
 import io.primacy.election.spi.ElectionBackend.WriteOutcome;
-import io.primacy.election.spi.Settings;
-import io.primacy.election.spi.StoreRecovery;
-import io.primacy.election.tck.sim.ManualLoop;
-import io.primacy.election.tck.sim.ManualStore;
-import java.lang.reflect.Proxy;
-import java.time.Duration;
+import io.primacy.election.tck.sim.ManualRecovery;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
 /** Checks that the core sees only one store, whose versions rise; see docs/internals/audit.md. */
-class StorePremisesTest {
+class StorePremisesTest extends StoresFixture {
 
-  private static final RecordKey LEDGER = new RecordKey("elections", "ledger");
-  private static final byte[] VALUE = "mine".getBytes(UTF_8);
-  private static final long BASE = 1_000;
-  private static final StoreState FIRST = StoreState.inUse("first", "space");
-  private static final StoreState ARRIVING =
-      StoreState.reserved("second", FIRST, "the first store");
-  private static final StoreState ARRIVED = ARRIVING.home(BASE);
-
-  private final ManualLoop loop = new ManualLoop();
-  private final ManualStore store = new ManualStore();
-  private SingleStoreBackend backend = open(false);
+  StorePremisesTest() {
+    backend = open(false);
+  }
 
   @Test
   void versionsContinueAboveThoseOfAnEarlierStore() {
@@ -172,7 +152,7 @@ class StorePremisesTest {
 
   @Test
   void nothingIsCreatedAfterARecoveryHasUndoneTheMove() {
-    store.recovery = Optional.of(unusedRecovery());
+    store.recovery = Optional.of(new ManualRecovery(loop));
     put(ARRIVED);
     read();
     store.putWithoutHint(StoreState.KEY, text(ARRIVING.encode()));
@@ -189,28 +169,8 @@ class StorePremisesTest {
   }
 
   private SingleStoreBackend open(boolean clientOnly) {
-    BackendContext limits =
-        new BackendContext(
-            "space",
-            "n1",
-            Settings.check("test.", List.of(), Map.of(), new ArrayList<>()),
-            Duration.ofSeconds(1),
-            Duration.ofSeconds(4),
-            loop.environment(Runnable::run),
-            clientOnly);
-    MoveContext context = new MoveContext(limits, MoveSafety.CHECKS, loop);
-    return new SingleStoreBackend(
-        new TrackedStore(new RawStore(store, "space", () -> "the store"), context), context);
-  }
-
-  private static StoreRecovery unusedRecovery() {
-    return (StoreRecovery)
-        Proxy.newProxyInstance(
-            StoreRecovery.class.getClassLoader(),
-            new Class<?>[] {StoreRecovery.class},
-            (proxy, method, arguments) -> {
-              throw new AssertionError("Unexpected call of " + method);
-            });
+    MoveContext context = context(clientOnly);
+    return new SingleStoreBackend(tracked(store, context), context);
   }
 
   private void restartAfterDeletingTheState() {
@@ -218,33 +178,5 @@ class StorePremisesTest {
     store.delete(StoreState.KEY);
     loop.run();
     backend = open(false);
-  }
-
-  private void put(StoreState state) {
-    store.put(StoreState.KEY, text(state.encode()));
-    loop.run();
-  }
-
-  private CompletableFuture<Optional<StoredRecord>> read() {
-    return backend.read(LEDGER).toCompletableFuture();
-  }
-
-  private WriteOutcome write(long expectedVersion) {
-    return backend.write(LEDGER, expectedVersion, VALUE).toCompletableFuture().getNow(null);
-  }
-
-  private void assertRefused() {
-    Optional<StoredRecord> before = store.find(LEDGER);
-    assertTrue(Call.isRefusal(assertInstanceOf(WriteOutcome.Unknown.class, write(0)).cause()));
-    assertEquals(before, store.find(LEDGER));
-    assertThat(read()).isCompletedExceptionally();
-  }
-
-  private static Optional<StoredRecord> other(long version) {
-    return Optional.of(new StoredRecord(version, "other".getBytes(UTF_8)));
-  }
-
-  private static String text(byte[] bytes) {
-    return new String(bytes, UTF_8);
   }
 }
