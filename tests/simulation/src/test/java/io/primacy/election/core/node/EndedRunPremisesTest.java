@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.primacy.election.Candidacy;
 import io.primacy.election.ElectionsConfig;
 import io.primacy.election.EndReason;
+import io.primacy.election.HeldLock;
 import io.primacy.election.LeaderElection;
 import io.primacy.election.Leadership;
 import io.primacy.election.OwnedShard;
@@ -23,6 +24,7 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -33,6 +35,7 @@ class EndedRunPremisesTest extends ManualNodeFixture {
 
   @TempDir Path directory;
   private boolean haveOthersStopped;
+  private boolean isOutOfMemory;
 
   /** Returns from its calls, but may leave a component running. */
   private static final class Service implements ReportingContender {
@@ -85,20 +88,6 @@ class EndedRunPremisesTest extends ManualNodeFixture {
   }
 
   @Test
-  void theLastVoterStillWaitsForALockOfAnySet() {
-    Node voter = openVoter();
-    voter.locks("accounts");
-    var request = voter.locks("coins").tryLockAsync(Set.of("a"), "test", Duration.ZERO);
-    pass(1_000);
-    haveOthersStopped = true;
-    store.silent = true;
-    voter.closeAsync();
-    pass(5_000);
-
-    assertThat(request.toCompletableFuture().getNow(null).orElseThrow().isHeld()).isTrue();
-  }
-
-  @Test
   @Tag("no-pit")
   void theLastVoterLeavesAShardGroupOnlyWhenItsWorkerHasStopped() throws InterruptedException {
     AtomicReference<Thread> closing = new AtomicReference<>();
@@ -126,6 +115,77 @@ class EndedRunPremisesTest extends ManualNodeFixture {
     closing.get().join();
 
     assertThat(hasWaited).isCompletedWithValue(true);
+  }
+
+  @Test
+  void aLockThatWasNotReleasedPreventsTheNote() {
+    Node voter = openVoter();
+    HeldLock lock = lock(voter);
+
+    closeWithoutStore(voter);
+
+    assertThat(lock.isHeld()).isFalse();
+    assertThat(directory).isEmptyDirectory();
+  }
+
+  /* Such a node has not waited for its work, and does not know whether that has stopped. */
+  @Test
+  void aNodeWhoseLoopHasFailedWritesNoNote() {
+    Node voter = openVoter();
+    leadAndGetStuck(voter);
+    isOutOfMemory = true;
+    voter.election("ledger").campaign(Candidacy.plain(), nobody);
+    pass(100);
+    assertThat(voter.failed()).isDone();
+
+    close(voter);
+
+    assertThat(directory).isEmptyDirectory();
+  }
+
+  @Test
+  void theLastVoterClosesAsSoonAsItsLeaderHasStopped() {
+    Node voter = openVoter();
+    voter.election("ledger").campaign(Candidacy.plain(), nobody);
+    voter.election("idle").campaign(Candidacy.plain().withEligible(false), nobody);
+    pass(100);
+    Leadership leadership = voter.election("ledger").leadership().orElseThrow();
+
+    CompletionStage<Void> closed = closeAsLastVoter(voter);
+    loop.pass(10_000); // No callback runs, so the work does not stop.
+    assertThat(leadership.isHeld()).isTrue();
+
+    pass(1_000);
+    assertThat(closed).isDone();
+    assertThat(directory).isNotEmptyDirectory();
+  }
+
+  @Test
+  void theLastVoterClosesAsSoonAsItsLockIsReleased() {
+    Node voter = openVoter();
+    voter.locks("accounts"); // An idle set must not hide the busy one.
+    HeldLock lock = lock(voter);
+
+    CompletionStage<Void> closed = closeAsLastVoter(voter);
+    pass(1_000);
+    assertThat(lock.isHeld()).isTrue();
+
+    var unused = lock.release();
+    pass(1_000);
+    assertThat(closed).isDone();
+    assertThat(directory).isNotEmptyDirectory();
+  }
+
+  private HeldLock lock(Node voter) {
+    var request = voter.locks("coins").tryLockAsync(Set.of("gold"), "test", Duration.ofSeconds(1));
+    pass(100);
+    return request.toCompletableFuture().getNow(Optional.empty()).orElseThrow();
+  }
+
+  private CompletionStage<Void> closeAsLastVoter(Node voter) {
+    store.silent = true;
+    haveOthersStopped = true;
+    return voter.closeAsync();
   }
 
   private Service leadAndGetStuck(Node voter) {
@@ -164,7 +224,12 @@ class EndedRunPremisesTest extends ManualNodeFixture {
                       case "haveTooManyStopped" ->
                           CompletableFuture.completedFuture(haveOthersStopped);
                       case "voterDirectory" -> Optional.of(directory);
-                      default -> method.invoke(store, arguments);
+                      default -> {
+                        if (isOutOfMemory && method.getName().equals("write")) {
+                          throw new OutOfMemoryError("thrown by a test");
+                        }
+                        yield method.invoke(store, arguments);
+                      }
                     });
     return Node.open(
         ElectionsConfig.builder()
