@@ -355,10 +355,11 @@ class MovePremisesTest extends StoresFixture {
   }
 
   @Test
-  void theCommandDoesNotRedirectAMoveThatHasBegunDuringItsScans() {
+  void aMoveThatHasBegunDuringTheScansIsNotRedirected() {
     StoreState elsewhere = FIRST.leaving(THIRD, BASE, "the third store");
+    read(); // The node now follows the state.
     old.afterWrites.add(() -> old.put(StoreState.KEY, text(elsewhere.encode())));
-    assertThatThrownBy(this::move).hasMessageContaining("the third store");
+    assertThatThrownBy(() -> moveWith(backend)).hasMessageContaining("the third store");
     assertThat(state(old).to()).isEqualTo("third");
   }
 
