@@ -385,6 +385,141 @@ final class JobRulesTest {
             .last());
   }
 
+  private static JobRules repeating(JobRules rules) {
+    return new JobRules(rules.schedule(), rules.makesUpMissed(), true);
+  }
+
+  private static JobRun succeeded(JobRules rules, Decision begun) {
+    return rules.ended(begun.last().orElseThrow(), Outcome.SUCCEEDED, 0, begun.nextAt());
+  }
+
+  @Test
+  void aRepetitionNeitherSwallowsNorInventsACronRun() {
+    JobRules rules = repeating(cron("0 0 3 * * *", false));
+    Optional<JobRun> begun = decide(rules, leads(1, THREE), found(rules)).last();
+    for (long now : List.of(THREE - 5 * SECOND, THREE + SECOND, THREE + HOUR)) {
+      JobRun repeated = succeeded(rules, decide(rules, leads(2, now), begun));
+      assertEquals(
+          new Decision(Optional.of(repeated), false, THREE + DAY, List.of()),
+          decide(rules, leads(2, now), Optional.of(repeated)));
+    }
+
+    Moment later = leads(2, THREE + 2 * DAY + SECOND);
+    JobRun repeated = succeeded(rules, decide(rules, later, begun));
+    assertEquals(1, repeated.missed());
+    assertTrue(decide(rules, later, Optional.of(repeated)).runs(), "the run that is on time");
+
+    JobRules atFour = repeating(cron("0 0 4 * * *", false));
+    Decision changed = decide(atFour, leads(2, THREE + HOUR + SECOND), begun);
+    assertEquals(THREE + HOUR + DAY, atFour.nextAfter(succeeded(atFour, changed)));
+  }
+
+  @Test
+  void aChangedScheduleRepeatsNoRunOnASlowClockAndInventsNoneAfterARecovery() {
+    JobRules old = cron("0 0 3 * * *", true);
+    JobRun ran = succeeded(old, decide(old, leads(1, THREE), found(old)));
+    JobRules hourly = cron("@hourly", true);
+    assertEquals(THREE + HOUR, decide(hourly, leads(2, THREE - SECOND), Optional.of(ran)).nextAt());
+
+    Decision recovered = decide(hourly, afterRecovery(START + HOUR, THREE - HOUR, 0), found(old));
+    assertFalse(recovered.runs());
+    assertEquals(0, recovered.last().orElseThrow().missed());
+  }
+
+  @Test
+  void aFastClockPostponesTheNextRunOnlyIfItHasBegunIt() {
+    JobRules rules = cron("0 0 3 * * *", false);
+    Optional<JobRun> punctual = Optional.of(run(1, THREE, Result.SUCCEEDED));
+    assertEquals(THREE + DAY, decide(rules, leads(2, START), punctual).nextAt());
+    Optional<JobRun> missed = decide(rules, leads(1, THREE + HOUR), found(rules)).last();
+    assertEquals(THREE, decide(rules, leads(2, START), missed).nextAt());
+
+    JobRules daily = every(Duration.ofDays(1), Duration.ZERO);
+    assertEquals(THREE + DAY, decide(daily, leads(2, THREE - 60 * SECOND), punctual).nextAt());
+  }
+
+  @Test
+  void aRecoveryAffectsOnlyTheRunsUpToTenSecondsAfterIt() {
+    JobRules rules = repeating(cron("0 0 3 * * *", true));
+    long recovered = THREE - 10 * SECOND;
+    for (Result result : List.of(Result.SUCCEEDED, Result.RUNNING)) {
+      Optional<JobRun> last =
+          Optional.of(run(1, result == Result.RUNNING ? THREE : START - DAY, result));
+      assertFalse(decide(rules, afterRecovery(recovered, THREE + SECOND, 0), last).runs());
+      assertTrue(decide(rules, afterRecovery(recovered - 1, THREE + SECOND, 0), last).runs());
+    }
+  }
+
+  @Test
+  void onlyAStartThatThisLeadershipHasStoredAndNotActedOnIsResumed() {
+    JobRules rules = cron("0 0 3 * * *", false);
+    Moment moment = moment("n7", 7, THREE + HOUR, HOUR, HOUR, false);
+    JobRun stored = run(7, THREE, Result.REPEATING);
+    Optional<Memory> earlier = Optional.of(new Memory(6, run(6, START, Result.SUCCEEDED)));
+    Decision resumed = rules.decide(moment, Optional.of(stored), earlier);
+    assertTrue(resumed.runs());
+    assertEquals(Result.REPEATING, resumed.last().orElseThrow().result());
+    assertEquals(THREE, resumed.last().orElseThrow().settledAt());
+
+    for (Optional<JobRun> seen : List.of(Optional.of(stored), Optional.<JobRun>empty())) {
+      Decision running = rules.decide(moment, seen, Optional.of(new Memory(7, stored)));
+      assertFalse(running.runs());
+      assertEquals(Result.REPEATING, running.last().orElseThrow().result());
+    }
+    JobRun interrupted = rules.ended(stored, Outcome.INTERRUPTED, 0, THREE);
+    for (JobRun other :
+        List.of(
+            new JobRun("n7", 6, THREE, Result.RUNNING, 0, 0, THREE),
+            run(8, THREE, Result.RUNNING),
+            interrupted,
+            JobRules.withoutNextRun(interrupted))) {
+      Decision decision = decide(rules, moment, Optional.of(other));
+      assertFalse(decision.runs());
+      assertEquals(Result.UNFINISHED, decision.last().orElseThrow().result());
+    }
+  }
+
+  @Test
+  void theMemoryOfAnEarlierLeadershipDoesNotOverrideALaterRecord() {
+    JobRules rules = repeating(every(Duration.ofDays(1), Duration.ZERO));
+    Optional<Memory> memory = Optional.of(new Memory(2, run(2, START, Result.RUNNING)));
+    for (JobRun stored :
+        List.of(
+            run(3, START, Result.REPEATING),
+            run(2, START + SECOND, Result.REPEATING),
+            run(2, START, Result.UNFINISHED))) {
+      assertFalse(rules.decide(leads(4, START + HOUR), Optional.of(stored), memory).runs());
+    }
+  }
+
+  @Test
+  void anInitialDelayAlsoHoldsForARepetitionAndAfterUnrecordedLeaders() {
+    JobRules rules = repeating(every(Duration.ofDays(1), Duration.ofHours(1)));
+    Decision waits = decide(rules, leads(2, THREE), Optional.of(run(1, START, Result.RUNNING)));
+    assertEquals(THREE + HOUR, waits.nextAt());
+    assertTrue(decide(rules, moment("n2", 2, THREE + HOUR, 0, HOUR, false), waits.last()).runs());
+
+    Moment updated = moment("n2", 2, START, 0, 0, true);
+    JobRules slow = every(Duration.ofDays(1), Duration.ofDays(2));
+    assertEquals(START + 2 * DAY, decide(slow, updated, Optional.empty()).nextAt());
+    JobRules whole = every(Duration.ofDays(1), Duration.ofDays(1));
+    assertTrue(decide(whole, leads(2, START + DAY), found(whole)).runs());
+  }
+
+  @Test
+  void aRunThatBeginsLessThanASecondLateKeepsTheRhythm() {
+    JobRules rules = every(Duration.ofDays(1), Duration.ZERO);
+    Optional<JobRun> last = Optional.of(run(1, START, Result.SUCCEEDED));
+    Decision late = decide(rules, leads(2, START + DAY + SECOND), last);
+    assertEquals(START + 2 * DAY, rules.nextAfter(succeeded(rules, late)));
+  }
+
+  @Test
+  void aOneOffJobIsSkippedIfARecoveryMayHaveLostItsRun() {
+    JobRules once = every(Duration.ofMillis(Long.MAX_VALUE), Duration.ZERO);
+    assertFalse(decide(once, afterRecovery(START, START + 400 * DAY, 0), Optional.empty()).runs());
+  }
+
   /** Leaders of random length, whose clocks differ, run a job and crash at any moment. */
   private static final class History {
 

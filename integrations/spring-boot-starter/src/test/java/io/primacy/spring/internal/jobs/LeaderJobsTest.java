@@ -6,6 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.primacy.election.Candidacy;
+import io.primacy.election.Contender;
 import io.primacy.election.Elections;
 import io.primacy.election.ElectionsConfig;
 import io.primacy.election.JobRun;
@@ -21,11 +23,15 @@ import io.primacy.spring.PrimacyAutoConfiguration;
 import io.primacy.spring.internal.lifecycle.PrimacyLifecycle;
 import io.primacy.testing.OwnThread;
 import java.nio.charset.StandardCharsets;
+import java.time.Clock;
+import java.time.Duration;
+import java.time.ZoneId;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -46,6 +52,7 @@ import org.springframework.scheduling.TaskScheduler;
 import org.springframework.scheduling.annotation.EnableScheduling;
 import org.springframework.scheduling.annotation.Scheduled;
 import org.springframework.scheduling.annotation.SchedulingConfigurer;
+import org.springframework.scheduling.concurrent.ThreadPoolTaskScheduler;
 import org.springframework.scheduling.config.ScheduledTaskRegistrar;
 import org.springframework.scheduling.support.ScheduledMethodRunnable;
 import org.springframework.stereotype.Component;
@@ -218,15 +225,20 @@ public final class LeaderJobsTest {
     }
   }
 
+  private ElectionsConfig otherNode() {
+    return ElectionsConfig.builder().node("tool").namespace("payments").provider(store).build();
+  }
+
   /** Writes what a leader leaves that fails during a run. */
   private void leaveUnfinished(String job) throws Exception {
-    ElectionsConfig config =
-        ElectionsConfig.builder().node("tool").namespace("payments").provider(store).build();
-    ElectionBackend tool = store.open(config.backendContext(Environment.system()));
-    long now = System.currentTimeMillis();
+    leaveUnfinished(job, System.currentTimeMillis());
+  }
+
+  private void leaveUnfinished(String job, long at) throws Exception {
+    ElectionBackend tool = store.open(otherNode().backendContext(Environment.system()));
     String line =
         "primacy/1\njob name=%s node=n0 token=0 at=%d result=running took=0ms missed=0 settled=%d\n"
-            .formatted(job, now, now);
+            .formatted(job, at, at);
     tool.write(new RecordKey("jobs", "payments"), 0, line.getBytes(StandardCharsets.UTF_8))
         .toCompletableFuture()
         .get();
@@ -251,6 +263,60 @@ public final class LeaderJobsTest {
       assertTrue(instance.bean(Repeated.class).awaitBegin());
       assertEquals(Result.REPEATING, recorded(instance).get("repeated.pay").result());
       instance.bean(Repeated.class).end();
+    }
+  }
+
+  @Component("tokyo")
+  @Import(Scheduling.class)
+  @LeaderOnly("payments")
+  static class Tokyo {
+
+    private static final Set<String> ran = ConcurrentHashMap.newKeySet();
+
+    @Bean
+    static TaskScheduler taskScheduler() {
+      ThreadPoolTaskScheduler scheduler = new ThreadPoolTaskScheduler();
+      scheduler.setClock(Clock.system(ZoneId.of("Asia/Tokyo")));
+      return scheduler;
+    }
+
+    @Scheduled(cron = "0 0 0 * * *")
+    @LeaderOnly(value = "payments", makeUpMissed = true)
+    void nightly() {
+      ran.add("nightly");
+    }
+
+    @Scheduled(fixedDelayString = "P1D")
+    void daily() {
+      ran.add("daily");
+    }
+
+    @Scheduled(fixedDelay = 20)
+    void often() {
+      ran.add("often");
+    }
+
+    @Scheduled(initialDelay = 1)
+    void once() {
+      ran.add("once");
+    }
+  }
+
+  @Test
+  @Tag("slow")
+  void eachTaskFollowsItsOwnElectionScheduleAndTimeZone() throws Exception {
+    long day = TimeUnit.DAYS.toMillis(1);
+    leaveUnfinished("tokyo.nightly", System.currentTimeMillis() - 3 * day);
+    try (Elections other = Elections.open(otherNode())) {
+      other.election("reports").campaign(Candidacy.plain(), Contender.withoutWork());
+      other.election("reports").awaitLeadership(Duration.ofMinutes(2));
+      String elections = "primacy.elections=reports,payments";
+      try (Instance instance = Instance.start(store, "n1", Tokyo.class, elections)) {
+        await("all tasks").until(() -> Tokyo.ran.size() == 4 && recorded(instance).size() == 2);
+        Map<String, JobRun> runs = recorded(instance);
+        assertEquals("delay-86400000ms", runs.get("tokyo.daily").schedule());
+        assertEquals(TimeUnit.HOURS.toMillis(15), runs.get("tokyo.nightly").nextAt() % day);
+      }
     }
   }
 
@@ -313,7 +379,7 @@ public final class LeaderJobsTest {
       return registrar -> {
         try {
           registrar.addFixedRateTask(
-              new ScheduledMethodRunnable(plain, "scheduledByCode"), java.time.Duration.ofDays(1));
+              new ScheduledMethodRunnable(plain, "scheduledByCode"), Duration.ofDays(1));
         } catch (NoSuchMethodException e) {
           throw new AssertionError(e);
         }
