@@ -6,12 +6,15 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import io.primacy.election.Elections;
+import io.primacy.election.service.NodeStatus;
 import io.primacy.election.spi.Environment;
 import io.primacy.election.tck.sim.SimulatedStore;
+import io.primacy.spring.internal.lifecycle.PrimacyLifecycle;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.IntStream;
 import org.apache.kafka.clients.consumer.Consumer;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.MockConsumer;
@@ -21,6 +24,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
@@ -151,6 +155,11 @@ final class ListenerTest {
       await("all containers").until(() -> running(first).size() == 3);
       try (Instance second = Instance.start(store, "n2", Managed.class, elections)) {
         assertThat(running(second)).containsExactly("everywhere");
+        var payments =
+            first.bean(KafkaListenerEndpointRegistry.class).getListenerContainer("payments");
+        assertThat(payments.getContainerProperties().isStopImmediate())
+            .as("the rest of a poll is left to the next leader")
+            .isTrue();
 
         first.bean(Elections.class).election("reports").withdraw();
 
@@ -212,6 +221,52 @@ final class ListenerTest {
     try (Instance instance = Instance.start(store, "n1", FailsAtFirst.class)) {
       await("a message").until(() -> !instance.bean(FailsAtFirst.class).paid().isEmpty());
       assertThat(output).contains("Cannot start the listener").doesNotContain("no longer leads");
+    }
+  }
+
+  static class Ledger {
+
+    @LeaderOnly
+    boolean book() {
+      return true;
+    }
+  }
+
+  @Import({Application.class, Ledger.class})
+  static class StopsWithoutWaiting {
+
+    final CompletableFuture<Boolean> received = new CompletableFuture<>();
+    final CompletableFuture<Boolean> revoked = new CompletableFuture<>();
+    final CompletableFuture<Boolean> paid = new CompletableFuture<>();
+    @Autowired private KafkaListenerEndpointRegistry listeners;
+    @Autowired private Ledger ledger;
+
+    @KafkaListener(id = "payouts", topics = "payouts")
+    void pay(String payout) {
+      received.complete(true);
+      revoked.join();
+      // Its many calls take longer than a handover that does not wait.
+      paid.completeAsync(
+          () -> IntStream.range(0, 2_000).allMatch(step -> ledger.book()), Runnable::run);
+    }
+
+    @EventListener
+    void stop(LeadershipEvent.Revoked event) {
+      listeners.getListenerContainer("payouts").stop(() -> {});
+      revoked.complete(true);
+    }
+  }
+
+  @Test
+  void aHandoverWaitsForTheMessageOfAContainerThatRevokedHasStopped() throws Exception {
+    String lease = "primacy.election.timing.lease=2m";
+    try (Instance instance = Instance.start(store, "n1", StopsWithoutWaiting.class, lease)) {
+      StopsWithoutWaiting listener = instance.bean(StopsWithoutWaiting.class);
+      NodeStatus status = instance.bean(PrimacyLifecycle.class).status();
+      await("a message on the leader")
+          .until(() -> listener.received.isDone() && status.election("payments").isActive());
+      instance.stop();
+      assertThat(listener.paid.get()).isTrue();
     }
   }
 

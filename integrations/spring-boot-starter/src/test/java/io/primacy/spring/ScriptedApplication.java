@@ -40,7 +40,7 @@ import org.springframework.web.servlet.HandlerMapping;
  * An application with the elections "payments" and "reports", whose listeners and methods do what a
  * test tells them. It uses only the public API.
  */
-final class ScriptedApplication implements AutoCloseable {
+public final class ScriptedApplication implements AutoCloseable {
 
   final SimulatedStore store = SimulatedStore.in(Environment.system());
   final List<String> trace = new CopyOnWriteArrayList<>();
@@ -143,9 +143,9 @@ final class ScriptedApplication implements AutoCloseable {
   }
 
   /** A step on another thread. */
-  record Caller(Thread thread, CompletableFuture<Void> end) {
+  public record Caller(Thread thread, CompletableFuture<Void> end) {
 
-    static Caller on(Executor executor, Executable step) {
+    public static Caller on(Executor executor, Executable step) {
       CompletableFuture<Thread> thread = new CompletableFuture<>();
       CompletableFuture<Void> end =
           CompletableFuture.runAsync(
@@ -157,7 +157,7 @@ final class ScriptedApplication implements AutoCloseable {
       return new Caller(thread.join(), end);
     }
 
-    Caller onceWaitingOrDone() {
+    public Caller onceWaitingOrDone() {
       await("the call waits or ends")
           .until(() -> end.isDone() || thread.getState().name().endsWith("WAITING"));
       return this;
