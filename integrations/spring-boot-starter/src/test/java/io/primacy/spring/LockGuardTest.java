@@ -1,5 +1,6 @@
 package io.primacy.spring;
 
+import static io.primacy.testing.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -28,6 +29,7 @@ import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.aop.support.AopUtils;
 import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
@@ -230,8 +232,9 @@ final class LockGuardTest {
 
     /* The exception is the same in both cases. */
     @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void aFailedCommitCostsTheLockOnlyIfItsSessionIsGone(boolean reconnects) throws Exception {
+    @CsvSource({"false, false", "true, false", "true, true"})
+    void aFailedCommitCostsTheLockOnlyIfItsSessionIsGone(
+        boolean reconnects, boolean reportsRollback) throws Exception {
       AtomicReference<Connection> next = new AtomicReference<>();
       start(
           new DelegatingDataSource(plain()) {
@@ -240,9 +243,11 @@ final class LockGuardTest {
               return next.get() == null ? super.getConnection() : next.getAndSet(null);
             }
           });
+      instance.bean(JdbcTransactionManager.class).setRollbackOnCommitFailure(reportsRollback);
       try (HeldLock lock = lock();
           Connection first = plain().getConnection();
           Connection second = plain().getConnection()) {
+        second.setAutoCommit(!reportsRollback);
         next.set(failingAtCommit(first, reconnects ? second : first));
         assertThatThrownBy(() -> transactions.executeWithoutResult(status -> guard.guard(lock)))
             .hasRootCauseMessage("The commit failed.");
@@ -291,6 +296,64 @@ final class LockGuardTest {
           .isInstanceOf(PessimisticLockingFailureException.class)
           .hasMessageContaining("snapshot");
       request.run();
+    }
+
+    /* With this URL, a transaction that Spring calls read-only can write. */
+    @Test
+    void aGuardThatARollbackToASavepointHasEndedIsRepeatedBeforeTheCommit() {
+      start(new DriverManagerDataSource(url() + "&readOnlyMode=ignore"));
+      transactions.setReadOnly(true);
+      assertThatThrownBy(
+              () ->
+                  transactions.executeWithoutResult(
+                      status -> {
+                        Object savepoint = status.createSavepoint();
+                        guardAndRelease();
+                        status.rollbackToSavepoint(savepoint);
+                        new JdbcTemplate(plain())
+                            .update("update primacy_fence set token = token + 1");
+                      }))
+          .isInstanceOf(PessimisticLockingFailureException.class);
+    }
+
+    @Test
+    void aReaderThatHasLostItsLockCannotCommit() {
+      start(plain());
+      transactions.setReadOnly(true);
+      HeldLock lock = lock();
+      assertThatThrownBy(
+              () ->
+                  transactions.executeWithoutResult(
+                      status -> {
+                        guard.guard(lock);
+                        lock.pin().orElseThrow().abandon();
+                        await("the loss").until(() -> lock.ended().toCompletableFuture().isDone());
+                      }))
+          .isInstanceOf(PessimisticLockingFailureException.class);
+    }
+
+    /* Such work joins the transaction that is over, and Spring reports a commit without one. */
+    @Test
+    void workAfterTheEndOfATransactionIsCommittedBeforeItsLockIsReleased() {
+      start(plain());
+      JdbcTemplate other = new JdbcTemplate(plain());
+      other.execute("create table receipt (id int)");
+      List<Integer> seen = new ArrayList<>();
+      TransactionSynchronization callback =
+          new TransactionSynchronization() {
+            @Override
+            public void afterCompletion(int outcome) {
+              transactions.executeWithoutResult(
+                  status -> {
+                    guardAndRelease();
+                    new JdbcTemplate(chosen.get()).update("insert into receipt values (1)");
+                  });
+              seen.addAll(other.queryForList("table receipt", Integer.class));
+            }
+          };
+      transactions.executeWithoutResult(
+          status -> TransactionSynchronizationManager.registerSynchronization(callback));
+      assertThat(seen).containsExactly(1);
     }
 
     @Test

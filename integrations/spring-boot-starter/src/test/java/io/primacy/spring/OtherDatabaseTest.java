@@ -5,13 +5,18 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import io.primacy.election.Elections;
+import io.primacy.election.HeldLock;
+import io.primacy.election.Leadership;
 import io.primacy.election.NotLeadingException;
 import io.primacy.election.service.NodeStatus;
 import io.primacy.election.tck.sim.SimulatedStore;
 import io.primacy.spring.internal.StartupException;
 import io.primacy.spring.internal.config.MemoryStore;
 import io.primacy.spring.internal.lifecycle.PrimacyLifecycle;
+import java.time.Duration;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Function;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.Tag;
@@ -30,6 +35,7 @@ import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Import;
+import org.springframework.dao.PessimisticLockingFailureException;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
 import org.springframework.jdbc.support.JdbcTransactionManager;
@@ -37,6 +43,7 @@ import org.springframework.test.annotation.DirtiesContext;
 import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.transaction.annotation.EnableTransactionManagement;
 import org.springframework.transaction.annotation.Transactional;
+import org.springframework.transaction.support.TransactionTemplate;
 
 /** A test class that existed before its application used Primacy: it knows nothing of elections. */
 @SpringBootTest
@@ -88,6 +95,34 @@ class OtherDatabaseTest {
     leadership.revoke();
 
     assertThrows(NotLeadingException.class, payments::pay);
+  }
+
+  @Test
+  void theInjectedLeadershipReportsAnActionThatOutlivesIt(@Autowired Leadership current) {
+    assertThrows(
+        NotLeadingException.class,
+        () ->
+            current.whileHeld(
+                () -> {
+                  leadership.revoke();
+                  return "paid";
+                }));
+  }
+
+  @Test
+  void withoutAFenceTheGuardStillRefusesAReleasedLock(
+      @Autowired Elections elections,
+      @Autowired LockGuard guard,
+      @Autowired PlatformTransactionManager manager)
+      throws Exception {
+    TransactionTemplate transactions = new TransactionTemplate(manager);
+    HeldLock lock =
+        elections.locks("coins").tryLock(Set.of("a"), "flow", Duration.ofMinutes(1)).orElseThrow();
+    transactions.executeWithoutResult(status -> guard.guard(lock));
+    lock.close();
+    assertThrows(
+        PessimisticLockingFailureException.class,
+        () -> transactions.executeWithoutResult(status -> guard.guard(lock)));
   }
 
   @Test

@@ -10,6 +10,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import io.primacy.election.Elections;
 import io.primacy.election.HeldLock;
 import io.primacy.election.Locks;
+import io.primacy.election.Timing;
 import io.primacy.election.spi.Environment;
 import io.primacy.election.tck.sim.SimulatedStore;
 import io.primacy.mysql.MysqlServer;
@@ -25,9 +26,11 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.locks.Lock;
+import org.aopalliance.intercept.MethodInterceptor;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.springframework.aop.framework.ProxyFactory;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
 import org.springframework.context.annotation.Bean;
@@ -41,6 +44,7 @@ import org.springframework.jdbc.support.JdbcTransactionManager;
 import org.springframework.transaction.IllegalTransactionStateException;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
+import org.springframework.transaction.support.TransactionSynchronizationUtils;
 import org.springframework.transaction.support.TransactionTemplate;
 import org.springframework.util.ClassUtils;
 
@@ -211,6 +215,32 @@ final class LocksTest {
     }
   }
 
+  /* In a JTA transaction that Spring did not begin, afterCommit comes before the real commit. */
+  @Test
+  void aClosedLockIsReleasedOnlyWhenAForeignTransactionEndsEvenIfAnotherReleaseFails()
+      throws Exception {
+    try (Elections elections = store.elections("n1", Timing.ofLease(ofMinutes(2)))) {
+      Locks coins = new TransactionalLocks(elections.locks("coins"));
+      TransactionSynchronizationManager.initSynchronization();
+      TransactionSynchronizationManager.setActualTransactionActive(true);
+      try {
+        TransactionEnd.forCurrentTransaction()
+            .onEnd(
+                status -> {
+                  throw new IllegalMonitorStateException("thrown by a test");
+                });
+        coins.tryLock(Set.of("a"), "flow", ofMinutes(1)).orElseThrow().close();
+        TransactionSynchronizationUtils.triggerAfterCommit();
+        assertThat(tryLock(coins, ZERO)).isEmpty();
+        TransactionEnd.forCurrentTransaction()
+            .afterCompletion(TransactionSynchronization.STATUS_COMMITTED);
+      } finally {
+        TransactionSynchronizationManager.clear();
+      }
+      lock(coins).close();
+    }
+  }
+
   @Test
   void aCancelledRequestLeavesNoLock() {
     try (Instance instance = Instance.start(store, "n1", Plain.class, LONG_LEASE)) {
@@ -220,6 +250,26 @@ final class LocksTest {
       first.close();
 
       lock(coins).close();
+    }
+  }
+
+  @Test
+  void aLockThatIsGrantedWhileItsRequestIsCancelledIsReleased() {
+    try (Elections elections = store.elections("n1")) {
+      CompletableFuture<Optional<HeldLock>> grant =
+          new CompletableFuture<>() {
+            @Override
+            public boolean cancel(boolean interrupts) {
+              complete(Optional.of(lock(elections.locks("coins"))));
+              return false;
+            }
+          };
+      Locks late = ProxyFactory.getProxy(Locks.class, (MethodInterceptor) call -> grant);
+      new TransactionalLocks(late)
+          .tryLockAsync(Set.of("a"), "flow", ZERO)
+          .toCompletableFuture()
+          .cancel(true);
+      assertThat(grant.join().orElseThrow().isHeld()).isFalse();
     }
   }
 
@@ -235,6 +285,8 @@ final class LocksTest {
           status -> {
             unlocked.lock();
             unlocked.unlock();
+            assertThat(busy.tryLock()).isFalse();
+            assertThatThrownBy(busy::unlock).isInstanceOf(IllegalMonitorStateException.class);
 
             assertThatThrownBy(busy::lockInterruptibly)
                 .isInstanceOf(CannotAcquireLockException.class);

@@ -3,7 +3,10 @@ package io.primacy.spring.internal.tx;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.zaxxer.hikari.HikariDataSource;
+import io.primacy.fence.jdbc.FencedConnection;
 import java.lang.reflect.Modifier;
+import java.sql.Connection;
+import java.sql.SQLException;
 import java.util.List;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.Test;
@@ -14,7 +17,7 @@ import org.springframework.jdbc.datasource.DriverManagerDataSource;
 import org.springframework.jdbc.datasource.LazyConnectionDataSourceProxy;
 import org.springframework.util.ReflectionUtils;
 
-/** Tests which fields of a data source its proxy gets. */
+/** Tests the fields and connections of the proxy of a data source. */
 final class DataSourceProxyTest {
 
   static class Regional extends DriverManagerDataSource {
@@ -47,5 +50,13 @@ final class DataSourceProxyTest {
     assertThat(proxy.regions).containsExactly("north");
     assertThat(proxy.tenants).containsExactly("shop");
     assertThat(proxy.shards).containsExactly("one");
+  }
+
+  @Test
+  void aConnectionWithOtherCredentialsIsFencedToo() throws SQLException {
+    DataSource proxy = (DataSource) DataSourceProxy.of(new DriverManagerDataSource("jdbc:h2:mem:"));
+    try (Connection connection = proxy.getConnection("auditor", "")) {
+      assertThat(connection).isInstanceOf(FencedConnection.class);
+    }
   }
 }

@@ -3,10 +3,13 @@ package io.primacy.spring.internal.tx;
 import static io.primacy.testing.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
+import static org.assertj.core.api.Assertions.fail;
 
 import com.zaxxer.hikari.HikariDataSource;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.primacy.election.FencingToken;
+import io.primacy.election.Leadership;
 import io.primacy.election.NotLeadingException;
 import io.primacy.election.spi.Environment;
 import io.primacy.election.tck.sim.SimulatedStore;
@@ -15,13 +18,19 @@ import io.primacy.postgres.PostgresServer;
 import io.primacy.spring.Instance;
 import io.primacy.spring.LeaderOnly;
 import io.primacy.spring.PrimacyAutoConfiguration;
+import io.primacy.spring.internal.lifecycle.PrimacyLifecycle;
+import io.primacy.spring.internal.methods.ManualLeadership;
+import io.primacy.testing.Fields;
 import jakarta.persistence.EntityManagerFactory;
 import java.lang.reflect.Proxy;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.concurrent.Callable;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import javax.sql.DataSource;
@@ -50,6 +59,7 @@ import org.springframework.jdbc.datasource.LazyConnectionDataSourceProxy;
 import org.springframework.jdbc.datasource.lookup.AbstractRoutingDataSource;
 import org.springframework.jdbc.support.JdbcTransactionManager;
 import org.springframework.transaction.PlatformTransactionManager;
+import org.springframework.transaction.TransactionDefinition;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.transaction.support.TransactionTemplate;
@@ -121,6 +131,19 @@ final class FencedConnectionsTest {
   @Import({WithoutFencedMethods.class, Leader.class})
   static class WithJdbc {}
 
+  static class Reporter {
+
+    @LeaderOnly(value = "reports", fenced = true)
+    public boolean work(Work work) throws Exception {
+      work.run();
+      return true;
+    }
+  }
+
+  @Configuration
+  @Import({WithJdbc.class, Reporter.class})
+  static class WithTwoElections {}
+
   static final class Unwrappable extends DelegatingDataSource {
     Unwrappable(DataSource target) {
       super(target);
@@ -155,6 +178,8 @@ final class FencedConnectionsTest {
             "n1",
             application,
             "spring.datasource.url=" + server.url(),
+            "primacy.elections=payments"
+                + (application == WithTwoElections.class ? ",reports" : ""),
             "primacy.election.timing.lease=2m");
     leader = instance.bean(Leader.class);
     transactions = new TransactionTemplate(instance.bean(PlatformTransactionManager.class));
@@ -308,7 +333,62 @@ final class FencedConnectionsTest {
                     }))
         .hasCauseInstanceOf(SQLException.class);
     assertStopped(() -> inTransaction(this::insert));
+    // Spring commits what a callback writes after the end of a transaction when it resets the
+    // connection.
+    List<Throwable> refusals = new ArrayList<>();
+    TransactionSynchronization callback =
+        new TransactionSynchronization() {
+          @Override
+          public void afterCompletion(int status) {
+            refusals.add(catchThrowable(() -> leader.work(FencedConnectionsTest.this::insert)));
+          }
+        };
+    inTransaction(() -> TransactionSynchronizationManager.registerSynchronization(callback));
+    assertThat(refusals).singleElement().isInstanceOf(NotLeadingException.class);
     assertThat(rows("entry")).isZero();
+  }
+
+  @Test
+  void theFenceOfAMethodCoversTheMethodsThatItCallsAndWhatFollowsThem() throws Exception {
+    chosen.set(server.dataSource());
+    start(WithTwoElections.class);
+    Reporter reporter = instance.bean(Reporter.class);
+    Work write = () -> inTransaction(this::insert);
+    await("reports run")
+        .ignoreException(NotLeadingException.class)
+        .until(() -> reporter.work(() -> {}));
+
+    replaceLeader();
+
+    assertStopped(() -> reporter.work(write));
+    assertStopped(
+        () -> {
+          reporter.work(() -> {});
+          FenceScope.runOutside(() -> {});
+          inTransaction(() -> fail("A former leader must not even begin its work."));
+        });
+    assertThat(rows("entry")).isZero();
+  }
+
+  @Test
+  void aMethodOfAnEndedLeadershipBeginsNoTransaction() throws Exception {
+    start(server.dataSource(), true);
+    Callable<Object> body = () -> transactions.execute(status -> fail("It has begun."));
+    long token = instance.awaitLeadership().token().value();
+    ManualLeadership ended = new ManualLeadership("payments", token + 1);
+    var fence =
+        Fields.get(
+            instance.bean(PrimacyLifecycle.class), "fencedTransactions", FencedTransactions.class);
+    assertThatThrownBy(() -> fence.call(Work.class.getMethod("run"), ended, body))
+        .as("with the entry of another leadership")
+        .isInstanceOf(NotLeadingException.class);
+
+    ended.expire();
+    Leadership held = new ManualLeadership("reports", 1);
+    Callable<Object> nested = () -> new FenceScope(held, null, warning -> {}).call(body);
+    assertThatThrownBy(() -> new FenceScope(ended, null, warning -> {}).call(nested))
+        .as("inside a method of another election, in a database without a fence")
+        .isInstanceOf(NotLeadingException.class);
   }
 
   @Test
@@ -361,6 +441,15 @@ final class FencedConnectionsTest {
         .hasStackTraceContaining("A fence protects one database");
     replaceLeader();
     assertStopped(insertFor(tenant, "north"));
+    TransactionTemplate savepoint = new TransactionTemplate(transactions.getTransactionManager());
+    savepoint.setPropagationBehavior(TransactionDefinition.PROPAGATION_NESTED);
+    assertStopped(
+        () ->
+            inTransaction(
+                () -> {
+                  insertFor(tenant, "north").run();
+                  savepoint.executeWithoutResult(status -> {});
+                }));
 
     assertThat(rows("north.entry")).isEqualTo(1);
     assertThat(rows("entry")).isZero();

@@ -14,12 +14,15 @@ import java.sql.SQLException;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicInteger;
 import javax.sql.DataSource;
+import org.aopalliance.intercept.MethodInterceptor;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.aop.framework.ProxyFactory;
+import org.springframework.aop.target.SingletonTargetSource;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DelegatingDataSource;
 import org.springframework.jdbc.datasource.LazyConnectionDataSourceProxy;
@@ -84,6 +87,32 @@ final class LostConnectionTest {
     assertThat(LostConnection.isLost(connection)).isTrue();
 
     assertThat(waits).hasValue(0);
+  }
+
+  /* Spring skips the rollback of a lost connection, and its next user would commit the work. */
+  @Test
+  void aConnectionCountsAsLostOnlyOnceItIsClosed() throws Exception {
+    try (Connection real = server.dataSource().getConnection()) {
+      assertThat(LostConnection.isLost(failingValidation(real, /* throwsInstead= */ true)))
+          .isFalse();
+      assertThat(LostConnection.isLost(failingValidation(real, /* throwsInstead= */ false)))
+          .isTrue();
+      assertThat(real.isClosed()).isTrue();
+    }
+  }
+
+  private static Connection failingValidation(Connection real, boolean throwsInstead) {
+    ProxyFactory proxy = new ProxyFactory(Connection.class, new SingletonTargetSource(real));
+    proxy.addAdvice(
+        (MethodInterceptor)
+            call -> {
+              boolean isValidation = call.getMethod().getName().equals("isValid");
+              if (isValidation && throwsInstead) {
+                throw new SQLException("thrown by a test");
+              }
+              return isValidation ? Boolean.FALSE : call.proceed();
+            });
+    return (Connection) proxy.getProxy();
   }
 
   private static DataSource lazyWithAnEmptyPool(AtomicInteger waits) {
