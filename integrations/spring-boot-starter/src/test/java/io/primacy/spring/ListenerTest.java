@@ -157,6 +157,7 @@ final class ListenerTest {
         assertThat(running(second)).containsExactly("everywhere");
         var payments =
             first.bean(KafkaListenerEndpointRegistry.class).getListenerContainer("payments");
+        assertThat(payments.isAutoStartup()).as("or a standby would start it briefly").isFalse();
         assertThat(payments.getContainerProperties().isStopImmediate())
             .as("the rest of a poll is left to the next leader")
             .isTrue();

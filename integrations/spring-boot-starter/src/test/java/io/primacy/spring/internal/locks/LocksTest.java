@@ -10,7 +10,6 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import io.primacy.election.Elections;
 import io.primacy.election.HeldLock;
 import io.primacy.election.Locks;
-import io.primacy.election.Timing;
 import io.primacy.election.spi.Environment;
 import io.primacy.election.tck.sim.SimulatedStore;
 import io.primacy.mysql.MysqlServer;
@@ -219,8 +218,9 @@ final class LocksTest {
   @Test
   void aClosedLockIsReleasedOnlyWhenAForeignTransactionEndsEvenIfAnotherReleaseFails()
       throws Exception {
-    try (Elections elections = store.elections("n1", Timing.ofLease(ofMinutes(2)))) {
-      Locks coins = new TransactionalLocks(elections.locks("coins"));
+    String drain = "primacy.election.timing.drain-limit=1s";
+    try (Instance instance = Instance.start(store, "n1", Plain.class, LONG_LEASE, drain)) {
+      Locks coins = coins(instance);
       TransactionSynchronizationManager.initSynchronization();
       TransactionSynchronizationManager.setActualTransactionActive(true);
       try {

@@ -470,6 +470,13 @@ final class LeaderMethodsTest {
   }
 
   @Test
+  void aMessageIsNotAcknowledgedIfItsMethodReturnsAfterAnInterrupt() {
+    start();
+    Runnable cut = () -> work().interrupt("the time is up.", /* includeInterrupted= */ false);
+    assertRefused(() -> deliver(() -> call(DIRECT, cut)));
+  }
+
+  @Test
   void aContainerStopsBeforeItsNextMessageIfTheLeaseEndsDuringOne() {
     Container container = new Container();
     methods.listeners().add(container, List.of(RUN), /* autoStartup= */ true);
