@@ -308,7 +308,10 @@ final class JmsListenerTest {
   @Test
   @Tag("slow")
   void settingsThatCanLoseMessagesAreReported(CapturedOutput output) {
-    start("n1", Managed.class, "safe=false").close();
+    try (Instance instance = start("n1", Managed.class, "safe=false")) {
+      // Otherwise Spring discards an acknowledged message that arrives during a handover.
+      assertThat(container(instance)).extracting("acceptMessagesWhileStopping").isEqualTo(true);
+    }
     assertThat(output)
         .containsPattern("Payouts.pay.*spring.jms.listener.session.transacted=true")
         .containsPattern("Payouts.pay.*not durable");

@@ -295,7 +295,8 @@ final class FencedConnectionsTest {
     assertStopped(
         () -> {
           store.loseLeadershipNow("n1");
-          insert();
+          // Code that retries or skips after an SQL error must not carry on.
+          assertThatThrownBy(this::insert).isInstanceOf(NotLeadingException.class);
         });
     assertThat(rows("entry")).isEqualTo(3);
   }
