@@ -106,11 +106,13 @@ final class LostConnectionTest {
     proxy.addAdvice(
         (MethodInterceptor)
             call -> {
-              boolean isValidation = call.getMethod().getName().equals("isValid");
-              if (isValidation && throwsInstead) {
+              if (!call.getMethod().getName().equals("isValid")) {
+                return call.proceed();
+              }
+              if (throwsInstead) {
                 throw new SQLException("thrown by a test");
               }
-              return isValidation ? Boolean.FALSE : call.proceed();
+              return false;
             });
     return (Connection) proxy.getProxy();
   }

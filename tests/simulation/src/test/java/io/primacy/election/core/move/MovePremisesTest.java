@@ -47,12 +47,12 @@ class MovePremisesTest extends StoresFixture {
   private static final RecordKey LIST = KeyList.listKeyFor(LEDGER);
   private static final StoreState LEAVING = FIRST.leaving(ARRIVING, BASE, "the second store");
   private static final StoreState THIRD = StoreState.reserved("third", ARRIVED, "the second store");
-  private static final Exception OUTAGE = new BackendException("thrown by a test");
 
   /** The base of an old store that the elections were moved into earlier. */
   private static final long EARLIER_BASE = 1L << 44;
 
   private final ManualStore old = new ManualStore();
+  private final Exception outage = new BackendException("thrown by a test");
 
   MovePremisesTest() {
     set(old, FIRST);
@@ -87,7 +87,7 @@ class MovePremisesTest extends StoresFixture {
   @Test
   void aKeyIsListedBeforeItsRecordIsCreated() {
     old.beforeChange.put(LIST, () -> list(LIST, JOBS));
-    old.beforeChange.put(LEDGER, () -> old.outageAfterWrite = OUTAGE);
+    old.beforeChange.put(LEDGER, () -> old.outageAfterWrite = outage);
     assertUnknown(write(0));
     assertThat(old.contains(LEDGER)).isTrue();
     assertThat(KeyList.decode(old.find(LIST)).keys()).contains("elections/ledger");
@@ -157,7 +157,7 @@ class MovePremisesTest extends StoresFixture {
   void aRecordWhoseTransferFailedDoesNotCountAsAbsent() {
     set(old, LEAVING);
     old.put(LEDGER, "other");
-    store.beforeChange.put(LEDGER, () -> store.writeFailure = OUTAGE);
+    store.beforeChange.put(LEDGER, () -> store.writeFailure = outage);
     assertUnknown(write(0));
     store.writeFailure = null;
     assertThat(write(0)).isEqualTo(new WriteOutcome.Conflict(other(versionInNewStore())));
