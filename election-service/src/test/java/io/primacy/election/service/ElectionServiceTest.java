@@ -7,7 +7,11 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.primacy.election.Candidacy;
+import io.primacy.election.ConfigurationException;
+import io.primacy.election.Contender;
 import io.primacy.election.Elections;
+import io.primacy.election.service.LifecycleSettings.WhenStuck;
+import io.primacy.election.service.health.DatabaseConfig;
 import io.primacy.election.service.health.HealthCheck;
 import io.primacy.election.service.health.NamedCheck;
 import io.primacy.election.service.health.Schedule;
@@ -22,8 +26,10 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/** Closing in spite of failing extensions and interrupts. */
+/** Starting, changing and closing a service, also with failing extensions and interrupts. */
 @Timeout(300)
 class ElectionServiceTest {
 
@@ -81,6 +87,84 @@ class ElectionServiceTest {
 
     assertTrue(Thread.interrupted());
     assertEquals(List.of("stopped"), log);
+  }
+
+  @Test
+  void allChecksHoldTheNodeBackBeforeItBecomesACandidate() {
+    DatabaseConfig.Server server =
+        new DatabaseConfig.Server("pg1", true, limit -> DatabaseConfig.Role.PRIMARY);
+    NodeExtension campaigns =
+        new NodeExtension() {
+          @Override
+          public Contender wrap(String election, Contender contender) {
+            log.add("campaigns");
+            return contender;
+          }
+        };
+
+    try (ElectionService service =
+        ElectionService.builder(elections)
+            .candidate("ledger", Candidacy.plain())
+            .healthCheck(new NamedCheck("queue", Set.of(), Schedule.DEFAULT, new Queue()))
+            .database(new DatabaseConfig(List.of(server), Schedule.DEFAULT, 0, Set.of()))
+            .extension(campaigns)
+            .extension(new Working())
+            .build()) {
+      service.start();
+    }
+
+    assertThat(log).containsSubsequence("queue false", "database false", "campaigns");
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void componentsStopBeforeExtensionsAreClosed(boolean onlyLeaves) {
+    ElectionService service =
+        ElectionService.builder(elections)
+            .candidate("ledger", Candidacy.plain())
+            .components("ledger", new FakeComponent("journal", log))
+            .extension(new Working())
+            .build();
+    service.start();
+    await().until(() -> service.status().election("ledger").isActive());
+
+    if (onlyLeaves) {
+      service.leave();
+    } else {
+      service.close();
+    }
+
+    assertThat(log).map(line -> line.split(" ", -1)[0]).endsWith("stop", "closed");
+  }
+
+  @Test
+  void changedLimitsApplyUnlessTheyExceedTheDrainLimit() {
+    CountDownLatch release = new CountDownLatch(1);
+    Duration tooLong = elections.config().timing().drainLimit().minusMillis(1);
+    LifecycleSettings refused = new LifecycleSettings(Rehearsal.LONG, tooLong, WhenStuck.REPORT);
+    ElectionService.Builder builder =
+        ElectionService.builder(elections)
+            .candidate("ledger", Candidacy.plain())
+            .components(
+                "ledger",
+                new FakeComponent("journal", log).stops(FakeComponent.deafUntil(release)),
+                new FakeComponent("listener", log).stops(FakeComponent.deafUntil(release)));
+    try (ElectionService service = builder.build()) {
+      service.start();
+      await().until(() -> service.status().election("ledger").isActive());
+
+      service.configure(new LifecycleSettings(Rehearsal.LONG, Duration.ZERO, WhenStuck.REPORT));
+      assertThrows(ConfigurationException.class, () -> service.configure(refused));
+      service.configure("ledger", Candidacy.plain().withEligible(false));
+
+      await()
+          .until(
+              () -> service.status().election("ledger").state().detail(),
+              "listener did not stop within 0 ms"::equals);
+    } finally {
+      release.countDown();
+    }
+    assertThrows(ConfigurationException.class, builder.lifecycle(refused)::build);
   }
 
   private ElectionService service(Failing failing) {

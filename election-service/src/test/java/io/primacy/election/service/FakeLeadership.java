@@ -7,10 +7,12 @@ import java.time.Duration;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicInteger;
 
 /** A leadership that ends when the test says so. */
 final class FakeLeadership implements Leadership {
 
+  final AtomicInteger leaseChecks = new AtomicInteger();
   private final long token;
   private final CompletableFuture<EndReason> ending = new CompletableFuture<>();
   private final CompletableFuture<EndReason> ended = new CompletableFuture<>();
@@ -54,6 +56,7 @@ final class FakeLeadership implements Leadership {
 
   @Override
   public Duration remaining() {
+    leaseChecks.incrementAndGet();
     return held ? Duration.ofSeconds(1) : Duration.ZERO;
   }
 

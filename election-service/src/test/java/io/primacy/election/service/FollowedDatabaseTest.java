@@ -26,6 +26,8 @@ import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Two sites, each with a node and a database server. The work fails while no server is writable.
@@ -112,6 +114,25 @@ class FollowedDatabaseTest {
         .noneMatch(change -> change.cause().equals("failback"));
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"", "unreachable", "north and south"})
+  void noElectionHasALeaderUnlessExactlyOneServerIsWritable(String primaries) {
+    start("north");
+    assertThat(leader()).isEqualTo("north");
+
+    primary = primaries;
+    pass(20);
+
+    assertThat(leader()).isEqualTo("nobody");
+    assertThat(nodes.get("north").election("reports").leadership()).isEmpty();
+
+    primary = "north";
+    pass(20);
+
+    assertThat(leader()).isEqualTo("north");
+    assertThat(nodes.get("north").election("reports").leadership()).isPresent();
+  }
+
   /* The node at that site takes over too early, so the other one ends up leading. */
   private void switchOverTo(String site) {
     primary = "";
@@ -134,17 +155,14 @@ class FollowedDatabaseTest {
     nodes.put(site, elections);
     List<DatabaseConfig.Server> servers =
         SITES.stream()
-            .map(
-                each ->
-                    new DatabaseConfig.Server(
-                        each,
-                        each.equals(site),
-                        limit -> each.equals(primary) ? Role.PRIMARY : Role.STANDBY))
+            .map(each -> new DatabaseConfig.Server(each, each.equals(site), limit -> role(each)))
             .toList();
     ElectionService.builder(elections)
         .environment(time)
         .candidate(
             "ledger", Candidacy.plain().withFailback(new Failback(Duration.ofSeconds(30), 12)))
+        .candidate(
+            "reports", Candidacy.plain().withFailback(new Failback(Duration.ofSeconds(30), 12)))
         .contender("ledger", work(site))
         .database(
             new DatabaseConfig(
@@ -155,6 +173,13 @@ class FollowedDatabaseTest {
         .build()
         .start();
     pass(3);
+  }
+
+  private Role role(String site) throws IOException {
+    if (primary.equals("unreachable")) {
+      throw new IOException("connection refused");
+    }
+    return primary.contains(site) ? Role.PRIMARY : Role.STANDBY;
   }
 
   private Contender work(String site) {

@@ -1,9 +1,13 @@
 package io.primacy.election.service;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.primacy.election.EndReason;
 import io.primacy.election.service.LifecycleSettings.WhenStuck;
+import io.primacy.election.service.health.DatabaseAffinity;
+import io.primacy.election.service.health.DatabaseConfig;
+import io.primacy.election.service.health.DatabaseConfig.Role;
 import io.primacy.election.service.health.HealthCheck;
 import io.primacy.election.service.health.HealthMonitor;
 import io.primacy.election.service.health.NamedCheck;
@@ -15,6 +19,8 @@ import io.primacy.election.spi.TimeSource;
 import io.primacy.election.tck.sim.VirtualTime;
 import java.io.IOException;
 import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -77,6 +83,93 @@ class OutOfMemoryTest {
       assertThat(stepsUntilError).isNotPositive();
       assertThat(play.log).containsExactly("stop listener 5 FAILED", "stop journal 5 FAILED");
     }
+  }
+
+  @Test
+  void theHaltPolicyDoesNotWaitForMemory() throws Exception {
+    try (Rehearsal play = new Rehearsal()) {
+      Lifecycle lifecycle =
+          Lifecycle.of(
+              play.elections,
+              "ledger",
+              List.of(play.journal),
+              () -> {
+                allocate();
+                return new LifecycleSettings(Rehearsal.LONG, Rehearsal.LONG, WhenStuck.HALT);
+              },
+              play::halt);
+      FakeLeadership leadership = new FakeLeadership(5);
+      lifecycle.granted(leadership);
+
+      stepsUntilError = 1;
+      lifecycle.revoked(leadership, EndReason.CLOSED);
+
+      assertThat(play.halts).startsWith("there is no memory to stop the components");
+    }
+  }
+
+  @Test
+  void componentsStopEvenIfTheNewStateCannotBePublished() throws Exception {
+    InstantSource clock =
+        () -> {
+          allocate();
+          return Instant.EPOCH;
+        };
+    try (Rehearsal play = new Rehearsal()) {
+      Lifecycle lifecycle =
+          new Lifecycle(play.elections, "ledger", play.runner(Thread::new, play.journal), clock);
+      FakeLeadership leadership = new FakeLeadership(5);
+      lifecycle.granted(leadership);
+
+      stepsUntilError = 1;
+      assertThrows(OutOfMemoryError.class, () -> lifecycle.revoked(leadership, EndReason.FAILED));
+
+      assertThat(play.log).endsWith("stop journal 5 FAILED");
+    }
+  }
+
+  @Test
+  void theLossOfTheDatabaseIsReportedAgain() {
+    List<Boolean> reports = new ArrayList<>();
+    DatabaseAffinity.Listener listener =
+        new DatabaseAffinity.Listener() {
+          @Override
+          public void unavailable(String reason) {
+            allocate();
+            reports.add(false);
+          }
+
+          @Override
+          public void available() {
+            reports.add(true);
+          }
+
+          @Override
+          public void moved(boolean local) {}
+        };
+    DatabaseConfig.Server server =
+        new DatabaseConfig.Server(
+            "pg1",
+            true,
+            limit -> {
+              if (!reports.contains(true)) {
+                return Role.PRIMARY;
+              }
+              if (!isDiskFull) {
+                isDiskFull = true;
+                stepsUntilError = 2; // The answer reaches the loop, and its report fails.
+              }
+              return Role.STANDBY;
+            });
+    Schedule schedule = new Schedule(Duration.ofSeconds(5), Duration.ofSeconds(2), 1, 1);
+    DatabaseConfig config = new DatabaseConfig(List.of(server), schedule, 0, Set.of());
+
+    try (DatabaseAffinity database = new DatabaseAffinity(config, new Allocating(), listener)) {
+      database.start();
+      time.advance(Duration.ofMinutes(1));
+    }
+
+    assertThat(reports).containsExactly(false, true, false);
   }
 
   /* The steps are the timer, the call, its timeout, its answer, and the report. */

@@ -4,6 +4,7 @@ import io.primacy.election.Candidacy;
 import io.primacy.election.Elections;
 import io.primacy.election.Timing;
 import io.primacy.election.internal.LogWriter;
+import io.primacy.election.internal.ReportingContender;
 import io.primacy.election.service.LifecycleSettings.WhenStuck;
 import io.primacy.election.tck.sim.SimulatedStore;
 import io.primacy.election.tck.sim.VirtualTime;
@@ -30,18 +31,27 @@ final class Rehearsal implements AutoCloseable {
   final List<String> log = new CopyOnWriteArrayList<>();
   final List<String> states = new CopyOnWriteArrayList<>();
   final List<String> halts = new CopyOnWriteArrayList<>();
+  final List<Duration> timesLeftAtHalt = new CopyOnWriteArrayList<>();
   final CountDownLatch release = new CountDownLatch(1);
   final FakeComponent journal = new FakeComponent("journal", log);
   final FakeComponent listener = new FakeComponent("listener", log);
   final FakeComponent scheduler = new FakeComponent("scheduler", log);
 
   private final SimulatedStore store = SimulatedStore.in(VirtualTime.seeded(7));
-  final Elections elections = store.elections("n1", timing());
+  final Elections elections;
   private volatile LifecycleSettings settings = new LifecycleSettings(LONG, LONG, WhenStuck.REPORT);
 
   /* A drain limit for tests in real time. */
-  private static Timing timing() {
-    Timing usual = Timing.ofLease(SimulatedStore.LEASE);
+  Rehearsal() {
+    this(SimulatedStore.LEASE, Duration.ofSeconds(3));
+  }
+
+  Rehearsal(Duration lease, Duration drainLimit) {
+    elections = store.elections("n1", timing(lease, drainLimit));
+  }
+
+  private static Timing timing(Duration lease, Duration drainLimit) {
+    Timing usual = Timing.ofLease(lease);
     return new Timing(
         usual.lease(),
         usual.renewEvery(),
@@ -49,7 +59,7 @@ final class Rehearsal implements AutoCloseable {
         usual.clockDrift(),
         usual.margin(),
         usual.stagger(),
-        Duration.ofSeconds(3));
+        drainLimit);
   }
 
   Rehearsal with(Duration startLimit, Duration stopLimit, WhenStuck whenStuck) {
@@ -59,24 +69,27 @@ final class Rehearsal implements AutoCloseable {
 
   Lifecycle lifecycle(FakeComponent... components) {
     return heard(
-        Lifecycle.of(
-            elections,
-            "ledger",
-            List.of(components),
-            () -> settings,
-            (why, timeLeft) -> halts.add(why)));
+        Lifecycle.of(elections, "ledger", List.of(components), () -> settings, this::halt));
   }
 
   Lifecycle lifecycle(ThreadFactory threads, FakeComponent... components) {
-    ComponentRunner work =
-        new ComponentRunner(
-            List.of(components),
-            () -> settings,
-            elections.config().timing(),
-            (why, timeLeft) -> halts.add(why),
-            new LogWriter(),
-            threads);
-    return heard(new Lifecycle(elections, "ledger", work, InstantSource.system()));
+    return heard(
+        new Lifecycle(elections, "ledger", runner(threads, components), InstantSource.system()));
+  }
+
+  ComponentRunner runner(ThreadFactory threads, FakeComponent... components) {
+    return new ComponentRunner(
+        List.of(components),
+        () -> settings,
+        elections.config().timing(),
+        this::halt,
+        new LogWriter(),
+        threads);
+  }
+
+  void halt(String why, Duration timeLeft) {
+    timesLeftAtHalt.add(timeLeft);
+    halts.add(why);
   }
 
   Lifecycle heard(Lifecycle lifecycle) {
@@ -107,6 +120,11 @@ final class Rehearsal implements AutoCloseable {
           }
         },
         OwnThread::start);
+  }
+
+  /** Returns the lifecycle as the election sees it. */
+  static ReportingContender reporting(Lifecycle lifecycle) {
+    return (ReportingContender) lifecycle.asReportingContender(lifecycle);
   }
 
   /** Makes a node a candidate, as {@link ElectionService#start} does. */

@@ -3,12 +3,17 @@ package io.primacy.election.service;
 import static io.primacy.testing.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.primacy.election.Candidacy;
 import io.primacy.election.EndReason;
 import io.primacy.election.Leadership;
 import io.primacy.election.service.LifecycleSettings.WhenStuck;
+import io.primacy.testing.Fields;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -19,6 +24,9 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** Components that do not return in time. */
 @Timeout(300)
@@ -83,6 +91,74 @@ class StuckComponentTest {
         .until(() -> succeeds(lifecycle, new FakeLeadership(token.incrementAndGet())));
     assertEquals(LifecycleState.Phase.ACTIVE, lifecycle.state().phase());
     assertEquals(1, play.log.stream().filter("stop journal 5 LEASE_EXPIRED"::equals).count());
+  }
+
+  @Test
+  void anAbandonedStartFailsAndStaysStuckUntilItsLateStopHasEnded() throws Exception {
+    play.with(Rehearsal.SHORT, Duration.ZERO, WhenStuck.REPORT);
+    Lifecycle lifecycle = play.lifecycle(play.journal, play.listener);
+    CompletableFuture<Boolean> stuckWhileStopping = new CompletableFuture<>();
+    play.journal.starts(FakeComponent.deafUntil(play.release));
+    play.journal.stops(
+        activation -> {
+          stuckWhileStopping.complete(Rehearsal.reporting(lifecycle).hasStuckWork());
+          throw new AssertionError("thrown by the test");
+        });
+
+    Exception thrown = assertThrows(Exception.class, () -> lifecycle.granted(leadership));
+    lifecycle.revoked(leadership, EndReason.HANDED_OVER);
+    leadership.end(EndReason.HANDED_OVER);
+    play.release.countDown();
+
+    assertEquals("journal did not start within 200 ms, and did not return", thrown.getMessage());
+    assertTrue(stuckWhileStopping.get());
+    await("freed").until(() -> !Rehearsal.reporting(lifecycle).hasStuckWork());
+    assertThat(play.log)
+        .containsExactly("start journal 5", "started journal 5", "stop journal 5 LEASE_EXPIRED");
+  }
+
+  @Test
+  void anAbandonedStartThatThrowsIsNotStopped() throws Exception {
+    play.with(Rehearsal.LONG, Duration.ZERO, WhenStuck.REPORT);
+    play.journal.starts(
+        activation -> {
+          leadership.end(EndReason.FENCED);
+          FakeComponent.deafUntil(play.release).run(activation);
+          throw new IOException("port in use");
+        });
+    Lifecycle lifecycle = play.lifecycle(play.journal);
+    lifecycle.granted(leadership);
+    lifecycle.revoked(leadership, EndReason.FENCED);
+
+    play.release.countDown();
+
+    await("freed").until(() -> !Rehearsal.reporting(lifecycle).hasStuckWork());
+    assertThat(play.log).containsExactly("start journal 5");
+  }
+
+  @Test
+  void aNodeStaysStuckUntilItsLastComponentHasReturned() throws Exception {
+    play.with(Rehearsal.LONG, Duration.ZERO, WhenStuck.REPORT);
+    CountDownLatch releaseListener = new CountDownLatch(1);
+    play.listener.stops(FakeComponent.deafUntil(releaseListener));
+    play.journal.stops(FakeComponent.deafUntil(play.release));
+    Lifecycle lifecycle = play.lifecycle(play.journal, play.listener);
+    CandidacyController node = new CandidacyController(play.elections, "ledger", Candidacy.plain());
+    lifecycle.onChange(node);
+    lifecycle.granted(leadership);
+    lifecycle.revoked(leadership, EndReason.HANDED_OVER);
+
+    releaseListener.countDown();
+
+    await("freed").until(() -> !node.candidacy().attributes().toString().contains("listener"));
+    assertFalse(node.candidacy().eligible());
+    assertTrue(Rehearsal.reporting(lifecycle).hasStuckWork());
+    assertEquals(LifecycleState.Phase.FAILED, lifecycle.state().phase());
+
+    play.release.countDown();
+
+    await("eligible").until(() -> node.candidacy().eligible());
+    assertThat(play.log).filteredOn(line -> line.startsWith("stop")).hasSize(2);
   }
 
   @Test
@@ -165,6 +241,8 @@ class StuckComponentTest {
 
     assertEquals(
         List.of("listener did not stop within 200 ms in activation 5 of 'ledger'"), play.halts);
+    // The lease is checked every 10 ms. That counts the time allowed, and load only lowers it.
+    assertThat(leadership.leaseChecks).hasValueLessThan(25);
   }
 
   @Test
@@ -180,6 +258,80 @@ class StuckComponentTest {
 
     // 2700 ms in total, of which the listener took 1000 ms.
     assertHalted("journal did not stop within 1?[0-9]{1,3} ms");
+  }
+
+  @Test
+  void theSharedDrainLimitBeginsWithTheRequestToHandOver() throws Exception {
+    play.with(Rehearsal.LONG, Duration.ofSeconds(1), WhenStuck.HALT);
+    CompletableFuture<Activation> activation = new CompletableFuture<>();
+    play.listener.starts(activation::complete).stops(FakeComponent.deafUntil(play.release));
+    Lifecycle lifecycle = play.lifecycle(play.listener);
+    lifecycle.granted(leadership);
+    leadership.ask(EndReason.HANDED_OVER);
+
+    // Nine tenths of the drain limit pass before the election calls revoked.
+    Fields.set(activation.get(), "cancelledAt", System.nanoTime() - 2_700_000_000L);
+    lifecycle.revoked(leadership, EndReason.HANDED_OVER);
+
+    assertHalted("listener did not stop within 0 ms");
+    assertThat(play.timesLeftAtHalt.get(0)).isLessThanOrEqualTo(Duration.ofMillis(300));
+  }
+
+  /* The limits are so long that only the lease or its margin can end the wait. */
+  @ParameterizedTest
+  @CsvSource({"start, HANDED_OVER", "start, LEASE_EXPIRED", "stop, HANDED_OVER"})
+  void theHaltPolicyDoesNotWaitForAnInterruptedCallBeyondTheLease(String call, EndReason reason) {
+    Duration hour = Duration.ofHours(1);
+    try (Rehearsal patient = new Rehearsal(Duration.ofSeconds(10), hour)) {
+      FakeComponent.Act hangs =
+          activation -> {
+            leadership.ask(reason);
+            leadership.runOut();
+            FakeComponent.deafUntil(patient.release).run(activation);
+          };
+      Lifecycle lifecycle =
+          patient
+              .with(hour, hour, WhenStuck.HALT)
+              .lifecycle(
+                  call.equals("start")
+                      ? patient.journal.starts(hangs)
+                      : patient.journal.stops(hangs));
+
+      assertTimeoutPreemptively(
+          Rehearsal.LONG.dividedBy(2),
+          () -> {
+            lifecycle.granted(leadership);
+            lifecycle.revoked(leadership, reason);
+          });
+
+      assertThat(patient.halts).singleElement().asString().contains("journal did not", call);
+    }
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"HANDED_OVER", "LEASE_EXPIRED"})
+  void aStopGetsItsTimeEvenIfTheElectionsThreadIsInterrupted(EndReason reason) throws Exception {
+    Thread caller = Thread.currentThread();
+    try (Rehearsal patient = new Rehearsal(Duration.ofMinutes(10), Rehearsal.LONG)) {
+      patient.with(Rehearsal.LONG, Rehearsal.LONG, WhenStuck.HALT);
+      patient.journal.stops(
+          activation -> {
+            await().until(() -> caller.getState() == Thread.State.TIMED_WAITING);
+            patient.log.add("stopped");
+          });
+      Lifecycle lifecycle = patient.lifecycle(patient.journal);
+      lifecycle.granted(leadership);
+      if (!reason.isOrderly()) {
+        leadership.end(reason);
+      }
+
+      caller.interrupt();
+      lifecycle.revoked(leadership, reason);
+
+      assertTrue(Thread.interrupted());
+      assertEquals("stopped", patient.lastSaid());
+      assertEquals(List.of(), patient.halts);
+    }
   }
 
   @Test

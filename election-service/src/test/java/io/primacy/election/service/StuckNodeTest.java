@@ -12,6 +12,7 @@ import io.primacy.election.service.LifecycleSettings.WhenStuck;
 import io.primacy.election.spi.Environment;
 import io.primacy.election.tck.sim.SimulatedStore;
 import io.primacy.testing.JavaCommand;
+import io.primacy.testing.ThreadShortage;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -133,6 +134,25 @@ class StuckNodeTest {
       assertThat(said).contains("stops late\n");
     } finally {
       child.destroyForcibly();
+    }
+  }
+
+  @Test
+  void theProcessHaltsEvenIfNoThreadCanBeCreatedForItsLastLine() throws Exception {
+    Process child =
+        JavaCommand.of(WithoutThreads.class).toProcessBuilder().redirectErrorStream(true).start();
+
+    String said = read(child);
+
+    assertEquals(76, child.waitFor(), said);
+  }
+
+  static final class WithoutThreads {
+    private WithoutThreads() {}
+
+    public static void main(String[] args) {
+      new ThreadShortage().begin();
+      Halt.haltProcess("a test", Duration.ZERO);
     }
   }
 

@@ -11,6 +11,7 @@ import io.primacy.election.service.health.Schedule;
 import io.primacy.election.service.metrics.ElectionMetrics;
 import io.primacy.election.tck.sim.SimulatedStore;
 import io.primacy.election.tck.sim.VirtualTime;
+import io.primacy.testing.Fields;
 import io.primacy.testing.LogCapture;
 import java.io.IOException;
 import java.time.Duration;
@@ -76,6 +77,7 @@ class TroubleTest {
 
     activations.get(0).fail(new IOException("the queue was reset"));
 
+    assertThat(activations.get(0).isCancelled()).isTrue();
     assertThat(isActive()).isFalse();
     assertThat(service.status().election("ledger").state().detail())
         .contains("the queue was reset");
@@ -113,6 +115,24 @@ class TroubleTest {
 
     assertThat(activations).hasSize(2);
     assertThat(gauge("primacy.work.failures")).isZero();
+  }
+
+  @Test
+  void aDeathDuringAHandoverIsNoFailure() {
+    clerk.stops(activation -> activation.fail(new IOException("closed")));
+
+    assertThat(worksAfter(() -> n1.election("ledger").eligible(false))).isFalse();
+
+    assertThat(gauge("primacy.work.failures")).isZero();
+  }
+
+  @Test
+  void aDeathThatCouldNotBeReportedForLackOfMemoryStillStopsTheWork() throws Exception {
+    Fields.set(activations.get(0), "unreportedFailure", new IOException("no memory"));
+
+    time.advance(SOON);
+
+    assertThat(calls).anyMatch(call -> call.matches("stop clerk \\d+ CONTENDER_FAILED"));
   }
 
   @Test

@@ -15,6 +15,7 @@ import com.google.inject.Module;
 import com.google.inject.Stage;
 import com.google.inject.util.Modules;
 import io.primacy.election.Contender;
+import io.primacy.election.ElectionException;
 import io.primacy.election.Elections;
 import io.primacy.election.EndReason;
 import io.primacy.election.FencingToken;
@@ -27,6 +28,7 @@ import io.primacy.election.service.LifecycleSettings;
 import io.primacy.election.service.LifecycleSettings.WhenStuck;
 import io.primacy.election.service.NodeExtension;
 import io.primacy.election.service.NodeStatus;
+import io.primacy.election.service.ServiceConfig;
 import io.primacy.election.service.health.DatabaseConfig;
 import io.primacy.election.service.health.HealthCheck;
 import io.primacy.election.service.health.Schedule;
@@ -42,6 +44,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -140,6 +144,33 @@ final class PrimacyModuleTest {
     assertThat(elections.election("ledger")).isSameAs(ledger);
     assertThat(elections.locks("accounts")).isSameAs(locks);
     assertThrows(IllegalArgumentException.class, () -> elections.election("a b"));
+  }
+
+  @Test
+  void anEarlyFloorIsInForceBeforeTheNodeCampaigns() {
+    AtomicReference<CompletionStage<Void>> raised = new AtomicReference<>();
+    Injector injector =
+        create(beforeEachCampaign(() -> assertThat(raised.get()).succeedsWithin(PATIENCE)));
+    raised.set(election(injector, "ledger").raiseAbove(new FencingToken(1000)));
+
+    start(injector);
+
+    assertThat(raised.get()).isCompleted();
+  }
+
+  @Test
+  void aFailureReachesThoseWhoAskedBeforeTheStart() {
+    DeferredElections deferred = new DeferredElections(ServiceConfig.parse(settings, store));
+    CompletionStage<ElectionException> early = deferred.elections().failed();
+    Object failed =
+        Proxy.newProxyInstance(
+            getClass().getClassLoader(),
+            new Class<?>[] {Elections.class},
+            (proxy, method, arguments) -> CompletableFuture.completedFuture(null));
+
+    deferred.connect((Elections) failed);
+
+    assertThat(early).isCompleted();
   }
 
   @Test
@@ -295,10 +326,53 @@ final class PrimacyModuleTest {
   @Test
   void aServiceThatIsClosedWhileItStartsNeverLeads() {
     PrimacyService service =
-        start(create(component("a"), extension(node -> started.get(0).close())));
+        start(
+            create(
+                component("a"),
+                extension(node -> started.get(0).close()),
+                beforeEachCampaign(() -> events.add("campaigns"))));
 
     assertThat(service.status().elections().pulse()).failsWithin(PATIENCE);
     assertThat(events).containsExactly("close");
+  }
+
+  @Test
+  void aCloseAtTheEndOfTheStartStillClosesEverything() {
+    start(create(extension(node -> {}), beforeEachCampaign(() -> started.get(0).close())));
+
+    assertThat(events).containsExactly("close");
+  }
+
+  @Test
+  void aSecondCloseWaitsForTheComponentsToo() throws Exception {
+    CompletableFuture<Boolean> release = new CompletableFuture<>();
+    Component slow =
+        new Recording("a", events) {
+          @Override
+          public void stop(Activation activation, EndReason reason) {
+            events.add("stopping");
+            release.join();
+            super.stop(activation, reason);
+          }
+        };
+    Injector injector = create(binder -> newBinder(binder).addComponent("ledger").toInstance(slow));
+    PrimacyService service = start(injector);
+    await().until(() -> events.contains("start a"));
+    new Thread(service::close).start();
+    await().until(() -> events.contains("stopping"));
+
+    Thread second =
+        new Thread(
+            () -> {
+              injector.getInstance(PrimacyService.class).close();
+              events.add("returned");
+            });
+    second.start();
+    await("close() waits or returns").until(() -> second.getState() != Thread.State.RUNNABLE);
+    release.complete(true);
+    second.join();
+
+    assertThat(events).endsWith("stop a", "returned");
   }
 
   @Test
@@ -373,6 +447,18 @@ final class PrimacyModuleTest {
           @Override
           public void close() {
             events.add("close");
+          }
+        };
+    return binder -> newBinder(binder).addExtension().toInstance(extension);
+  }
+
+  private static Module beforeEachCampaign(Runnable action) {
+    NodeExtension extension =
+        new NodeExtension() {
+          @Override
+          public Contender wrap(String election, Contender contender) {
+            action.run();
+            return contender;
           }
         };
     return binder -> newBinder(binder).addExtension().toInstance(extension);
