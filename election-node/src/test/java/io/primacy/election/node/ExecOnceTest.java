@@ -51,6 +51,16 @@ class ExecOnceTest {
   }
 
   @Test
+  void aJobIsNotRepeatedAfterItsNodeHasCrashed() throws Exception {
+    Process supervisor = exec("repeat", "echo run >>ran; mkdir first && kill -KILL $PPID");
+
+    Answer answer = Commands.answerOf(supervisor);
+
+    assertThat(directory.resolve("ran")).as(answer.err()).hasContent("run");
+    assertThat(answer.code()).isEqualTo(137);
+  }
+
+  @Test
   @Tag("soak")
   void aLivingHolderEndsTheWaitAndADeadOneIsWaitedOut() throws Exception {
     Process holder = exec("held --min-hold 1h", "touch ran");

@@ -84,6 +84,23 @@ class ExecScriptsTest {
     assertArchived();
   }
 
+  @Test
+  void aNodeWithoutItsSupervisorEndsButLeadsUntilItsProgramIsKilled() throws Exception {
+    settings = "election.timing.drain-limit = 200ms";
+    Process supervisor = exec("n1", "trap '' TERM; touch up; idle");
+    awaitFile("up");
+    Path log = directory.resolve("n1.log");
+    List<ProcessHandle> others = supervisor.descendants().toList();
+    try {
+      supervisor.destroyForcibly();
+
+      await("the leadership ends").until(() -> Files.readString(log).contains("from=DRAINING"));
+    } finally {
+      others.forEach(ProcessHandle::destroyForcibly);
+    }
+    assertThat(log).content().doesNotContain("before its work had stopped");
+  }
+
   @Tag("soak")
   @ParameterizedTest
   @ValueSource(

@@ -3,6 +3,7 @@ package io.primacy.election.node.exec;
 import static io.primacy.testing.Await.await;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -16,12 +17,15 @@ import io.primacy.election.EndReason;
 import io.primacy.election.FencingToken;
 import io.primacy.election.LeaderElection;
 import io.primacy.election.Leadership;
+import io.primacy.election.Timing;
 import io.primacy.election.internal.Administration;
 import io.primacy.election.internal.Internals;
 import io.primacy.election.internal.ManagedElection;
 import io.primacy.election.node.config.NodeConfig;
+import io.primacy.election.node.console.EventSink;
 import io.primacy.election.node.console.NodeEvent;
 import io.primacy.election.node.run.AnsweringSupervisor;
+import io.primacy.election.service.ElectionService;
 import io.primacy.election.service.health.HealthCheck;
 import io.primacy.election.service.health.HealthMonitor;
 import io.primacy.election.service.health.NamedCheck;
@@ -29,6 +33,7 @@ import io.primacy.election.spi.Environment;
 import io.primacy.election.tck.sim.SimulatedStore;
 import io.primacy.election.tck.sim.VirtualTime;
 import io.primacy.testing.NeedsLinux;
+import io.primacy.testing.OwnThread;
 import io.primacy.testing.Platform;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -44,8 +49,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Future;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -450,6 +458,26 @@ class ProgramRunnerTest {
 
   @Test
   @Tag("slow")
+  void aLeadershipEndsWhenItsProgramCrashes() throws Exception {
+    try (SimulatedStore store = SimulatedStore.in(Environment.system());
+        Elections node = store.elections("n1", Timing.ofLease(Timing.LONGEST_LEASE))) {
+      ElectionService.Builder builder =
+          ElectionService.builder(node).candidate("ledger", Candidacy.plain());
+      runner("echo $$ >started; exec sleep 600").addTo(builder);
+      try (ElectionService service = builder.build()) {
+        service.start();
+        long pid = awaitStart();
+        Leadership held = node.election("ledger").leadership().orElseThrow();
+
+        ProcessHandle.of(pid).orElseThrow().destroyForcibly();
+
+        await("the leadership ends").until(() -> !held.isHeld());
+      }
+    }
+  }
+
+  @Test
+  @Tag("slow")
   void aProgramThatSucceededPassesTheCheckAndItsRestartIsAnnounced() throws Exception {
     ProgramRunner runner = runner("exit 0");
     BlockingQueue<Boolean> eligible = new LinkedBlockingQueue<>();
@@ -499,6 +527,87 @@ class ProgramRunnerTest {
 
   @Test
   @Tag("slow")
+  void aSingleRunThatWasNotReadyInTimeIsNotRepeated() throws Exception {
+    settings = "exec.ready { output = never, within = 100ms }";
+    CountDownLatch exit = new CountDownLatch(1);
+    ProgramRunner runner = once(WORK, exit);
+    Future<?> granted = grantInBackground(runner);
+
+    await("the start fails").until(granted::isDone);
+    assertThatThrownBy(granted::get).hasMessageContaining("not ready within");
+    runner.revoked(leadership, EndReason.CONTENDER_FAILED);
+
+    assertEquals(0, exit.getCount());
+  }
+
+  @Test
+  @Tag("slow")
+  void aSingleRunThatCouldNotStartIsDueUntilAnotherHostDoesIt() throws Exception {
+    options = new OnceOptions(true, Optional.empty(), Duration.ZERO, Optional.of(9), 0);
+    CountDownLatch exit = new CountDownLatch(1);
+    ProgramRunner runner = once(WORK, exit);
+    try (SimulatedStore store = SimulatedStore.in(Environment.system());
+        Elections node = store.elections("n1", Timing.ofLease(Timing.LONGEST_LEASE));
+        Elections other = store.elections("n2")) {
+      runner.opened(node);
+      leadership.remaining = Duration.ofMillis(1_999);
+      assertThrows(IOException.class, () -> runner.granted(leadership));
+      await().until(() -> kinds().contains("program-ended"));
+      runner.revoked(leadership, EndReason.LEASE_EXPIRED);
+      assertEquals(1, exit.getCount());
+
+      other.election("ledger").campaign(Candidacy.plain());
+
+      await("the run is skipped").until(() -> exit.getCount() == 0);
+      leadership.remaining = Duration.ofSeconds(4);
+      runner.granted(leadership);
+      runner.revoked(leadership, EndReason.CLOSED);
+    }
+    assertThat(kinds()).doesNotContain("program-started");
+    assertEquals(9, runner.closed());
+  }
+
+  @Test
+  @Tag("slow")
+  void aSingleRunThatHasTimedOutDoesNotStart() throws Exception {
+    options =
+        new OnceOptions(false, Optional.of(Duration.ZERO), Duration.ZERO, Optional.empty(), 0);
+    CountDownLatch exit = new CountDownLatch(1);
+    ProgramRunner runner = once(WORK, exit);
+    try (SimulatedStore store = SimulatedStore.in(Environment.system());
+        Elections node = store.elections("n1")) {
+      runner.opened(node);
+      await("the wait ends").until(() -> exit.getCount() == 0);
+
+      runner.granted(leadership);
+      runner.revoked(leadership, EndReason.CLOSED);
+    }
+
+    assertThat(kinds()).doesNotContain("program-started");
+  }
+
+  @Test
+  @Tag("slow")
+  void aMinimumHoldWaitsForChildrenAndKeepsTheLeadership() throws Exception {
+    options = new OnceOptions(false, Optional.empty(), Duration.ofHours(1), Optional.empty(), 0);
+    settings = "election.timing.drain-limit = 1h";
+    CountDownLatch exit = new CountDownLatch(1);
+    String child = "(until [ -e go ]; do sleep 0.05; done; touch done) &";
+    ProgramRunner runner = once(child + " echo $$ >started", exit);
+    runner.granted(leadership);
+    awaitEnd(awaitStart());
+    awaitRoundsOfTheWatcher();
+
+    Files.createFile(directory.resolve("go"));
+
+    await().until(() -> kinds().contains("program-ended"));
+    assertThat(directory.resolve("done")).exists();
+    assertEquals(1, exit.getCount());
+    runner.revoked(leadership, EndReason.CLOSED);
+  }
+
+  @Test
+  @Tag("slow")
   void aDelayedCheckDoesNotStopTheProgram() {
     VirtualTime time = VirtualTime.seeded(1);
     HealthCheck delayed =
@@ -530,13 +639,204 @@ class ProgramRunnerTest {
   void aProgramIsKilledBeforeTheLeaseEnds() throws Exception {
     ProgramRunner runner = runner(WORK);
     runner.granted(leadership);
-    awaitStart();
+    assertEquals(5, awaitStart(), "the token");
 
     leadership.remaining = Duration.ofMillis(1_999); // Less than kill-before.
 
     assertTrue(group.awaitEmpty(Duration.ofSeconds(30)));
     runner.revoked(leadership, EndReason.LEASE_EXPIRED);
     assertThat(kinds()).contains("program-killed");
+  }
+
+  @Test
+  @Tag("slow")
+  void aProgramThatIsNotReadyYetIsKilledBeforeTheLeaseEnds() throws Exception {
+    settings = "exec.ready { output = never, within = 1h }";
+    ProgramRunner runner = runner(WORK);
+    Future<?> granted = grantInBackground(runner);
+    awaitStart();
+
+    assertKilledWhenTheLeaseRunsOut();
+
+    assertThatThrownBy(granted::get).hasMessageContaining("before it was ready");
+    runner.revoked(leadership, EndReason.LEASE_EXPIRED);
+  }
+
+  @Test
+  @Tag("slow")
+  void aHandoverDoesNotWaitUntilTheProgramIsReady() throws Exception {
+    settings = "exec.ready { output = never, within = 1h }";
+    ProgramRunner runner = runner(WORK);
+    Future<?> granted = grantInBackground(runner);
+    awaitStart();
+
+    leadership.ended.complete(EndReason.HANDED_OVER);
+
+    await("the start returns").until(granted::isDone);
+    runner.revoked(leadership, EndReason.HANDED_OVER);
+    assertTrue(group.isEmpty());
+  }
+
+  /* The main process ignores the signal, or dies of it and leaves a child that does. */
+  @ParameterizedTest
+  @Tag("slow")
+  @ValueSource(strings = {"trap '' TERM; " + WORK, "(trap '' TERM; " + WORK + ") & wait"})
+  void aStopDoesNotOutlastTheLease(String script) throws Exception {
+    ProgramRunner runner = runner(bash(script));
+    runner.granted(leadership);
+    awaitStart();
+    CompletableFuture<Void> revoked =
+        CompletableFuture.runAsync(
+            () -> runner.revoked(leadership, EndReason.HANDED_OVER), OwnThread::start);
+    await().until(() -> kinds().contains("program-stopping"));
+
+    assertKilledWhenTheLeaseRunsOut();
+
+    revoked.get();
+  }
+
+  @Test
+  @Tag("slow")
+  void theOutputHandlerOfAnEndedProgramDoesNotOutliveTheLease() throws Exception {
+    ProgramRunner runner = runner(bash("exec > >(idle); echo $$ >started"));
+    runner.granted(leadership);
+    awaitEnd(awaitStart());
+
+    assertKilledWhenTheLeaseRunsOut();
+
+    runner.revoked(leadership, EndReason.LEASE_EXPIRED);
+  }
+
+  @Test
+  @Tag("slow")
+  void theOutputHandlerOfAnEndedProgramDoesNotOutlastTheDrainLimit() throws Exception {
+    String script = bash("exec > >(idle)");
+    settings = "election.timing.drain-limit = 200ms";
+    ProgramRunner runner = runner(script);
+
+    runner.granted(leadership);
+
+    await("all processes end").until(group::isEmpty);
+    runner.revoked(leadership, EndReason.NOT_ELIGIBLE);
+  }
+
+  private void awaitRoundsOfTheWatcher() {
+    leadership.checks.set(0);
+    await("the lease is watched").until(() -> leadership.checks.get() >= 8);
+  }
+
+  private void assertKilledWhenTheLeaseRunsOut() {
+    awaitRoundsOfTheWatcher();
+
+    leadership.remaining = Duration.ofMillis(1_999);
+
+    await("all processes end").until(group::isEmpty);
+  }
+
+  private Future<?> grantInBackground(ProgramRunner runner) {
+    FutureTask<?> granted =
+        new FutureTask<>(
+            () -> {
+              runner.granted(leadership);
+              return null;
+            });
+    OwnThread.start(granted);
+    return granted;
+  }
+
+  @Test
+  @Tag("slow")
+  void aProgramIsKilledEvenIfItsStopThrows() throws Exception {
+    ProgramRunner runner =
+        runner(
+            config(WORK),
+            group,
+            event -> {
+              if (event.kind().equals("program-stopping")) {
+                throw new IllegalStateException("thrown by the test");
+              }
+            });
+    runner.granted(leadership);
+
+    assertThrows(IllegalStateException.class, () -> runner.revoked(leadership, EndReason.CLOSED));
+
+    assertFalse(group.isRunning());
+  }
+
+  /* A watcher that lived on would kill the program of the next leadership. */
+  @Test
+  @Tag("slow")
+  void aStopWaitsForTheWatcherOfItsProgram() throws Exception {
+    Thread caller = Thread.currentThread();
+    ProgramRunner runner =
+        runner(
+            config("exec sleep 600"),
+            group,
+            event -> {
+              if (event.kind().equals("program-ended")) {
+                await().until(() -> caller.getState() == Thread.State.WAITING);
+              }
+              events.add(event);
+            });
+    runner.granted(leadership);
+
+    runner.revoked(leadership, EndReason.LEASE_EXPIRED);
+
+    assertThat(kinds()).endsWith("program-ended");
+  }
+
+  @Test
+  @Tag("slow")
+  void theStopCommandJoinsTheControlGroupOfTheProgram() throws Exception {
+    FakeControlGroup cgroup = new FakeControlGroup(directory);
+    cgroup.setPopulated(false);
+    settings =
+        """
+        election.timing.drain-limit = 1m
+        exec.stop-command = [sh, -c, "echo $$ >%s/started; kill $PRIMACY_PID"]
+        """
+            .formatted(directory);
+    ProgramRunner runner = runner(config("exec sleep 600"), cgroup.group(), events::add);
+    runner.granted(leadership);
+
+    runner.revoked(leadership, EndReason.CLOSED);
+
+    assertThat(Path.of(cgroup.group().id(), "cgroup.procs")).hasContent("" + awaitStart());
+  }
+
+  @Test
+  @Tag("slow")
+  void noProgramStartsBesideAnEarlierOne() throws Exception {
+    group.add(new ProcessBuilder("sleep", "600").start().toHandle());
+
+    assertDoesNotStart(runner(WORK), "an earlier program");
+  }
+
+  @Test
+  @Tag("slow")
+  void noProgramStartsWithoutASupervisor() throws Exception {
+    assertDoesNotStart(new ProgramRunner("ledger", config(WORK), group, events::add), "supervisor");
+  }
+
+  @Test
+  @Tag("slow")
+  void noProgramStartsIfTheLeaseRanOutWhileTheSupervisorWasAsked() throws Exception {
+    supervisor.onMessage(
+        message -> {
+          if (message.equals("timing 4000 2000")) { // The lease and kill-before.
+            leadership.remaining = Duration.ZERO;
+          }
+        });
+
+    assertDoesNotStart(runner(WORK), "the lease is almost over");
+  }
+
+  private void assertDoesNotStart(ProgramRunner runner, String reason) {
+    assertThatThrownBy(() -> runner.granted(leadership)).hasMessageContaining(reason);
+    runner.revoked(leadership, EndReason.CONTENDER_FAILED);
+
+    assertThat(kinds()).doesNotContain("program-started");
+    assertTrue(group.isEmpty());
   }
 
   @Test
@@ -695,7 +995,11 @@ class ProgramRunnerTest {
   }
 
   private ProgramRunner runner(String script) throws IOException {
-    ProgramRunner runner = new ProgramRunner("ledger", config(script), group, events::add);
+    return runner(config(script), group, events::add);
+  }
+
+  private ProgramRunner runner(NodeConfig config, ProcessGroup processes, EventSink sink) {
+    ProgramRunner runner = new ProgramRunner("ledger", config, processes, sink);
     runner.supervisedBy(supervisor.connection());
     return runner;
   }
@@ -740,6 +1044,7 @@ class ProgramRunnerTest {
   private static final class TestLeadership implements Leadership {
 
     private final CompletableFuture<EndReason> ended = new CompletableFuture<>();
+    private final AtomicInteger checks = new AtomicInteger();
     private volatile Duration remaining = Duration.ofSeconds(4);
 
     @Override
@@ -759,6 +1064,7 @@ class ProgramRunnerTest {
 
     @Override
     public Duration remaining() {
+      checks.incrementAndGet();
       return remaining;
     }
 

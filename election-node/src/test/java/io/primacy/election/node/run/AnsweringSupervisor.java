@@ -17,6 +17,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 
 /** A supervisor that confirms programs, or never answers. */
 public final class AnsweringSupervisor implements AutoCloseable {
@@ -24,6 +25,7 @@ public final class AnsweringSupervisor implements AutoCloseable {
   private final ServerSocketChannel server;
   private final SupervisorConnection connection;
   private volatile boolean silent;
+  private volatile Consumer<String> listener = line -> {};
 
   /** Listens in a directory and connects this process to itself. */
   public AnsweringSupervisor(Path directory) throws IOException {
@@ -52,6 +54,11 @@ public final class AnsweringSupervisor implements AutoCloseable {
     silent = true;
   }
 
+  /** Sets what happens when it has read a message, before it answers. */
+  public void onMessage(Consumer<String> action) {
+    listener = action;
+  }
+
   private void answer() {
     try (SocketChannel channel = server.accept();
         BufferedReader lines =
@@ -59,6 +66,7 @@ public final class AnsweringSupervisor implements AutoCloseable {
                 new InputStreamReader(
                     Channels.newInputStream(channel), StandardCharsets.US_ASCII))) {
       for (String line = lines.readLine(); line != null; line = lines.readLine()) {
+        listener.accept(line);
         if (line.startsWith(SupervisorConnection.PROGRAM) && !silent) {
           String pid = line.substring(SupervisorConnection.PROGRAM.length());
           String answer = SupervisorConnection.GUARDED + pid + "\n";

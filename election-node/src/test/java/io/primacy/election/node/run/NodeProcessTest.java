@@ -153,8 +153,21 @@ class NodeProcessTest {
             throw new IllegalStateException("no thread could be created");
           }
         };
-    assertThrows(
-        IllegalStateException.class, () -> NodeProcess.run(config, failing, service -> {}));
+    NodeProcess.Work work =
+        new NodeProcess.Work() {
+          @Override
+          public void addTo(ElectionService.Builder service) {}
+
+          @Override
+          public void opened(Elections opened) {
+            log.add("opened");
+          }
+        };
+
+    assertThrows(IllegalStateException.class, () -> NodeProcess.run(config, failing, work));
+
+    // The work is prepared before the start, or a single run could lead before it has its gate.
+    assertEquals(List.of("opened"), log);
     // Otherwise the shutdown hook does this, and ends the process with code 0.
     assertEquals(NodeEvents.closed(), events.get(events.size() - 1));
   }

@@ -25,7 +25,7 @@ class HeartbeatServerTest {
   private final HeartbeatMonitor monitor =
       new HeartbeatMonitor(
           new WatchdogConfig(
-              Duration.ofSeconds(10),
+              Duration.ofHours(1),
               Duration.ofSeconds(10),
               new Restarts(Duration.ofSeconds(1), Duration.ofSeconds(1), 1, Duration.ofMinutes(1)),
               Optional.empty()),
@@ -49,6 +49,22 @@ class HeartbeatServerTest {
   void theFirstWellFormedRunIdIsUsed() throws Exception {
     say("run no number\nhello\nrun 1\nrun 2\n" + "x".repeat(1000) + "\nrun");
     assertEquals(Optional.of("1"), listening.awaitRunId());
+  }
+
+  @Test
+  void aHeartbeatGivesTheProcessItsStallLimit() throws Exception {
+    say("beat\n");
+
+    assertThat(listening.awaitRunId()).isEmpty();
+
+    assertThat(monitor.stalledFor(System.nanoTime() + Duration.ofMinutes(1).toNanos())).isZero();
+  }
+
+  @Test
+  void aProcessThatHasKeptTryingToCloseItsSessionLeavesNoRunId() throws Exception {
+    say("run 5eed\nstayed\n");
+
+    assertEquals(Optional.empty(), listening.awaitRunId());
   }
 
   @Test

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.primacy.election.node.config.NodeConfig;
 import io.primacy.election.node.console.NodeEvent;
+import io.primacy.election.node.exec.FakeControlGroup;
 import io.primacy.election.node.exec.ProcessGroup;
 import io.primacy.election.service.health.ProcessTree;
 import io.primacy.election.spi.Environment;
@@ -36,6 +37,7 @@ class ProgramGuardTest {
   private final List<NodeEvent> events = new CopyOnWriteArrayList<>();
   private final ProcessGroup group = ProcessGroup.withoutCgroup();
   private Process program;
+  private NodeConfig config;
   private ProgramGuard guard;
 
   @BeforeEach
@@ -55,7 +57,8 @@ class ProgramGuardTest {
             }
             """
                 .formatted(LEASE.toMillis()));
-    guard = ProgramGuard.start(NodeConfig.read(file), group, events::add);
+    config = NodeConfig.read(file);
+    guard = ProgramGuard.start(config, group, events::add);
   }
 
   @AfterEach
@@ -124,6 +127,45 @@ class ProgramGuardTest {
     lease(LEASE, Duration.ZERO); // As after a time in which the machine was suspended.
 
     assertTrue(program.waitFor(120, TimeUnit.SECONDS));
+  }
+
+  @Test
+  @Tag("slow")
+  void theProgramOfARestartedNodeIsKilledAgainAndAgain() throws Exception {
+    FakeControlGroup cgroup = new FakeControlGroup(directory);
+    cgroup.setPopulated(false);
+    guard.close();
+    guard = ProgramGuard.start(config, cgroup.group(), events::add);
+    guard.killAndAwait(); // The first node has died.
+    cgroup.setPopulated(true);
+    try {
+      guard.handleMessage("timing " + LEASE.toMillis() + " 80");
+      lease(LEASE, LEASE);
+      guard.handleMessage("program " + program.pid());
+
+      lease(Duration.ZERO, LEASE);
+
+      cgroup.awaitKills(2);
+    } finally {
+      cgroup.setPopulated(false);
+    }
+  }
+
+  @Test
+  void anEndByUptimeBelongsToOneReportOnly() {
+    guard.handleMessage("lease-by-uptime " + (uptime().getAsLong() + LEASE.toNanos()));
+    lease(LEASE, LEASE);
+
+    lease(LEASE, Duration.ZERO);
+
+    assertEquals(Optional.empty(), guard.handleMessage("program " + program.pid()));
+  }
+
+  @Test
+  void aProcessThatCannotBeFoundIsNotConfirmed() {
+    lease(LEASE, LEASE);
+
+    assertEquals(Optional.empty(), guard.handleMessage("program 999999999"));
   }
 
   @Test

@@ -6,15 +6,23 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.primacy.election.Candidacy;
 import io.primacy.election.Elections;
 import io.primacy.election.ElectionsConfig;
+import io.primacy.election.Timing;
 import io.primacy.election.node.config.NodeConfig;
 import io.primacy.election.node.console.CommandException;
 import io.primacy.election.node.console.ExitCode;
 import io.primacy.election.node.console.NodeEvent;
+import io.primacy.election.node.exec.FakeControlGroup;
 import io.primacy.election.node.run.SupervisorConnection;
+import io.primacy.election.spi.Environment;
+import io.primacy.election.tck.sim.SimulatedStore;
 import io.primacy.testing.NeedsLinux;
+import io.primacy.testing.OwnThread;
 import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.net.UnixDomainSocketAddress;
 import java.nio.ByteBuffer;
@@ -26,8 +34,10 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -64,6 +74,43 @@ class SupervisorTest {
     lastMessage = SupervisorConnection.ASKED_TO_END;
     assertEquals(7, supervise("exit 7", "restart.most = 0"));
     assertEquals(List.of("supervised", "died"), kinds());
+  }
+
+  @Test
+  void theSessionOfADeadNodeStaysOpenUntilAllItsProcessesHaveEnded() throws Exception {
+    Timing timing = Timing.ofLease(Timing.LONGEST_LEASE);
+    try (SimulatedStore store = SimulatedStore.in(Environment.system());
+        Elections client = store.elections("n1", timing);
+        Elections dead = store.elections("free-name", timing)) {
+      dead.election("ledger").campaign(Candidacy.plain());
+      dead.election("ledger").awaitLeadership(Duration.ofMinutes(2));
+      lastMessage = "run " + dead.runId() + "\nnode free-name";
+      NodeConfig file = node("start-limit = 300ms, stall-limit = 200ms, restart.most = 0");
+      Path pids = directory.resolve("pids");
+      ChildProcess.Program hangs =
+          lifeline -> {
+            Process node = program("sleep 600 & echo $! >" + pids + "; wait").start(lifeline);
+            await("its child runs").until(() -> pids.toFile().length() > 0);
+            return node;
+          };
+      FakeControlGroup cgroup = new FakeControlGroup(directory);
+      Supervisor supervisor =
+          new Supervisor(
+              file.with(client.config(), file.exec()),
+              event -> {},
+              hangs,
+              Optional.of(cgroup.group()));
+      FutureTask<Integer> exitCode = new FutureTask<>(supervisor::supervise);
+      OwnThread.start(exitCode);
+
+      cgroup.awaitKills(4);
+      awaitEndOfAll(pids, 1);
+      assertTrue(client.operations().node("free-name").toCompletableFuture().get().open());
+      cgroup.setPopulated(false);
+
+      assertEquals(ExitCode.GAVE_UP, exitCode.get());
+      assertFalse(client.operations().node("free-name").toCompletableFuture().get().open());
+    }
   }
 
   @Test
@@ -200,6 +247,24 @@ class SupervisorTest {
   }
 
   @Test
+  void aNodeThatSurvivesItsKillIsAwaitedWithoutResettingTheWatchdog() throws Exception {
+    Path device = Files.createFile(directory.resolve("watchdog"));
+    String limits = "start-limit = 300ms, stall-limit = 200ms, restart.most = 0, device = \"%s\"";
+    List<Long> resets = new ArrayList<>();
+    ChildProcess.Program program =
+        lifeline ->
+            new SlowToDie(
+                program("exec sleep 600").start(lifeline),
+                () -> resets.add(device.toFile().length()) && resets.size() > 4);
+
+    new Supervisor(node(limits.formatted(device)), events::add, program, Optional.empty())
+        .supervise();
+
+    assertThat(kinds()).containsSubsequence("stalled", "still-exists", "died");
+    assertThat(resets).hasSize(5).containsOnly(resets.get(0));
+  }
+
+  @Test
   void noFileIsLeft() throws Exception {
     supervise("exit 1", "restart { first-pause = 10ms, most = 2 }");
     assertEquals(3, lifelines.size());
@@ -225,22 +290,25 @@ class SupervisorTest {
   }
 
   private int supervise(String script, String watchdog) throws IOException, InterruptedException {
-    ChildProcess.Program program =
-        lifeline -> {
-          lifelines.add(lifeline);
-          if (lifelines.size() <= failedStarts) {
-            throw new CommandException(ExitCode.SOFTWARE, "no memory");
-          }
-          try {
-            if (!lastMessage.isEmpty()) {
-              say(lastMessage, lifeline);
-            }
-            return new ProcessBuilder("/bin/sh", "-c", script).start();
-          } catch (IOException e) {
-            throw new UncheckedIOException(e);
-          }
-        };
-    return new Supervisor(node(watchdog), events::add, program, Optional.empty()).supervise();
+    return new Supervisor(node(watchdog), events::add, program(script), Optional.empty())
+        .supervise();
+  }
+
+  private ChildProcess.Program program(String script) {
+    return lifeline -> {
+      lifelines.add(lifeline);
+      if (lifelines.size() <= failedStarts) {
+        throw new CommandException(ExitCode.SOFTWARE, "no memory");
+      }
+      try {
+        if (!lastMessage.isEmpty()) {
+          say(lastMessage, lifeline);
+        }
+        return new ProcessBuilder("/bin/sh", "-c", script).start();
+      } catch (IOException e) {
+        throw new UncheckedIOException(e);
+      }
+    };
   }
 
   private static void say(String message, Path lifeline) throws IOException {
@@ -251,5 +319,56 @@ class SupervisorTest {
 
   private List<String> kinds() {
     return events.stream().map(NodeEvent::kind).toList();
+  }
+
+  /** A process whose end is not reported until a condition holds, as if it hung in the kernel. */
+  private static final class SlowToDie extends Process {
+    private final Process process;
+    private final BooleanSupplier isReported;
+
+    SlowToDie(Process process, BooleanSupplier isReported) {
+      this.process = process;
+      this.isReported = isReported;
+    }
+
+    @Override
+    public boolean waitFor(long timeout, TimeUnit unit) throws InterruptedException {
+      return process.waitFor(timeout, unit) && isReported.getAsBoolean();
+    }
+
+    @Override
+    public int waitFor() {
+      throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public ProcessHandle toHandle() {
+      return process.toHandle();
+    }
+
+    @Override
+    public int exitValue() {
+      return process.exitValue();
+    }
+
+    @Override
+    public void destroy() {
+      process.destroy();
+    }
+
+    @Override
+    public OutputStream getOutputStream() {
+      return process.getOutputStream();
+    }
+
+    @Override
+    public InputStream getInputStream() {
+      return process.getInputStream();
+    }
+
+    @Override
+    public InputStream getErrorStream() {
+      return process.getErrorStream();
+    }
   }
 }
