@@ -27,10 +27,12 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.logging.Level;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -53,6 +55,7 @@ class BlockingBackendTest {
     public Map<String, StoredRecord> read(Collection<String> paths) {
       Map<String, StoredRecord> found = new HashMap<>(records);
       found.keySet().retainAll(Set.copyOf(paths));
+      afterNextRead.getAndSet(() -> {}).run();
       return found;
     }
 
@@ -112,6 +115,7 @@ class BlockingBackendTest {
   private final Semaphore closed = new Semaphore(0);
   private final Semaphore silence = new Semaphore(0);
   private final Set<String> locked = ConcurrentHashMap.newKeySet(); // By other transactions.
+  private final AtomicReference<Runnable> afterNextRead = new AtomicReference<>(() -> {});
   private volatile boolean isSilent; // As if a firewall silently dropped the connection.
   private volatile boolean isBroken;
   private volatile boolean isReadOnly;
@@ -422,6 +426,84 @@ class BlockingBackendTest {
     BackendException cause = assertInstanceOf(BackendException.class, outcome.cause());
     assertTrue(cause.isRefusal(), cause.toString());
     assertEquals(0, closed.availablePermits(), "the connection can still be used");
+  }
+
+  /* A refusal would promise that neither write has taken effect. */
+  @Test
+  void aRefusedBatchIsNotReportedAsRefused() {
+    isReadOnly = true;
+    permits.release(10);
+    List<CompletionStage<WriteOutcome>> batch = new CopyOnWriteArrayList<>();
+    try (BlockingBackend slow = open("batch", Duration.ofMinutes(2), Connection::new)) {
+      afterNextRead.set(
+          () -> {
+            batch.add(slow.write(KEY, 0, new byte[0]));
+            batch.add(slow.write(new RecordKey("elections", "b"), 0, new byte[0]));
+          });
+      result(slow.read(KEY));
+
+      for (CompletionStage<WriteOutcome> write : batch) {
+        Throwable cause = assertInstanceOf(WriteOutcome.Unknown.class, result(write)).cause();
+        assertThat(assertInstanceOf(BackendException.class, cause).isRefusal()).isFalse();
+      }
+      assertThat(batches).singleElement().isEqualTo(List.of("", ""));
+    }
+  }
+
+  @Test
+  void aReadDoesNotShareTheAnswerToAQueryThatBeganBeforeIt() {
+    StoredRecord written = new StoredRecord(7, new byte[0]);
+    AtomicReference<CompletionStage<Optional<StoredRecord>>> later = new AtomicReference<>();
+    try (BlockingBackend slow = open("reads", Duration.ofMinutes(2), Connection::new)) {
+      afterNextRead.set(
+          () -> {
+            records.put("space/" + KEY, written);
+            later.set(slow.read(KEY));
+          });
+
+      assertThat(result(slow.read(KEY))).isEmpty();
+      assertThat(result(later.get())).contains(written);
+    }
+  }
+
+  @Test
+  void aSessionCountsAsClosedOnlyIfTheWriteThatWasSeenIsReplaced() {
+    String path = "other/sessions/n2";
+    StoredRecord seen = new StoredRecord(7, new byte[] {1});
+    permits.release(10);
+    try (BlockingBackend slow = open("sweeper", Duration.ofMinutes(2), Connection::new)) {
+      SharedSessions sessions = new BlockingSessions(slow);
+      records.put(path, new StoredRecord(7, new byte[] {2})); // A failover has reused the version.
+      assertThat(result(sessions.close(path, seen, new byte[0]))).isFalse();
+
+      records.put(path, seen);
+      afterNextRead.set(() -> records.put(path, new StoredRecord(8, new byte[] {3})));
+      assertThat(result(sessions.close(path, seen, new byte[0]))).isFalse();
+
+      records.put(path, seen);
+      isBroken = true;
+      assertThrows(
+          CompletionException.class, () -> result(sessions.close(path, seen, new byte[0])));
+      assertThat(purposes).containsOnly(WritePurpose.SWEEP_SESSION);
+    }
+  }
+
+  /* The replaced worker returns from the client library at last. */
+  @Test
+  void aReplacedWorkerNeitherBeginsNorFailsTheCallsOfItsSuccessor() {
+    CallQueue queue = new CallQueue(() -> "");
+    CallQueue.Consumer replaced = () -> {};
+    SlowWrites speed = new SlowWrites(TIMEOUT);
+    queue.handOverTo(replaced);
+    var begun = queue.write(new QueuedWrite("a", 0, new byte[0], WritePurpose.OTHER));
+    assertThat(queue.beginWrites(replaced, speed)).isPresent();
+    var waiting = queue.write(new QueuedWrite("b", 0, new byte[0], WritePurpose.OTHER));
+
+    assertThat(queue.handOverTo(() -> {})).containsExactly(begun);
+
+    assertThrows(IllegalStateException.class, () -> queue.beginWrites(replaced, speed));
+    queue.failAll(replaced, new BackendException("too late"));
+    assertThat(waiting).isNotDone();
   }
 
   @Test

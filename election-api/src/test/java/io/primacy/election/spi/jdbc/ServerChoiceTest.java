@@ -116,10 +116,14 @@ final class ServerChoiceTest {
   void aSilentServerIsLeftBehindAndItsLateConnectionClosed() throws Exception {
     Server primary = new Server("a");
     CompletableFuture<Server> silent = new CompletableFuture<>();
+    Duration timeout = Duration.ofMillis(200);
+    long start = System.nanoTime();
     assertSame(
         primary,
-        choice(Duration.ofMillis(50))
-            .open(logins(2), login -> number(login) == 0 ? silent.join() : primary));
+        choice(timeout).open(logins(2), login -> number(login) == 0 ? silent.join() : primary));
+    assertThat(Duration.ofNanos(System.nanoTime() - start))
+        .as("the silent server could own the tables, so it gets the whole timeout")
+        .isGreaterThanOrEqualTo(timeout);
     Server late = new Server("b");
     silent.complete(late);
     assertTrue(late.closed.get(1, TimeUnit.MINUTES));
