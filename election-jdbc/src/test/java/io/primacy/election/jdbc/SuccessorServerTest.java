@@ -1,6 +1,5 @@
 package io.primacy.election.jdbc;
 
-import java.util.stream.IntStream;
 import static io.primacy.election.jdbc.ServerHistoryTest.assertRefused;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -12,6 +11,7 @@ import io.primacy.election.spi.StoreRecovery.Inspection;
 import io.primacy.election.spi.StoreRecovery.Policy;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
