@@ -12,6 +12,7 @@ import io.primacy.election.spi.ElectionBackend.RecordKey;
 import io.primacy.election.spi.ElectionBackend.WriteOutcome;
 import io.primacy.election.spi.Environment;
 import io.primacy.election.spi.Settings;
+import io.primacy.election.spi.jdbc.ConnectionName;
 import io.primacy.election.spi.jdbc.JdbcLogin;
 import io.primacy.postgres.PostgresServer;
 import io.primacy.testing.Processes;
@@ -90,6 +91,21 @@ final class Nodes {
     String unused = "jdbc:postgresql://unused/unused";
     return PostgresProvider.connections(
         context(node, false, LEASE, Environment.system(), unused), login);
+  }
+
+  /** The SQL that identifies servers with the default schema. */
+  static PostgresServerSql servers() {
+    return new PostgresServerSql(
+        new ConnectionName("n1", "1"), "test", "primacy", false, CALL_TIMEOUT);
+  }
+
+  /** Opens a connection as soon as a busy machine allows, without a timeout for statements. */
+  static PostgresConnection connect(PostgresServer server) throws SQLException {
+    ConnectionSource source = source("n1", url(server));
+    PostgresConnection connection =
+        await("a connection").ignoreExceptions().until(() -> source.open("test"), any -> true);
+    connection.setNetworkTimeout(Duration.ZERO);
+    return connection;
   }
 
   private static BackendContext context(

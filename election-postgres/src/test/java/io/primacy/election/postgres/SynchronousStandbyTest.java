@@ -11,12 +11,14 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.primacy.election.spi.ElectionBackend;
 import io.primacy.election.spi.ElectionBackend.WriteOutcome;
+import io.primacy.election.spi.jdbc.JdbcLogin;
 import io.primacy.postgres.PostgresServer;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Properties;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AfterAll;
@@ -100,6 +102,17 @@ final class SynchronousStandbyTest {
     up();
     await("writes succeed again").until(() -> read(a, "outage").equals("during"));
     committed(write(a, "after", 0, "after"));
+  }
+
+  /* Otherwise, nodes would leave a working primary for a standby that was promoted by mistake. */
+  @Test
+  void aPrimaryWithAConnectedStandbyIsNotStranded() throws Exception {
+    try (PostgresConnection database = Nodes.connect(primary)) {
+      JdbcLogin login = new JdbcLogin(Nodes.url(primary), new Properties());
+
+      assertThat(Nodes.servers().inspect(database, login).lineage().orElseThrow().isStranded())
+          .isFalse();
+    }
   }
 
   @Test
