@@ -120,6 +120,20 @@ final class MysqlProviderTest {
         "given", login(mariadb, Map.of("password", "given")).options().getProperty("password"));
   }
 
+  /* A silent reconnect would skip the check of the server. A promoted replica is a rival. */
+  @Test
+  void theDriverNeverReconnectsAndReplicasAreOnlySurveyed() {
+    Properties options = new Properties();
+    options.setProperty("autoReconnect", "true");
+    JdbcLogin login = new JdbcLogin("jdbc:mariadb:replication://a:1,b:2/app", options);
+    MysqlServerSql sql = Nodes.servers(/* isCommand= */ false);
+
+    assertThat(sql.servers(login)).map(sql::address).containsExactly("a:1");
+    assertThat(sql.allServers(login))
+        .hasSize(2)
+        .allMatch(each -> each.options().getProperty("autoReconnect").equals("false"));
+  }
+
   @Test
   void anotherDatabaseIsRefused() {
     HikariDataSource pool = new HikariDataSource();

@@ -12,6 +12,8 @@ import io.primacy.election.spi.ElectionBackend.RecordKey;
 import io.primacy.election.spi.ElectionBackend.WriteOutcome;
 import io.primacy.election.spi.Environment;
 import io.primacy.election.spi.Settings;
+import io.primacy.election.spi.jdbc.ConnectionName;
+import io.primacy.election.spi.jdbc.MysqlDurability;
 import io.primacy.mysql.MysqlServer;
 import java.nio.charset.StandardCharsets;
 import java.sql.Connection;
@@ -52,8 +54,13 @@ final class Nodes {
     return new MysqlProvider().open(context(node, true, url, settings));
   }
 
-  private static BackendContext context(
-      String node, boolean clientOnly, String url, String... settings) {
+  static MysqlServerSql servers(boolean isCommand) {
+    ImpliedTlsWarning none = new ImpliedTlsWarning(Optional.empty());
+    return new MysqlServerSql(
+        new ConnectionName("n1", "1"), MysqlDurability.AUTO, LEASE, none, isCommand);
+  }
+
+  static BackendContext context(String node, boolean clientOnly, String url, String... settings) {
     Map<String, String> raw = new HashMap<>(Map.of("url", url, "user", "primacy"));
     for (int i = 0; i < settings.length; i += 2) {
       raw.put(settings[i], settings[i + 1]);
