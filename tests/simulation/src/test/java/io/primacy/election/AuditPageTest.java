@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.lang.reflect.Method;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.regex.Pattern;
@@ -18,6 +19,17 @@ class AuditPageTest {
   private static final Path PAGE = Path.of("../../docs/internals/audit.md");
   private static final Path MODEL = Path.of("../../docs/model/election.pml");
   private static final String ROW_OF_STORE = "\\| (?:Raft|Atomix|ZooKeeper)[ ,].*";
+  private static final String OTHER_AREAS = "(?s)(## Beyond the election.*?)(?=\n## )";
+  private static final List<String> OTHER_MODULES =
+      List.of(
+          "election-api",
+          "election-jdbc",
+          "election-node",
+          "election-postgres",
+          "election-service",
+          "integrations/fence-jdbc",
+          "integrations/spring-boot-starter",
+          "tests/simulation");
   private static final List<String> PACKAGES =
       List.of(
           "",
@@ -70,6 +82,26 @@ class AuditPageTest {
     }
   }
 
+  @Test
+  void everyMethodAndTestOfTheOtherAreasExists() throws IOException {
+    List<Path> sources = new ArrayList<>();
+    for (String module : OTHER_MODULES) {
+      try (Stream<Path> files = Files.walk(Path.of("../..", module, "src"))) {
+        files.forEach(sources::add);
+      }
+    }
+    String section = find(OTHER_AREAS, Files.readString(PAGE)).get(0);
+
+    assertThat(find("`(\\w+\\.\\w+)`", section))
+        .isNotEmpty()
+        .allSatisfy(
+            name -> {
+              String[] parts = name.split("\\.", 2);
+              assertThat(sources.stream().filter(file -> file.endsWith(parts[0] + ".java")))
+                  .anySatisfy(file -> assertThat(file).content().contains(" " + parts[1] + "("));
+            });
+  }
+
   private static Path source(String store, String type) {
     boolean isShared = store.contains(",");
     return Path.of(
@@ -81,7 +113,9 @@ class AuditPageTest {
   }
 
   private static String electionPart() throws IOException {
-    return Files.readString(PAGE).replaceAll("(?m)^" + ROW_OF_STORE, "");
+    return Files.readString(PAGE)
+        .replaceAll("(?m)^" + ROW_OF_STORE, "")
+        .replaceAll(OTHER_AREAS, "");
   }
 
   private static boolean exists(String qualified) {
