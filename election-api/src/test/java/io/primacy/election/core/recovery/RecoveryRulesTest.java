@@ -212,6 +212,22 @@ class RecoveryRulesTest extends RecoveryFixture {
     assertThat(floor()).isEqualTo(5 * FLOOR + 100_000);
   }
 
+  /* With a smaller lead, a second restore of the same backup could grant lower tokens. */
+  @Test
+  void aLiftedEpochKeepsItsLeadIfItIsRaisedAfterTheRecoveryRecord()
+      throws UnreadableRecordException {
+    put(N1, session("x").withNote(SessionRecord.AT, "4000").encode());
+    put("shop/elections/ledger", withEpoch(5 * FLOOR));
+    long floor = floor();
+    progress = progress.withFloor(new RecoveryProgress.Floor(floor, 10_000));
+    records.put(
+        "shop/recovery/last", new StoredRecord(floor + 1, finished(10_000, ACCEPTED, Map.of())));
+
+    var election = ((Decision.Raise) decide()).records().get(0);
+
+    assertThat(epoch(election.value())).isEqualTo(5 * FLOOR + 600_000);
+  }
+
   // ---- The raise
 
   @Test
