@@ -35,6 +35,8 @@ final class LockSimulation {
     FAULTS,
     /** An operator also deletes buckets. */
     DELETIONS,
+    /** Like {@link #FAULTS}, but many commits are in doubt, often beside a second transaction. */
+    DOUBTS,
     /** The store fails over to replicas that lack its last writes, and is recovered. */
     RECOVERIES
   }
@@ -117,6 +119,7 @@ final class LockSimulation {
   /** Returns the first violation. */
   Optional<String> run() {
     checker.promisesExclusion = world != World.DELETIONS;
+    workload.hasManyDoubts = world == World.DOUBTS;
     workload.onGrant = this::checkGeneration;
     store.onCommit(this::mayLoseTheAnswerToClosing);
     store.faults.staleness = scheduler.chance(0.5) ? 0.3 : 0;

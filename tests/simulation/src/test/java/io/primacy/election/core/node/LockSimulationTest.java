@@ -47,6 +47,7 @@ class LockSimulationTest {
     assumeTrue(Long.getLong("simulation.seeds") == null, "the seeds are given");
     requireSound(World.FAULTS, 1, 10_000);
     requireSound(World.DELETIONS, 1, 500);
+    requireSound(World.DOUBTS, 1, 1_000);
     requireSound(World.RECOVERIES, 1, 1_000);
   }
 

@@ -33,6 +33,9 @@ final class LockWorkload {
   /** Whether flows can take very long, or lose their connection to the database. */
   boolean hasMishaps = true;
 
+  /** Whether lost connections are common, and a lock can have two transactions at once. */
+  boolean hasManyDoubts;
+
   /** Whether all faults and mishaps are long over, so that every request must succeed. */
   boolean isCalm;
 
@@ -120,10 +123,13 @@ final class LockWorkload {
         return;
       }
       checker.begin(lock);
-      if (hasMishaps && scheduler.chance(0.01)) {
+      if (hasMishaps && scheduler.chance(hasManyDoubts ? 0.1 : 0.01)) {
+        Optional<HeldLock.Pin> second =
+            hasManyDoubts && scheduler.chance(0.5) ? lock.pin() : Optional.empty();
         // The connection breaks during the commit, which the database executes later.
         scheduler.schedule(upTo(lease / 4), () -> checker.commit(lock));
         pin.get().abandon();
+        second.ifPresent(HeldLock.Pin::close);
         next();
         return;
       }

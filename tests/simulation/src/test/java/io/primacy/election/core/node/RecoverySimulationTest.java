@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.primacy.election.Actor;
+import io.primacy.election.FencingToken;
 import io.primacy.election.Timing;
 import io.primacy.election.core.node.RecoveryCluster.Instance;
 import io.primacy.election.core.node.ReplicatedDatabase.Data;
@@ -161,6 +162,9 @@ class RecoverySimulationTest {
       NAMES.forEach(name -> cluster.start(name, gone));
       cluster.run(LEASE);
       for (int disaster = 0; disaster < 3; disaster++) {
+        if (cluster.scheduler.chance(0.3)) {
+          liftTokens();
+        }
         changeLeader();
         switch (cluster.scheduler.random.nextInt(5)) {
           case 0 -> switchOver();
@@ -170,6 +174,18 @@ class RecoverySimulationTest {
           default -> restoreTwice();
         }
         settle();
+      }
+    }
+
+    /*
+     * A resource demands tokens far above all versions. Every replica and backup gets that write,
+     * because no recovery could know of a lost one.
+     */
+    private void liftTokens() {
+      for (Instance leader : cluster.leader().stream().toList()) {
+        long token = leader.leadership.token().value();
+        leader.node.election(ELECTION).raiseAbove(new FencingToken(token + (1L << 40)));
+        cluster.run(2 * LEASE);
       }
     }
 
