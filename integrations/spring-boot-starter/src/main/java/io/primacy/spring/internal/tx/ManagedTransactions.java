@@ -55,6 +55,10 @@ final class ManagedTransactions implements TransactionExecutionListener {
   private final Map<ConnectionHolder, PrivateWrapper> privateWrappers =
       Collections.synchronizedMap(new WeakHashMap<>());
 
+  /** The failed guards of transactions without synchronization, which accept no callback. */
+  private final Map<TransactionExecution, RuntimeException> guardFailures =
+      Collections.synchronizedMap(new WeakHashMap<>());
+
   /**
    * A fenced wrapper that only this class uses. The commit does not pass through it, so it must be
    * told when the transaction ends.
@@ -190,6 +194,11 @@ final class ManagedTransactions implements TransactionExecutionListener {
    */
   @Override
   public void beforeCommit(TransactionExecution transaction) {
+    RuntimeException guardFailure = guardFailures.remove(transaction);
+    if (guardFailure != null) {
+      handleIfConnectionLost(transaction);
+      throw guardFailure;
+    }
     // Check the connection only after the lease has expired, because it costs a round trip.
     FenceScope scope = FenceScope.current();
     if (scope != null && !scope.isHeld() && handleIfConnectionLost(transaction)) {
@@ -264,8 +273,10 @@ final class ManagedTransactions implements TransactionExecutionListener {
 
   /* Makes sure that a transaction cannot commit, and closes its connection, without throwing. */
   private void abort(TransactionExecution transaction, RuntimeException guardFailure) {
-    if (transaction.isReadOnly() || !TransactionSynchronizationManager.isSynchronizationActive()) {
+    if (transaction.isReadOnly()) {
       transaction.setRollbackOnly();
+    } else if (!TransactionSynchronizationManager.isSynchronizationActive()) {
+      guardFailures.put(transaction, guardFailure);
     } else {
       TransactionSynchronizationManager.registerSynchronization(
           refuseCommit(transaction, guardFailure));

@@ -3,6 +3,7 @@ package io.primacy.spring.internal.tx;
 import static io.primacy.testing.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.springframework.transaction.interceptor.TransactionAspectSupport.currentTransactionStatus;
 
 import io.primacy.election.service.NodeStatus;
 import io.primacy.election.spi.Environment;
@@ -165,6 +166,23 @@ final class FailedGuardTest {
           .hasMessageContaining("unavailable");
 
       driver.setDatabaseName("unavailable"); // A reader loses nothing, so it need not fail.
+      assertThat(journal.read(restore)).containsExactly("second");
+
+      driver.setDatabaseName("unavailable"); // It may write all the same, so it must not commit.
+      journal.read(
+          () -> {
+            restore.run();
+            assertThat(currentTransactionStatus().isRollbackOnly()).isTrue();
+          });
+
+      // Without synchronization, no callback can refuse the commit.
+      instance
+          .bean(JdbcTransactionManager.class)
+          .setTransactionSynchronization(JdbcTransactionManager.SYNCHRONIZATION_NEVER);
+      driver.setDatabaseName("unavailable");
+      assertThatThrownBy(() -> journal.append("fourth", restore))
+          .rootCause()
+          .hasMessageContaining("unavailable");
       assertThat(journal.read(restore)).containsExactly("second");
     }
   }
