@@ -22,6 +22,7 @@ import io.primacy.spring.LeaderOnly;
 import io.primacy.spring.PrimacyAutoConfiguration;
 import io.primacy.spring.internal.lifecycle.PrimacyLifecycle;
 import io.primacy.testing.OwnThread;
+import java.lang.reflect.Method;
 import java.nio.charset.StandardCharsets;
 import java.time.Clock;
 import java.time.Duration;
@@ -54,8 +55,10 @@ import org.springframework.scheduling.annotation.Scheduled;
 import org.springframework.scheduling.annotation.SchedulingConfigurer;
 import org.springframework.scheduling.concurrent.ThreadPoolTaskScheduler;
 import org.springframework.scheduling.config.ScheduledTaskRegistrar;
+import org.springframework.scheduling.support.CronTrigger;
 import org.springframework.scheduling.support.ScheduledMethodRunnable;
 import org.springframework.stereotype.Component;
+import org.springframework.util.ClassUtils;
 
 /** Periodic jobs with a long period run at their time, whichever instance leads. */
 @ExtendWith(OutputCaptureExtension.class)
@@ -412,6 +415,40 @@ public final class LeaderJobsTest {
                       .containsAll(expected));
       assertEquals(8, lifecycle.jobs("cleaning").status().size());
       assertEquals(Set.of("old-name", "plain.scheduledByCode"), recorded(instance).keySet());
+    }
+  }
+
+  static class Unscheduled {
+    @LeaderOnly
+    public void run() {}
+  }
+
+  @Configuration
+  @Import(Scheduling.class)
+  static class OnlyByCode {
+    @Bean
+    Unscheduled byCode() {
+      return new Unscheduled();
+    }
+
+    @Bean
+    SchedulingConfigurer schedules(Unscheduled bean) {
+      Method run = ClassUtils.getMethod(Unscheduled.class, "run");
+      return registrar -> {
+        registrar.addFixedDelayTask(new ScheduledMethodRunnable(bean, run), Duration.ofDays(1));
+        registrar.addCronTask(new ScheduledMethodRunnable(bean, run), "0 0 12 * * *");
+        registrar.addTriggerTask(
+            new ScheduledMethodRunnable(bean, run), new CronTrigger("0 0 18 * * *"));
+      };
+    }
+  }
+
+  @Test
+  @Tag("slow")
+  void eachKindOfTaskThatAConfigurerAddsIsAJob() {
+    try (Instance instance = Instance.start(store, "n1", OnlyByCode.class)) {
+      assertThat(instance.bean(PrimacyLifecycle.class).jobs("payments").names())
+          .containsExactlyInAnyOrder("byCode.run", "byCode.run-2", "byCode.run-3");
     }
   }
 
