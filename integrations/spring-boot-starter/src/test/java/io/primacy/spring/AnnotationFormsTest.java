@@ -61,9 +61,13 @@ final class AnnotationFormsTest {
     }
   }
 
-  @Component("ledger")
+  record Booking() {}
+
   @LeaderOnly
-  static class Ledger extends Ticker implements SmartLifecycle {
+  abstract static class LeadersTicker extends Ticker {}
+
+  @Component("ledger")
+  static class Ledger extends LeadersTicker implements SmartLifecycle {
 
     @PostConstruct
     void prepare() {
@@ -101,6 +105,20 @@ final class AnnotationFormsTest {
     int balance() {
       return 7;
     }
+
+    /* These two only resemble methods of a lifecycle. */
+    public void close() {
+      log.lines.add("closed");
+    }
+
+    void start(String period) {
+      log.lines.add(period);
+    }
+
+    @EventListener
+    void book(Booking event) {
+      log.lines.add("booked");
+    }
   }
 
   @Configuration
@@ -127,6 +145,9 @@ final class AnnotationFormsTest {
       try (Instance standby = Instance.start(store, "n2", Application.class, SETTINGS)) {
         Log second = standby.bean(Log.class);
         await("the same method in another bean").until(() -> second.ticksOfAll.get() > 5);
+        standby.bean(Ledger.class).close();
+        standby.bean(Ledger.class).start("March");
+        standby.context().publishEvent(new Booking());
         assertThat(second.ticksOfLeader).hasValue(0);
         assertThat(second.lines).containsExactly("prepared", "started");
         assertThrows(NotLeadingException.class, standby.bean(Ledger.class)::balance);

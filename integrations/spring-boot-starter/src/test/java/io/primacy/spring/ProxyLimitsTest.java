@@ -420,10 +420,14 @@ final class ProxyLimitsTest {
     }
   }
 
-  @Test
-  void aBeanInAParentContextWithoutTheStarterIsRefused() {
-    try (var parent = new AnnotationConfigApplicationContext(Job.class)) {
-      context.setParent(parent);
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void aBeanInAParentContextWithoutTheStarterIsRefused(boolean isDirectParent) {
+    try (var parent = new AnnotationConfigApplicationContext(Job.class);
+        var between = new AnnotationConfigApplicationContext()) {
+      between.setParent(parent);
+      between.refresh();
+      context.setParent(isDirectParent ? parent : between);
       assertThat(refusal(() -> startStandby(Unrelated.class))).contains("application context");
     }
   }

@@ -52,6 +52,7 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Import;
 import org.springframework.context.annotation.Primary;
+import org.springframework.context.annotation.Scope;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DelegatingDataSource;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
@@ -143,6 +144,16 @@ final class FencedConnectionsTest {
   @Configuration
   @Import({WithJdbc.class, Reporter.class})
   static class WithTwoElections {}
+
+  @Scope("prototype")
+  static class Prototype extends Leader {
+    @LeaderOnly
+    public void withoutFence() {}
+  }
+
+  @Configuration
+  @Import({WithoutFencedMethods.class, Prototype.class})
+  static class WithPrototype {}
 
   static final class Unwrappable extends DelegatingDataSource {
     Unwrappable(DataSource target) {
@@ -263,6 +274,18 @@ final class FencedConnectionsTest {
     assertThat(active.value()).isEqualTo(1);
     pool.evictConnection(earlier);
     assertThat(active.value()).isZero();
+  }
+
+  @Test
+  void theConnectionsOfABeanThatIsNoSingletonAreFenced() throws Exception {
+    chosen.set(server.dataSource());
+    start(WithPrototype.class);
+    replaceLeader();
+
+    try (Connection own = instance.bean(DataSource.class).getConnection()) {
+      assertStopped(() -> commitInsert(own));
+    }
+    assertThat(rows("entry")).isZero();
   }
 
   @Test
@@ -414,6 +437,22 @@ final class FencedConnectionsTest {
     }
     assertThat(second.update("delete from entry")).isEqualTo(1);
     assertThat(output).contains("ran a transaction that is not fenced");
+  }
+
+  /* The guard is deferred if the data source may route, so it would not notice the mistake. */
+  @Test
+  void noMethodRunsInATransactionOfASecondDatabase() {
+    start(new DelegatingDataSource(server.dataSource()), true);
+    var manager = instance.context().getBean("catalogue", JdbcTransactionManager.class);
+    Work work =
+        () -> {
+          jdbc.queryForList("table entry"); // Binds a connection in autocommit mode to the thread.
+          leader.work(() -> fail("Its writes to the second database would not be fenced."));
+        };
+
+    assertThatThrownBy(
+            () -> new TransactionTemplate(manager).executeWithoutResult(status -> unchecked(work)))
+        .hasMessageContaining("does not use the database of the fence");
   }
 
   @ParameterizedTest
