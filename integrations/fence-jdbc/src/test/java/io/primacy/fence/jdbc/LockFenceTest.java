@@ -391,6 +391,20 @@ class LockFenceTest {
     }
   }
 
+  @Test
+  void transactGivesUpTheLockIfALibraryWrapsTheLossOfItsConnection() throws Exception {
+    HeldLock lock = lock(n1, "a");
+    Exception wrapped = new IllegalStateException(new SQLException("connection lost", "08006"));
+    FenceEntry.Work<Boolean> work =
+        connection -> {
+          throw wrapped; // The connection works again, as after the driver has reconnected.
+        };
+
+    assertThatThrownBy(() -> fence1.enter(lock).transact(work)).isSameAs(wrapped);
+
+    assertThat(lock.isHeld()).isFalse();
+  }
+
   @ParameterizedTest
   @CsvSource({"true, nothing", "true, prepareStatement", "false, isValid"})
   void closeGivesUpTheLockIfItsTransactionMayStillBeOpen(boolean isInDoubt, String nextFailingCall)

@@ -48,6 +48,7 @@ class UnreplicatedCommitTest {
   @ParameterizedTest
   @ValueSource(strings = {"terminate", "cancel"})
   void withoutTheStandbyTheOutcomeIsUnknown(String signal) throws Exception {
+    raiseAtEachCommit("notice"); // The driver lists it before the server's warning.
     requireStandby("*");
 
     assertThat(interruptedBooking(signal).get())
@@ -77,17 +78,22 @@ class UnreplicatedCommitTest {
 
   @Test
   void aWarningOfADeferredTriggerFailsNoCommit() throws Exception {
-    ledger.run(
-        """
-        create or replace function warn() returns trigger language plpgsql as $$ begin
-          raise warning 'large amount'; return null; end $$;
-        create constraint trigger warn after insert on line initially deferred
-          for each row execute function warn()
-        """);
+    raiseAtEachCommit("warning");
 
     book();
 
     assertThat(ledger.lines()).containsExactly("7 booked");
+  }
+
+  private void raiseAtEachCommit(String level) throws SQLException {
+    ledger.run(
+        """
+        create or replace function warn() returns trigger language plpgsql as $$ begin
+          raise %s 'large amount'; return null; end $$;
+        create constraint trigger warn after insert on line initially deferred
+          for each row execute function warn()
+        """
+            .formatted(level));
   }
 
   private CompletableFuture<Exception> interruptedBooking(String signal) throws Exception {
