@@ -29,10 +29,14 @@ final class SuccessorServerTest extends FakeProcesses {
     successor = primary.successor("b");
   }
 
-  @Test
-  void eachSuccessorIsRaisedOnceBeforeItIsClaimed() {
+  /* A promoted standby can take over the address of its primary, and so its place. */
+  @ParameterizedTest
+  @ValueSource(strings = {"b", "c"})
+  void eachSuccessorIsRaisedOnceBeforeItIsClaimed(String nextAddress) {
     witness.movedTo(successor).open();
     FakeServer next = successor.successor("c");
+    next.address = nextAddress;
+    next.place = nextAddress;
     witness.movedTo(next).open();
     node(next).open();
 
@@ -47,8 +51,10 @@ final class SuccessorServerTest extends FakeProcesses {
     for (String place : List.of("b", "c")) {
       FakeServer copy = original.copy(place);
       copy.name = primary.name;
+      copy.address = primary.address; // As with a container that is created again.
 
       node(copy).open();
+      assertThat(copy.executed).containsExactly("raise");
       node(copy).open();
 
       assertThat(copy.executed).containsExactly("raise");

@@ -163,8 +163,11 @@ final class StatementsTest {
         .hasMessage("attempt " + attempts);
   }
 
+  /* The batches have two existing records, because the condition must apply to each. */
   @Test
   void noStatementTakesEffectOnAnotherServer() throws Exception {
+    String other = B + 2;
+    long versionOfOther = create(other);
     recovery.save(0, VALUE);
     sql("UPDATE primacy_server SET history = ''");
     String before = sql(CONTENT);
@@ -172,11 +175,13 @@ final class StatementsTest {
 
     assertThatThrownBy(() -> records.read(List.of(A))).hasMessageContaining("server changed");
     assertThatThrownBy(() -> records.versions(List.of(B))).hasMessageContaining("server changed");
-    assertThat(records.replace(List.of(write(A, versionOfA)))).isEmpty();
+    assertThat(records.replace(List.of(write(A, versionOfA), write(other, versionOfOther))))
+        .isEmpty();
     history.claim();
     recovery.save(1, VALUE);
     recovery.put("server", VALUE);
-    recovery.rewrite(List.of(rewrite(A, versionOfA), rewrite(B, 0)), FLOOR);
+    recovery.rewrite(
+        List.of(rewrite(A, versionOfA), rewrite(other, versionOfOther), rewrite(B, 0)), FLOOR);
 
     assertThat(sql(CONTENT)).isEqualTo(before);
   }
