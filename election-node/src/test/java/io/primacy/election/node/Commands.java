@@ -21,8 +21,12 @@ public final class Commands {
 
   /** The command in a JVM of its own, for tests of its log or its child processes. */
   static JavaCommand process(String... options) {
+    return process(Main.class, options);
+  }
+
+  static JavaCommand process(Class<?> mainClass, String... options) {
     JavaCommand java =
-        JavaCommand.of(Main.class)
+        JavaCommand.of(mainClass)
             .options("-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC")
             .options(options);
     String backends = System.getProperty("primacy.backends");

@@ -6,8 +6,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.primacy.election.node.Commands.Answer;
 import io.primacy.election.tck.wire.FreePorts;
 import io.primacy.postgres.PostgresServer;
+import io.primacy.testing.JavaCommand;
 import io.primacy.testing.NeedsLinux;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -41,12 +43,19 @@ class ExecOnceTest {
   }
 
   @Test
-  void aShortJobRunsOnOneOfTwoHostsInSilence() throws Exception {
-    Process first = exec("short --no-wait --quiet --min-hold 2s", "echo $PRIMACY_NODE >>ran");
-    Process second = exec("short --no-wait --quiet --min-hold 2s", "echo $PRIMACY_NODE >>ran");
+  void aShortJobRunsOnOneOfSeveralHostsInSilence() throws Exception {
+    String options = "short --no-wait --quiet --min-hold 2s";
+    String job = "echo $PRIMACY_NODE >>ran";
+    Process slow = exec(Commands.process(SlowStart.class), options, job);
+    assertThat(slow.getInputStream().read()).isEqualTo('.');
+    Process first = exec(options, job);
+    Process second = exec(options, job);
 
     assertThat(List.of(Commands.answerOf(first), Commands.answerOf(second)))
         .containsOnly(new Answer(0, "", ""));
+    // The job has come and gone since this command started, and before it has started its node.
+    slow.getOutputStream().close();
+    assertThat(Commands.answerOf(slow)).isEqualTo(new Answer(0, "", ""));
     assertThat(Files.readString(directory.resolve("ran"))).matches("exec-short-[12]\n");
   }
 
@@ -165,9 +174,12 @@ class ExecOnceTest {
   }
 
   private Process exec(String options, String script) throws IOException {
+    return exec(Commands.process(), options, script);
+  }
+
+  private Process exec(JavaCommand java, String options, String script) throws IOException {
     ProcessBuilder builder =
-        Commands.process()
-            .arguments("exec", "--once")
+        java.arguments("exec", "--once")
             .arguments(options.split(" "))
             .arguments("--", "sh", "-c", "cd " + directory + "; " + script)
             .toProcessBuilder();
@@ -185,5 +197,18 @@ class ExecOnceTest {
     List<ProcessHandle> others = supervisor.descendants().toList();
     supervisor.destroyForcibly();
     others.forEach(ProcessHandle::destroyForcibly);
+  }
+
+  /** A JVM that prints a dot, and gets to the command only when its input has ended. */
+  static final class SlowStart {
+
+    private SlowStart() {}
+
+    public static void main(String[] arguments) throws IOException {
+      System.out.print('.');
+      System.out.flush();
+      System.in.transferTo(OutputStream.nullOutputStream());
+      Main.main(arguments);
+    }
   }
 }

@@ -364,6 +364,23 @@ class StuckComponentTest {
   }
 
   @Test
+  void allComponentsShareTheMarginAfterALostLeadership() throws Exception {
+    play.with(Rehearsal.LONG, Rehearsal.LONG, WhenStuck.HALT);
+    CompletableFuture<Activation> activation = new CompletableFuture<>();
+    play.listener.starts(activation::complete).stops(FakeComponent.deafUntil(play.release));
+    Lifecycle lifecycle = play.lifecycle(play.listener);
+    lifecycle.granted(leadership);
+    leadership.end(EndReason.LEASE_EXPIRED);
+
+    // As if other components had needed the whole margin to stop.
+    long margin = play.elections.config().timing().margin().toNanos();
+    Fields.set(activation.get(), "cancelledAt", System.nanoTime() - margin);
+    lifecycle.revoked(leadership, EndReason.LEASE_EXPIRED);
+
+    assertHalted("listener did not stop within 0 ms");
+  }
+
+  @Test
   void aComponentThatThrowsWhenItStopsCountsAsStopped() throws Exception {
     play.listener.stops(
         activation -> {

@@ -21,9 +21,11 @@ class MarkedProcessesTest {
   private static final int DATABASE = 26;
   private static final int STRANGER = 1001;
   private static final String NO_LIMIT = "unlimited";
+  private static final String MARK = "4711";
 
   private static final int INIT = 1;
   private static final int SUPERVISOR = 7; // The parent of this node.
+  private static final int MANAGER = 5; // The parent of the supervisor.
   private static final int SHELL = 99; // Of another user.
 
   @TempDir private Path proc;
@@ -67,6 +69,9 @@ class MarkedProcessesTest {
     assertFalse(marked.contains(12));
 
     marked.trustUserOf(11); // For example, it was started with setpriv.
+    process("13", STRANGER, bytes(mark), "");
+    marked.trustUserOf(13); // A program can use several users.
+    Files.delete(proc.resolve("12/auxv")); // Linux can hide it after a change of the user.
 
     assertTrue(marked.contains(12));
   }
@@ -154,6 +159,66 @@ class MarkedProcessesTest {
     assertTrue(marked.contains(11));
     assertTrue(marked.contains(12));
     assertTrue(marked.contains(13));
+  }
+
+  @Test
+  void aNodeOfRootFindsAnOrphanThatADistantAncestorHasAdopted() throws IOException {
+    process("self", 0, NO_LIMIT, "");
+    process("" + SUPERVISOR, 0, NO_LIMIT, "");
+    startedWith("" + SUPERVISOR, MANAGER, false);
+    process("11", 0, bytes(MARK), "");
+    startedWith("11", MANAGER, false);
+
+    assertTrue(new MarkedProcesses(proc, MARK).contains(11));
+  }
+
+  @Test
+  void aNodeOfRootFindsAnOrphanOf32Bits() throws IOException {
+    process("self", 0, NO_LIMIT, "");
+    process("11", 0, bytes(MARK), "");
+    ByteBuffer pairs = ByteBuffer.allocate(24).order(ByteOrder.nativeOrder());
+    Files.write(proc.resolve("11/auxv"), pairs.putInt(6).putInt(4096).putInt(23).array());
+
+    assertTrue(new MarkedProcesses(proc, MARK).contains(11));
+  }
+
+  @Test
+  void aNodeOfAnotherUserFindsAProcessWhateverItsParentIs() throws IOException {
+    process("self", NODE, NO_LIMIT, "");
+    process("11", NODE, bytes(MARK), "");
+    startedWith("11", SHELL, false);
+
+    assertTrue(new MarkedProcesses(proc, MARK).contains(11));
+  }
+
+  @Test
+  void theMarksAreFoundDespiteALowerSoftLimitOrALargeEnvironment() throws IOException {
+    process("self", NODE, NO_LIMIT, "");
+    process("11", NODE, bytes(MARK), "");
+    Path limits = proc.resolve("11/limits");
+    Files.writeString(limits, Files.readString(limits).replaceFirst(bytes(MARK), "4096"));
+    process("12", NODE, NO_LIMIT, "A=b\0".repeat(500_000) + "PRIMACY_GROUP=" + MARK + "\0");
+    MarkedProcesses marked = new MarkedProcesses(proc, MARK);
+
+    assertTrue(marked.contains(11));
+    assertTrue(marked.contains(12));
+  }
+
+  @Test
+  void theProcessesOfTheNextProgramAreFoundToo() throws IOException {
+    process("self", 0, NO_LIMIT, "");
+    MarkedProcesses marked = new MarkedProcesses(proc, MARK);
+
+    marked.clear();
+
+    process("11", 0, bytes(MARK), "");
+    assertTrue(marked.contains(11));
+  }
+
+  /* Otherwise two nodes on one machine would kill each other's programs. */
+  @Test
+  void eachNodeHasItsOwnMark() {
+    assertNotEquals(MarkedProcesses.newMark(proc), MarkedProcesses.newMark(proc));
   }
 
   @Test

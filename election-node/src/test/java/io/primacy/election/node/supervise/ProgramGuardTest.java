@@ -120,6 +120,22 @@ class ProgramGuardTest {
     assertTrue(!program.waitFor(1, TimeUnit.SECONDS), "it still runs");
   }
 
+  /* The node still sends heartbeats, but can neither renew its lease nor kill its program. */
+  @Test
+  @Tag("slow")
+  void reportsOfAnExpiredLeaseDoNotPostponeTheKill() {
+    lease(LEASE, LEASE);
+    guard.handleMessage("program " + program.pid());
+
+    await("the program is killed")
+        .pollInterval(Duration.ofMillis(5))
+        .until(
+            () -> {
+              lease(Duration.ZERO, Duration.ZERO);
+              return !program.isAlive();
+            });
+  }
+
   @Test
   void theWallClockCanEndTheLeaseEarlier() throws Exception {
     lease(LEASE, LEASE);

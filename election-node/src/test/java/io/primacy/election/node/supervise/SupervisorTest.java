@@ -18,6 +18,7 @@ import io.primacy.election.node.exec.FakeControlGroup;
 import io.primacy.election.node.run.SupervisorConnection;
 import io.primacy.election.spi.Environment;
 import io.primacy.election.tck.sim.SimulatedStore;
+import io.primacy.election.tck.sim.VirtualTime;
 import io.primacy.testing.NeedsLinux;
 import io.primacy.testing.OwnThread;
 import java.io.IOException;
@@ -153,15 +154,47 @@ class SupervisorTest {
           return elections;
         };
     try (SessionCloser closer = new SessionCloser(node("").clientConfig(), events::add, failing)) {
-      await()
-          .pollInterval(Duration.ofMillis(10))
-          .until(
-              () -> {
-                closer.keepWarm();
-                return opened.get() >= 3;
-              });
+      keepWarmUntil(closer, () -> opened.get() >= 3);
     }
     assertEquals(List.of("session-unreadable"), kinds());
+  }
+
+  @Test
+  void aBrokenConnectionIsReplacedButNotWhileItClosesASession() throws Exception {
+    lease = "1s";
+    VirtualTime time = VirtualTime.seeded(1);
+    List<Elections> opened = new ArrayList<>();
+    try (SimulatedStore store = SimulatedStore.in(time)) {
+      Function<ElectionsConfig, Elections> connect =
+          config -> {
+            Elections next = store.elections("client" + opened.size());
+            opened.add(next);
+            return next;
+          };
+      SessionCloser closer = new SessionCloser(node("").clientConfig(), events::add, connect);
+      store.disconnect("client0");
+      closer.keepWarm();
+      time.advance(Duration.ofMinutes(1));
+
+      closer.reap("n1", "a", 7);
+      keepWarmUntil(closer, () -> !events.isEmpty());
+      assertThat(opened).hasSize(1);
+
+      time.advance(Duration.ofMinutes(1));
+      keepWarmUntil(closer, () -> opened.size() == 2);
+      closer.reap("n1", "a", 7);
+      time.advance(Duration.ofMinutes(1));
+    }
+    assertEquals(List.of("session-unreadable", "session-not-closed", "session-closed"), kinds());
+  }
+
+  private static void keepWarmUntil(SessionCloser closer, BooleanSupplier condition) {
+    await()
+        .until(
+            () -> {
+              closer.keepWarm();
+              return condition.getAsBoolean();
+            });
   }
 
   @Test
