@@ -10,7 +10,6 @@ import io.primacy.election.FencingToken;
 import io.primacy.election.Leadership;
 import io.primacy.election.NotLeadingException;
 import io.primacy.election.ShardLocks;
-import io.primacy.election.ShardLocks.Key;
 import io.primacy.testing.OwnThread;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
@@ -28,8 +27,8 @@ import org.junit.jupiter.api.Test;
 /** The locks, listeners and failure reports of one ownership of a shard, without a node. */
 class OwnershipTest {
 
-  private static final Key COIN = new Key("alice", "coin");
-  private static final Key NOTE = new Key("alice", "note");
+  private static final ShardLocks.Key COIN = new ShardLocks.Key("alice", "coin");
+  private static final ShardLocks.Key NOTE = new ShardLocks.Key("alice", "note");
 
   private final Ownership ownership = new Ownership();
   private final ShardLocks locks = new LockTable("alice", id -> id, ownership, Duration.ZERO);
@@ -99,7 +98,7 @@ class OwnershipTest {
 
     assertThatIllegalStateException().isThrownBy(() -> locks.restore("second", List.of(COIN)));
     assertThatIllegalArgumentException()
-        .isThrownBy(() -> locks.restore("second", List.of(NOTE, new Key("bob", "alice"))));
+        .isThrownBy(() -> locks.restore("second", List.of(NOTE, new ShardLocks.Key("bob", "alice"))));
     locks.ready();
     assertThatIllegalStateException().isThrownBy(() -> locks.restore("second", List.of(NOTE)));
     assertThat(locks.held()).isEqualTo(Map.of(COIN, "first"));
@@ -129,14 +128,14 @@ class OwnershipTest {
   @Tag("no-pit")
   void flowsOnTwoThreadsExcludeEachOther() {
     // Many keys make each call long enough for the other thread to come in between.
-    List<Key> keys = IntStream.range(0, 200).mapToObj(i -> new Key("alice", "" + i)).toList();
+    List<ShardLocks.Key> keys = IntStream.range(0, 200).mapToObj(i -> new ShardLocks.Key("alice", "" + i)).toList();
     locks.ready();
     var other = CompletableFuture.runAsync(() -> holdRepeatedly("other", keys), OwnThread::start);
     holdRepeatedly("this", keys);
     other.join();
   }
 
-  private void holdRepeatedly(String flow, List<Key> keys) {
+  private void holdRepeatedly(String flow, List<ShardLocks.Key> keys) {
     for (int i = 0; i < 2_000; i++) {
       if (locks.tryHold(flow, keys)) {
         assertThat(List.copyOf(locks.held().values())).hasSameSizeAs(keys).allMatch(flow::equals);
