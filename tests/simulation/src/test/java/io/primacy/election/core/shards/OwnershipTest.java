@@ -98,7 +98,8 @@ class OwnershipTest {
 
     assertThatIllegalStateException().isThrownBy(() -> locks.restore("second", List.of(COIN)));
     assertThatIllegalArgumentException()
-        .isThrownBy(() -> locks.restore("second", List.of(NOTE, new ShardLocks.Key("bob", "alice"))));
+        .isThrownBy(
+            () -> locks.restore("second", List.of(NOTE, new ShardLocks.Key("bob", "alice"))));
     locks.ready();
     assertThatIllegalStateException().isThrownBy(() -> locks.restore("second", List.of(NOTE)));
     assertThat(locks.held()).isEqualTo(Map.of(COIN, "first"));
@@ -128,7 +129,8 @@ class OwnershipTest {
   @Tag("no-pit")
   void flowsOnTwoThreadsExcludeEachOther() {
     // Many keys make each call long enough for the other thread to come in between.
-    List<ShardLocks.Key> keys = IntStream.range(0, 200).mapToObj(i -> new ShardLocks.Key("alice", "" + i)).toList();
+    List<ShardLocks.Key> keys =
+        IntStream.range(0, 200).mapToObj(i -> new ShardLocks.Key("alice", "" + i)).toList();
     locks.ready();
     var other = CompletableFuture.runAsync(() -> holdRepeatedly("other", keys), OwnThread::start);
     holdRepeatedly("this", keys);
