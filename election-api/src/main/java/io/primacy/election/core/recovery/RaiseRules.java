@@ -110,7 +110,7 @@ public record RaiseRules(
    * Returns the highest plausible epoch. A corrupt epoch is ignored, because raising above it would
    * exhaust the versions of all other elections.
    */
-  static long highestEpoch(SuspectRecords records) {
+  private static long highestEpoch(SuspectRecords records) {
     return records.elections().entrySet().stream()
         .mapToLong(each -> each.getValue().epoch() - records.stateAt(each.getKey()).base())
         .filter(epoch -> epoch + records.highestBase() < RecoveryRules.TOKEN_LIMIT / 2)

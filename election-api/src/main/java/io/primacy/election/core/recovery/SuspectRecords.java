@@ -8,6 +8,7 @@ import io.primacy.election.core.move.MoveRules;
 import io.primacy.election.core.record.ElectionRecord;
 import io.primacy.election.core.record.MoveMark;
 import io.primacy.election.core.record.RecordFormat;
+import io.primacy.election.core.record.RecoveryProgress;
 import io.primacy.election.core.record.RecoveryRecord;
 import io.primacy.election.core.record.SessionRecord;
 import io.primacy.election.core.record.StoreState;
@@ -211,10 +212,24 @@ public record SuspectRecords(
    * changes no timestamp.
    */
   long lastWriteMillis(long nowMillis, Optional<Instant> raisedAt) {
+    return lastWriteMillis(nowMillis, raisedAt, recoveries.values().stream());
+  }
+
+  /** Like {@link #lastWriteMillis}, but without the records of the recovery that has this floor. */
+  long lastWriteMillisBefore(
+      RecoveryProgress.Floor floor, long nowMillis, Optional<Instant> raisedAt) {
+    return lastWriteMillis(
+        nowMillis,
+        raisedAt,
+        recoveries.values().stream().filter(last -> last.wallMillis() != floor.wallMillis()));
+  }
+
+  private long lastWriteMillis(
+      long nowMillis, Optional<Instant> raisedAt, Stream<LastRecovery> countedRecoveries) {
     long latest =
         LongStream.concat(
                 sessions.values().stream().flatMapToLong(session -> session.writtenAt().stream()),
-                recoveries.values().stream().mapToLong(LastRecovery::wallMillis))
+                countedRecoveries.mapToLong(LastRecovery::wallMillis))
             .max()
             .orElse(nowMillis);
     return Math.min(

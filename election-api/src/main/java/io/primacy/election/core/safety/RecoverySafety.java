@@ -114,8 +114,9 @@ public class RecoverySafety {
   }
 
   /**
-   * Returns the counter from which the floor of a recovery or a raise is derived. The floor must
-   * also cover an epoch that {@code raiseAbove} has lifted above its record's version.
+   * Returns the counter from which the floor of a raise is derived. A raise does not change epochs,
+   * so the floor must also cover an epoch that {@code raiseAbove} has lifted above its record's
+   * version.
    */
   public long highestCounter(long version, long epoch) {
     return Math.max(version, epoch);

@@ -226,6 +226,7 @@ class RecoveryRulesTest extends RecoveryFixture {
     var election = ((Decision.Raise) decide()).records().get(0);
 
     assertThat(epoch(election.value())).isEqualTo(5 * FLOOR + 600_000);
+    assertThat(floor).as("the floor of the other elections").isEqualTo(FLOOR);
   }
 
   // ---- The raise
