@@ -32,8 +32,12 @@ enum Pool {
     }
   }
 
-  /** Wraps each connection as a pool might that cannot unwrap. */
-  static DataSource hidingTheDriver(DataSource source) {
+  interface CallListener {
+    void before(Connection real, String methodName, Object[] arguments) throws Exception;
+  }
+
+  /** Tells the listener of each call of a connection. It may throw, or change the arguments. */
+  static DataSource beforeEachCall(DataSource source, CallListener listener) {
     return Forwarding.proxy(
         DataSource.class,
         (pool, getConnection, none) -> {
@@ -41,11 +45,20 @@ enum Pool {
           return Forwarding.proxy(
               Connection.class,
               (proxy, method, arguments) -> {
-                if (method.getName().equals("unwrap") || method.getName().equals("isWrapperFor")) {
-                  throw new SQLException("This pool does not unwrap.");
-                }
+                listener.before(real, method.getName(), arguments);
                 return Forwarding.call(real, method, arguments);
               });
+        });
+  }
+
+  /** Wraps each connection as a pool might that cannot unwrap. */
+  static DataSource hidingTheDriver(DataSource source) {
+    return beforeEachCall(
+        source,
+        (real, name, arguments) -> {
+          if (name.equals("unwrap") || name.equals("isWrapperFor")) {
+            throw new SQLException("This pool does not unwrap.");
+          }
         });
   }
 
@@ -55,18 +68,12 @@ enum Pool {
 
   /** Runs the interceptor before each call of a connection's method. */
   static DataSource intercepting(DataSource source, String methodName, Interceptor interceptor) {
-    return Forwarding.proxy(
-        DataSource.class,
-        (pool, getConnection, none) -> {
-          Connection real = source.getConnection();
-          return Forwarding.proxy(
-              Connection.class,
-              (proxy, method, arguments) -> {
-                if (method.getName().equals(methodName)) {
-                  interceptor.run(real);
-                }
-                return Forwarding.call(real, method, arguments);
-              });
+    return beforeEachCall(
+        source,
+        (real, name, arguments) -> {
+          if (name.equals(methodName)) {
+            interceptor.run(real);
+          }
         });
   }
 
