@@ -3,6 +3,7 @@ package io.primacy.fence.jdbc;
 import static io.primacy.fence.jdbc.StatementKind.BEGIN;
 import static io.primacy.fence.jdbc.StatementKind.MODE;
 import static io.primacy.fence.jdbc.StatementKind.OTHER;
+import static io.primacy.fence.jdbc.TransactionStatus.FAILED;
 import static io.primacy.fence.jdbc.TransactionStatus.IDLE;
 import static io.primacy.fence.jdbc.TransactionStatus.OPEN;
 import static io.primacy.fence.jdbc.TransactionStatus.UNKNOWN;
@@ -101,11 +102,11 @@ final class TransactionTracker {
   /**
    * Returns whether a pool might commit something on {@code close} that no guard protects. This
    * sends nothing and waits for nothing, because the connection may be lost, or busy on another
-   * thread.
+   * thread. A failed transaction counts, because it may be {@linkplain #discardIfRevived revived}.
    */
   boolean mayPoolCommitUnguarded() throws SQLException {
     return (!current.isChecked() || mayHaveEndedUnseen())
-        && (isDriverStateStale || stateFromDriver() == OPEN)
+        && (isDriverStateStale || List.of(OPEN, FAILED).contains(stateFromDriver()))
         && !TransactionStatus.driverOf(connection).equals(connection) // A pool wraps the driver.
         && !connection.isClosed();
   }
@@ -259,6 +260,21 @@ final class TransactionTracker {
       Jdbc.discard(connection);
     }
     end();
+  }
+
+  /**
+   * Rolls back a failed transaction unless it stays aborted. If the error occurred on another
+   * thread, the autosave of PostgreSQL's driver may be about to undo it. A query waits for that.
+   */
+  void discardIfRevived() {
+    try {
+      Jdbc.execute(connection, "select 1");
+    } catch (SQLException e) {
+      // Expected in an aborted transaction.
+    }
+    if (stateFromDriver() != FAILED) {
+      discard();
+    }
   }
 
   /** Leaves a transaction that may be open, with the mark by which a new leader can find it. */
