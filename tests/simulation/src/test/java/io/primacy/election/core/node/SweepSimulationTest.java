@@ -148,9 +148,10 @@ class SweepSimulationTest {
             .sum();
     assertThat(rows / 5.0 / lockers.size()).as("rows per node and lease").isBetween(3.0, 5.0);
 
+    // Each lost answer restarts the sweep, so no time limit would hold for every seed.
+    shared.database.loss = 0;
     lockers.stream().skip(1).forEach(each -> each.machine.kill());
-    shared.runUntil(
-        "closing the others",
-        () -> SuspectRecords.of(shared.primary.data().records()).renewals().size() == 1);
+    shared.run(8 * LEASE);
+    assertThat(SuspectRecords.of(shared.primary.data().records()).renewals()).hasSize(1);
   }
 }
