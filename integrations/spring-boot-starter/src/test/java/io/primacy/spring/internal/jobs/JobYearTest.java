@@ -185,6 +185,11 @@ final class JobYearTest {
                 : rules.decide(moment, stored, Optional.ofNullable(memories.get(instance)));
         JobRun run = decision.last().orElseThrow();
         account(decision, run);
+        if (isReleased && run.result() == Result.REPEATING) {
+          // Preview 2 settles a repetition at its own time. If its clock is behind, that makes the
+          // repeated run due again, which no other instance can tell.
+          begun.removeIf(time -> time > decision.last().orElseThrow().settledAt());
+        }
         if (decision.runs()) {
           long took = random.nextLong(60 * SECOND);
           now = Math.min(until, now + took);
