@@ -195,25 +195,11 @@ class RunbooksTest {
   void workingShardsAreProtectedAndFailingOnesCanBeRepaired() throws Exception {
     servers.add(PostgresServer.start());
     program("systemctl", "#!/bin/bash\n");
-    Set<String> poisoned = ConcurrentHashMap.newKeySet();
-    poisoned.addAll(Set.of("0", "1"));
-    ShardWorker worker =
-        new ShardWorker() {
-          @Override
-          public void granted(OwnedShard owned) {
-            if (poisoned.contains(owned.shard())) {
-              throw new IllegalStateException("no such table");
-            }
-          }
-
-          @Override
-          public void revoked(OwnedShard owned, EndReason reason) {}
-        };
+    Set<String> workingOnN2 = ConcurrentHashMap.newKeySet();
     try (Elections n1 = embedded("n1");
         Elections n2 = embedded("n2")) {
-
-      n1.shards("customers", 2, shard -> worker);
-      n2.shards("customers", 2, shard -> worker);
+      n1.shards("customers", 2, shard -> workerThatFailsExceptFor(Set.of()));
+      n2.shards("customers", 2, shard -> workerThatFailsExceptFor(workingOnN2));
       awaitStatus("troubled_shards");
       assertThat(execute("prepare_stop n1 operators.conf", 0)).doesNotContain("drained");
 
@@ -223,12 +209,27 @@ class RunbooksTest {
       assertThat(execute("prepare_stop n1 operators.conf", 0))
           .contains("ledger: The work of n2 is active", "Not all shards work");
 
-      poisoned.remove("0");
+      // If the shard worked on n1, stop-check would already refuse, because n2 has failed with it.
+      workingOnN2.add("0");
       awaitStatus("\"working_shards\":1");
       assertThat(execute("prepare_stop n1 operators.conf", 1))
           .contains("customers.1 fails", "n1 is no longer drained");
       execute(commands("Shards fail").get(0));
     }
+  }
+
+  private static ShardWorker workerThatFailsExceptFor(Set<String> working) {
+    return new ShardWorker() {
+      @Override
+      public void granted(OwnedShard owned) {
+        if (!working.contains(owned.shard())) {
+          throw new IllegalStateException("no such table");
+        }
+      }
+
+      @Override
+      public void revoked(OwnedShard owned, EndReason reason) {}
+    };
   }
 
   @Test
