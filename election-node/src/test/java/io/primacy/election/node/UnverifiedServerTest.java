@@ -6,12 +6,15 @@ import static org.junit.jupiter.api.Assumptions.assumeFalse;
 import io.primacy.election.node.Commands.Answer;
 import io.primacy.mysql.MysqlServer;
 import io.primacy.mysql.NeedsMysql;
+import io.primacy.testing.Certificates;
 import java.net.InetAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.KeyStore;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.Statement;
+import java.util.Base64;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
@@ -57,7 +60,7 @@ class UnverifiedServerTest {
     server =
         MysqlServer.isMysql()
             ? MysqlServer.start("--tls-version=TLSv1.2,TLSv1.3", "--auto-generate-certs=ON")
-            : MysqlServer.start("--ssl");
+            : startMariadbWithTls();
     assertWarnings("status --wait=1m --url mysql://SERVER", 1);
     assertWarnings("status --wait=1m --url mysql://SERVER&useSSL=true", 1);
 
@@ -69,7 +72,7 @@ class UnverifiedServerTest {
   @Tag("soak")
   void aVerifiedServerCausesNoWarning() throws Exception {
     assumeFalse(MysqlServer.isMysql(), "only MariaDB proves its certificate with the password");
-    server = MysqlServer.start("--ssl");
+    server = startMariadbWithTls();
     try (Connection connection = DriverManager.getConnection(server.administratorUrl());
         Statement sql = connection.createStatement()) {
       sql.execute("CREATE USER shop IDENTIFIED BY 'Lantern77'");
@@ -86,6 +89,24 @@ class UnverifiedServerTest {
     assertWarnings(
         "move --yes --wait=1m -n new --url mysql://SERVER&useSSL=false --from mysql://SERVER --from-namespace old",
         1);
+  }
+
+  /* On a busy machine, MariaDB can take over a minute to generate a key itself. */
+  private MysqlServer startMariadbWithTls() throws Exception {
+    char[] password = Certificates.PASSWORD.toCharArray();
+    Path store = new Certificates(directory).selfSigned("db", "CN=db");
+    KeyStore keys = KeyStore.getInstance(store.toFile(), password);
+    return MysqlServer.start(
+        "--ssl",
+        "--ssl-key=" + writePem("PRIVATE KEY", keys.getKey("db", password).getEncoded()),
+        "--ssl-cert=" + writePem("CERTIFICATE", keys.getCertificate("db").getEncoded()));
+  }
+
+  private Path writePem(String kind, byte[] content) throws Exception {
+    String base64 = Base64.getMimeEncoder().encodeToString(content);
+    return Files.writeString(
+        Files.createTempFile(directory, "db", ".pem"),
+        "-----BEGIN %s-----\n%s\n-----END %s-----\n".formatted(kind, base64, kind));
   }
 
   private void installMysqlDriver() throws Exception {
