@@ -39,7 +39,8 @@ class StartShellTest {
   @ParameterizedTest
   @ValueSource(strings = {"PLAIN", "a.b"})
   void aMissingProgramHasTheUsualExitCode(String name) throws Exception {
-    Process shell = start(name, "no-such-program");
+    // With a bare name, dash exits with 126 if PATH has a folder that this user may not search.
+    Process shell = start(name, "/no/such/program");
     StartShell.confirm(shell);
 
     assertThat(shell.waitFor()).isEqualTo(127);
