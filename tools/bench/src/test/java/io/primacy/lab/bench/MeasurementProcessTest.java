@@ -40,14 +40,14 @@ class MeasurementProcessTest {
   @Test
   @Tag("soak")
   void aFailedMeasurementIsReportedAndTheOthersRun() throws Exception {
-    start("--only", "postgres,elections"); // Only ZooKeeper is installed.
+    start("--only", "postgres,calls"); // Only ZooKeeper is installed.
 
     assertTrue(bench.waitFor(LIMIT.toSeconds(), TimeUnit.SECONDS));
     String output = Files.readString(folder.resolve("output"));
     assertEquals(70, bench.exitValue(), output);
     assertThat(output).contains("The measurement postgres failed: ");
-    assertThat(output).contains("Many elections");
-    assertTrue(Files.exists(folder.resolve("figures/elections.json")), output);
+    assertThat(output).contains("Asking whether this process leads");
+    assertTrue(Files.exists(folder.resolve("figures/calls.json")), output);
     assertFalse(Files.exists(folder.resolve("figures/postgres.json")), output);
 
     List<Path> kept = scratch();
