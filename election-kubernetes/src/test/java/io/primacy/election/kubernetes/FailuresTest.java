@@ -16,6 +16,7 @@ import io.primacy.election.kubernetes.internal.Json;
 import io.primacy.election.kubernetes.internal.leases.LeaseObject;
 import io.primacy.election.spi.BackendException;
 import io.primacy.election.spi.ElectionBackend;
+import io.primacy.election.spi.ElectionBackend.Hint;
 import io.primacy.election.spi.ElectionBackend.StoredRecord;
 import io.primacy.election.spi.ElectionBackend.WriteOutcome;
 import io.primacy.election.spi.Registration;
@@ -118,12 +119,12 @@ final class FailuresTest {
 
       String continued = server.shell("kubectl get --raw '" + WATCH + raw + "'");
       assertThat(continued).contains("\"code\":410");
-      Stores.await("hint that changes may be missing").until(() -> hints.contains(0L));
+      Stores.await("hint that changes may be missing").until(() -> hints.contains(Hint.UNKNOWN));
       hints.clear();
       Stores.await("answer").until(() -> text(tryRead()).equals("one"));
       long next = commit(store, version, "two");
       Stores.await("hint after the restart")
-          .until(() -> hints.contains(next) || hints.contains(0L));
+          .until(() -> hints.contains(next) || hints.contains(Hint.UNKNOWN));
     }
   }
 
@@ -263,9 +264,25 @@ final class FailuresTest {
     assertThat(next).isGreaterThan(last);
     // The server is silent about all versions before the one at which a watch continues.
     Stores.await("hint after the restoration").until(() -> !hints.isEmpty());
-    long newer = commit(store, next, "newer");
-    assertThat(newer).isGreaterThan(next);
-    Stores.await("hint for a new version").until(() -> hints.contains(newer));
+    commitUntilAHintHasTheVersion(next, hints);
+  }
+
+  /*
+   * A change that occurs while the watch lists again gets a hint without a version. The attempts are
+   * far fewer than the lost versions, so a watch that continues at its old position stays silent.
+   */
+  private void commitUntilAHintHasTheVersion(long current, Queue<Long> hints) {
+    long version = current;
+    int attempts = 0;
+    do {
+      hints.clear();
+      long newer = commit(store, version, "newer");
+      assertThat(newer).isGreaterThan(version);
+      Stores.await("hint for a new version")
+          .until(() -> hints.contains(newer) || hints.contains(Hint.UNKNOWN));
+      version = newer;
+    } while (!hints.contains(version) && ++attempts < 10);
+    assertThat(hints).contains(version);
   }
 
   /* What earlier releases print, with the Role for that. No leader runs, so it need not wait. */
