@@ -68,6 +68,15 @@ class HostedJobsTest {
   }
 
   @Test
+  void aPatternThatMatchesNoPartFails() throws Exception {
+    assertThat(run("ONLY=uni\n" + PARTS).code()).isZero();
+
+    Result none = run("ONLY=untis\n" + PARTS);
+    assertThat(none.output()).contains("no part has 'untis' in its name");
+    assertThat(none.code()).isEqualTo(2);
+  }
+
+  @Test
   void aJobThatIsNotListedFailsTheOthers() throws Exception {
     Result result = run(PARTS + "for store in raft; do job $store; done\n", "--job", "tests");
 
