@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.primacy.election.Timing;
+import io.primacy.lab.ClusterLogs;
 import io.primacy.lab.cluster.Check;
 import io.primacy.lab.cluster.Cluster;
 import io.primacy.lab.cluster.ClusterException;
@@ -47,7 +48,8 @@ class FailoverSmokeTest {
       try {
         failOver(cluster, store);
       } catch (ClusterException | AssertionError e) {
-        throw new AssertionError(e.getMessage() + " The logs are in " + cluster.keepFiles(), e);
+        ClusterLogs.print(cluster);
+        throw e;
       }
     }
   }

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.primacy.election.Timing;
 import io.primacy.election.node.console.Json;
+import io.primacy.lab.ClusterLogs;
 import io.primacy.lab.cluster.Check;
 import io.primacy.lab.cluster.Cluster;
 import io.primacy.lab.cluster.ClusterException;
@@ -64,11 +65,14 @@ class MoveTest {
   }
 
   @AfterEach
-  void close() {
-    if (!passed) {
-      System.out.println("The logs are in " + cluster.keepFiles());
+  void close() throws IOException {
+    try {
+      if (!passed) {
+        ClusterLogs.print(cluster);
+      }
+    } finally {
+      cluster.close();
     }
-    cluster.close();
   }
 
   @Test
