@@ -20,7 +20,7 @@ public final class ClusterLogs {
   /** Prints the timeline without the accepted appends, and the log of each process. */
   public static void print(Cluster cluster) throws IOException {
     cluster.timeline().events().stream()
-        .filter(event -> !(event instanceof Timeline.Accepted))
+        .filter(event -> !isAcceptedAppend(event))
         .forEach(System.out::println);
     try (DirectoryStream<Path> logs = Files.newDirectoryStream(cluster.directory(), "*.log")) {
       for (Path log : logs) {
@@ -28,5 +28,10 @@ public final class ClusterLogs {
         System.out.println(new String(Files.readAllBytes(log), UTF_8));
       }
     }
+  }
+
+  private static boolean isAcceptedAppend(Timeline.Event event) {
+    return event instanceof Timeline.Accepted
+        || (event instanceof Timeline.NodeEvent printed && printed.name().equals("appended"));
   }
 }
