@@ -88,7 +88,6 @@ final class SafeRaft extends RAFT {
   private final DurableLog durableLog;
   private final Runnable leaderMayHaveChanged;
   private final Object voteLock = new Object();
-  private final Object viewLock = new Object(); // Held while a new view is handled.
 
   private long requestTerm; // Guarded by voteLock.
 
@@ -232,10 +231,14 @@ final class SafeRaft extends RAFT {
     return current != null && next.getViewId().compareToIDs(current.getViewId()) < 0;
   }
 
-  /* Ignores stale views, because a leader sends nothing to voters that are not in its view. */
+  /*
+   * Keeps every connected voter in the commit table, because a leader resends entries only to
+   * those. So stale views are ignored, and the role cannot change meanwhile: the library builds a
+   * new leader's table from the view, and would overlook one that arrives at that moment.
+   */
   @Override
   public void handleView(View next) {
-    synchronized (viewLock) {
+    synchronized (raft_state) {
       if (!isStaleView(next, view)) {
         super.handleView(next);
       }
