@@ -18,7 +18,6 @@ import org.jgroups.protocols.raft.AppendEntriesResponse;
 import org.jgroups.protocols.raft.AppendResult;
 import org.jgroups.protocols.raft.Follower;
 import org.jgroups.protocols.raft.InstallSnapshotRequest;
-import org.jgroups.protocols.raft.Leader;
 import org.jgroups.protocols.raft.LogEntries;
 import org.jgroups.protocols.raft.LogEntry;
 import org.jgroups.protocols.raft.RAFT;
@@ -261,19 +260,29 @@ final class SafeRaft extends RAFT {
     return super.setAsync(buffer, offset, length, /* internal= */ false, options);
   }
 
+  /*
+   * The library calls this when it has counted a majority of copies. But an entry of an earlier
+   * term can be replaced even if a majority has it (§5.4.2, Figure 8). The check must not depend on
+   * the current role, because another thread can depose a leader while it counts.
+   */
   @Override
   protected RAFT commitLogTo(long index, boolean serializeResponse) {
-    // §5.4.2, Figure 8: an entry of an earlier term can be replaced even if a majority has it.
-    boolean commitsAsLeader = impl() instanceof Leader;
-    if (failed || (commitsAsLeader && termAt(Math.min(index, last_appended)) != currentTerm())) {
+    if (failed || termAt(Math.min(index, last_appended)) != currentTerm()) {
       return this;
     }
     long commitIndexBefore = commit_index;
     super.commitLogTo(index, serializeResponse);
-    if (commitsAsLeader && commit_index > commitIndexBefore) {
+    if (commit_index > commitIndexBefore) {
       broadcastCommitIndex();
     }
     return this;
+  }
+
+  /** Commits entries, of any term, that the leader has reported as committed. */
+  void commitAsFollower(long index) {
+    if (!failed) {
+      super.commitLogTo(index, /* serialize_response= */ false);
+    }
   }
 
   /*
@@ -281,11 +290,12 @@ final class SafeRaft extends RAFT {
    * response with another message, and fills its own queue.
    */
   private void broadcastCommitIndex() {
-    if (commit_table == null) {
+    CommitTable table = commit_table; // Another thread clears the field when the leader steps down.
+    if (table == null) {
       return;
     }
     long term = currentTerm();
-    for (Address follower : commit_table.keys()) {
+    for (Address follower : table.keys()) {
       // A request without entries names no previous entry: its index and its term are 0.
       AppendEntriesRequest request =
           new AppendEntriesRequest(getAddress(), term, 0, 0, term, commit_index);
@@ -418,10 +428,10 @@ final class SafeRaft extends RAFT {
    */
   private void resendIfDue() {
     long now = System.nanoTime();
-    if (commit_table != null
-        && now - lastResendNanos > TimeUnit.MILLISECONDS.toNanos(resend_interval)) {
+    CommitTable table = commit_table;
+    if (table != null && now - lastResendNanos > TimeUnit.MILLISECONDS.toNanos(resend_interval)) {
       lastResendNanos = now;
-      commit_table.forEach(this::sendAppendEntriesMessage);
+      table.forEach(this::sendAppendEntriesMessage);
     }
   }
 
@@ -516,7 +526,8 @@ final class SafeRaft extends RAFT {
    * only set the flag sendSingleMessage, and send one of the entries after a delay.
    */
   private void catchUp(Address follower) {
-    CommitTable.Entry state = commit_table == null ? null : commit_table.get(follower);
+    CommitTable table = commit_table;
+    CommitTable.Entry state = table == null ? null : table.get(follower);
     long now = System.nanoTime();
     if (state != null
         && state.sendSingleMessage()
@@ -624,7 +635,7 @@ final class SafeRaft extends RAFT {
       if (entries != null && entries.size() > 0) {
         accepted = compareAndAppend(previousIndex, previousTerm, List.of(entries.toArray()));
       }
-      safeRaft.commitLogTo(Math.min(leaderCommit, verifiedIndex), /* serializeResponse= */ false);
+      safeRaft.commitAsFollower(Math.min(leaderCommit, verifiedIndex));
       // If an entry is missing, the leader continues after the last compared entry.
       return new AppendResult(
           accepted ? AppendResult.Result.OK : AppendResult.Result.FAIL_ENTRY_NOT_FOUND,
@@ -642,7 +653,7 @@ final class SafeRaft extends RAFT {
       if (hasSnapshotEntries) {
         // Later entries may have been acknowledged, so they must not be dropped (§7).
         verifiedIndex = Math.max(verifiedIndex, snapshotIndex);
-        safeRaft.commitLogTo(snapshotIndex, /* serializeResponse= */ false);
+        safeRaft.commitAsFollower(snapshotIndex);
         safeRaft.acknowledge(leader, verifiedIndex);
       } else {
         super.handleInstallSnapshotRequest(message, leader, snapshotIndex, term);
