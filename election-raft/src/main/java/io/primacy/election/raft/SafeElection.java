@@ -106,6 +106,9 @@ final class SafeElection extends ELECTION2 {
    * <p>The library sends the result only once, and a voter that has another view at that moment
    * ignores it. If that is the elected voter itself, there would be no leader until the view
    * changes (§5.2).
+   *
+   * <p>A leader that has left the view counts as none. The library forgets it only when every voter
+   * in the view has answered a pre-vote, which a voter with a hung disk never does.
    */
   void tick() {
     askForTerms();
@@ -121,7 +124,7 @@ final class SafeElection extends ELECTION2 {
         || safeRaft.hasFailed()) {
       // This voter cannot hold an election at the moment.
       lastLeaderNanos = now;
-    } else if (leader != null) {
+    } else if (leader != null && currentView.containsMember(leader)) {
       lastLeaderNanos = now;
       voteTimeout(firstVoteTimeout);
       sendLeaderElectedMessage(leader, safeRaft.currentTerm());

@@ -24,13 +24,17 @@ final class LoneVoter implements AutoCloseable {
   private final List<Message> sent = new CopyOnWriteArrayList<>();
 
   LoneVoter(Path directory, String... members) throws Exception {
+    this(directory, Duration.ofHours(1), members);
+  }
+
+  LoneVoter(Path directory, Duration leaderlessTimeout, String... members) throws Exception {
     log = DurableLog.open(directory, Formats.NEWEST);
     LogApplier machine =
         new LogApplier(new ReplicatedRecords(Formats.NEWEST), new SingleVoterTest.Silent());
     log.replayInto(machine);
     raft = new SafeRaft(machine, log, () -> {});
     raft.raftId("a").members(List.of(members)).synchronous(true).resendInterval(100);
-    election = new SafeElection(raft, Admission.load(directory), Duration.ofHours(1));
+    election = new SafeElection(raft, Admission.load(directory), leaderlessTimeout);
     raft.setAddress(self);
     raft.setDownProtocol(election);
     election.setAddress(self);

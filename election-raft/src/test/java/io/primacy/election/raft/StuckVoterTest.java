@@ -15,6 +15,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import org.jgroups.raft.util.Utils;
 import org.jgroups.util.Util;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -41,6 +42,26 @@ final class StuckVoterTest {
 
       await("it takes part again").until(() -> TestVoters.isOpen(voters.voter(stuck)));
       await("its own write").until(() -> isWritten(voters.voter(stuck), "x"));
+    }
+  }
+
+  /* Before it begins an election, the library asks all voters, and waits for each answer. */
+  @Test
+  void threeOfFiveVotersReplaceAStoppedLeaderBesideAStuckFollower() throws Exception {
+    try (TestVoters voters = TestVoters.started("a", "b", "c", "d", "e")) {
+      String leader = voters.awaitLeader();
+      List<String> followers =
+          voters.channel(leader).getView().getMembers().stream()
+              .map(Utils::extractRaftId)
+              .filter(id -> !id.equals(leader))
+              .toList();
+      ElectionBackend healthy = voters.voter(followers.get(0));
+      SafeRaft stuck = voters.raft(followers.get(3)); // The last in the view never coordinates.
+
+      synchronized (stuck.voteLock()) { // As during a write to the disk.
+        voters.stop(leader);
+        await("a write").until(() -> isWritten(healthy, "x"));
+      }
     }
   }
 
