@@ -56,11 +56,13 @@ final class StuckVoterTest {
               .filter(id -> !id.equals(leader))
               .toList();
       ElectionBackend healthy = voters.voter(followers.get(0));
-      SafeRaft stuck = voters.raft(followers.get(3)); // The last in the view never coordinates.
+      String stuck = followers.get(followers.size() - 1); // It will not become the coordinator.
 
-      synchronized (stuck.voteLock()) { // As during a write to the disk.
+      synchronized (voters.raft(stuck).log()) {
+        await("a write on which it hangs").until(() -> isWritten(healthy, "x"));
         voters.stop(leader);
-        await("a write").until(() -> isWritten(healthy, "x"));
+
+        await("a write without that leader").until(() -> isWritten(healthy, "y"));
       }
     }
   }
