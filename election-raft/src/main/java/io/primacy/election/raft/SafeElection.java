@@ -6,6 +6,8 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.Iterator;
 import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import org.jgroups.Address;
 import org.jgroups.EmptyMessage;
 import org.jgroups.Message;
@@ -14,6 +16,8 @@ import org.jgroups.protocols.raft.ELECTION2;
 import org.jgroups.protocols.raft.RaftHeader;
 import org.jgroups.protocols.raft.election.BaseElection;
 import org.jgroups.protocols.raft.election.LeaderElected;
+import org.jgroups.protocols.raft.election.PreVoteRequest;
+import org.jgroups.protocols.raft.election.PreVoteResponse;
 import org.jgroups.protocols.raft.election.VoteRequest;
 import org.jgroups.protocols.raft.election.VoteResponse;
 import org.jgroups.raft.util.Utils;
@@ -68,6 +72,8 @@ final class SafeElection extends ELECTION2 {
   private final Duration leaderlessTimeout;
   // The votes with a negative term in the round unadmittedVotesTerm. Guarded by the vote lock.
   private final Map<Address, VoteResponse> unadmittedVotes = new HashMap<>();
+  // The voters that have answered a pre-vote since the last tick.
+  private final Set<Address> preVoters = ConcurrentHashMap.newKeySet();
   private final Object viewLock = new Object(); // Held while a new view is handled.
 
   private volatile boolean stopRequested;
@@ -107,14 +113,17 @@ final class SafeElection extends ELECTION2 {
    * ignores it. If that is the elected voter itself, there would be no leader until the view
    * changes (§5.2).
    *
-   * <p>A leader that has left the view counts as none. The library forgets it only when every voter
-   * in the view has answered a pre-vote, which a voter with a hung disk never does.
+   * <p>The library replaces a leader that has left the view only when every voter has answered a
+   * pre-vote, which a voter with a hung disk never does. Here, a majority is enough. Without one,
+   * the others may still follow that leader behind a cut link, and a new term would depose it.
    */
   void tick() {
     askForTerms();
     View currentView = view;
     Address leader = safeRaft.leader();
     long now = System.nanoTime();
+    boolean majorityHasAnswered = preVoters.size() >= safeRaft.majority();
+    preVoters.clear();
     if (leader != null) {
       hasEverKnownLeader = true;
     }
@@ -130,9 +139,18 @@ final class SafeElection extends ELECTION2 {
       sendLeaderElectedMessage(leader, safeRaft.currentTerm());
     } else if (now - lastLeaderNanos > leaderlessTimeout.toNanos()
         && !safeRaft.hasDuplicates(currentView)) {
-      lastLeaderNanos = now;
-      startVotingThread();
+      if (leader == null || majorityHasAnswered) {
+        lastLeaderNanos = now;
+        startVotingThread();
+      } else {
+        requestPreVotes();
+      }
     }
+  }
+
+  private void requestPreVotes() {
+    down_prot.down(
+        new EmptyMessage(null).putHeader(id, new PreVoteRequest()).setFlag(Message.Flag.OOB));
   }
 
   /**
@@ -317,6 +335,9 @@ final class SafeElection extends ELECTION2 {
 
   @Override
   protected void handleMessage(Message message, RaftHeader header) {
+    if (header instanceof PreVoteResponse) {
+      preVoters.add(message.getSrc());
+    }
     if (!safeRaft.hasFailed()) {
       boolean abandonsRound;
       synchronized (safeRaft.voteLock()) {

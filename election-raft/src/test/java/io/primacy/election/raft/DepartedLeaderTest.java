@@ -7,35 +7,82 @@ import java.nio.file.Path;
 import java.time.Duration;
 import org.jgroups.Address;
 import org.jgroups.protocols.raft.election.LeaderElected;
+import org.jgroups.protocols.raft.election.PreVoteRequest;
+import org.jgroups.protocols.raft.election.PreVoteResponse;
 import org.jgroups.protocols.raft.election.VoteRequest;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The coordinator knows a leader that has left the view, and the library holds no election. */
+/** The leader b of five voters leaves the coordinator's view, and the library holds no election. */
 final class DepartedLeaderTest {
 
-  @Test
-  void theCoordinatorHoldsAnElectionInsteadOfAnnouncingThatLeader(@TempDir Path directory)
-      throws Exception {
-    Address leader = LoneVoter.address("b");
-    Address follower = LoneVoter.address("c");
+  private final Address b = LoneVoter.address("b");
+  private final Address c = LoneVoter.address("c");
+  private final Address d = LoneVoter.address("d");
+  private final Address silent = LoneVoter.address("e");
+  private LoneVoter voter;
+
+  @BeforeEach
+  void followB(@TempDir Path directory) throws Exception {
     Admission.load(directory).admit();
-    try (LoneVoter voter = new LoneVoter(directory, Duration.ZERO, "a", "b", "c")) {
-      voter.see(1, voter.self, leader, follower);
-      voter.raft.setLeaderAndTerm(leader, 1);
+    voter = new LoneVoter(directory, Duration.ZERO, "a", "b", "c", "d", "e");
+    voter.see(1, voter.self, b, c, d, silent);
+    voter.raft.setLeaderAndTerm(b, 1);
+  }
+
+  @AfterEach
+  void close() {
+    voter.close();
+  }
+
+  @Test
+  void theCoordinatorHoldsAnElectionOnceAMajorityAnswers() {
+    voter.see(2, voter.self, c, d, silent);
+
+    await("a request for votes")
+        .until(
+            () -> {
+              answerPreVote(voter.self, c, d);
+              voter.election.tick();
+              return !voter.sent(VoteRequest.class).isEmpty();
+            });
+    assertThat(voter.sent(LeaderElected.class)).as("announcements of b").isEmpty();
+  }
+
+  /* The library asks only when the view changes, and not at all if it knew no leader then. */
+  @Test
+  void theCoordinatorKeepsAskingForPreVotes() {
+    voter.see(2, voter.self, c, d, silent);
+    int askedByLibrary = voter.sent(PreVoteRequest.class).size();
+
+    await("two more requests")
+        .until(
+            () -> {
+              voter.election.tick();
+              return voter.sent(PreVoteRequest.class).size() >= askedByLibrary + 2;
+            });
+  }
+
+  /* Behind a cut link, the others still follow b. A higher term would depose it at the merge. */
+  @Test
+  void aCoordinatorThatOnlyAMinorityHearsKeepsItsTerm() {
+    answerPreVote(voter.self, c, d); // Answers from before the cut prove nothing.
+    voter.election.tick();
+    voter.see(2, voter.self, c, d, silent);
+
+    for (int i = 0; i < 10; i++) {
+      answerPreVote(voter.self, c);
       voter.election.tick();
-      assertThat(voter.sent(LeaderElected.class)).hasSize(1);
       assertThat(voter.election.isVotingThreadRunning()).isFalse();
+    }
+    assertThat(voter.raft.currentTerm()).isEqualTo(1);
+  }
 
-      voter.see(2, voter.self, follower); // The follower never answers the pre-vote.
-
-      await("a request for votes")
-          .until(
-              () -> {
-                voter.election.tick();
-                return !voter.sent(VoteRequest.class).isEmpty();
-              });
-      assertThat(voter.sent(LeaderElected.class)).hasSize(1);
+  private void answerPreVote(Address... voters) {
+    for (Address from : voters) {
+      voter.receiveAboutElection(from, new PreVoteResponse(b));
     }
   }
 }
