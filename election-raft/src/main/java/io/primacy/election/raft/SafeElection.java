@@ -299,13 +299,14 @@ final class SafeElection extends ELECTION2 {
   }
 
   /*
-   * Ends the voting thread, by interrupting it, in two cases in which the library would continue.
-   * After stop(), it would vote forever on a closed channel. On a former coordinator, its rounds
-   * and those of the new coordinator could overtake each other forever, electing nobody (§5.2).
+   * Ends the voting thread, by interrupting it, where the library would continue. After stop(), it
+   * would vote forever on a closed channel. On a former coordinator, its rounds and those of the
+   * new coordinator could overtake each other forever, electing nobody (§5.2). And with a duplicate
+   * in the view, no round can elect anybody.
    */
   @Override
   protected void runVotingProcess() {
-    if (stopRequested || !isViewCoordinator()) {
+    if (stopRequested || !isViewCoordinator() || safeRaft.hasDuplicates(view)) {
       Thread.currentThread().interrupt();
     }
     super.runVotingProcess();
@@ -486,10 +487,12 @@ final class SafeElection extends ELECTION2 {
               + " docs/operate/runbooks.md#the-store-is-lost");
     }
     // The library compares only the logs of voters that are still in the view. Unless those are a
-    // majority by themselves, the best of them may lack committed entries (§5.4.1).
+    // majority by themselves, the best of them may lack committed entries (§5.4.1). A duplicate may
+    // have arrived during the election, and would give its voter a second vote (§5.2).
     synchronized (viewLock) {
       long present = getVotes().getValidResults().stream().filter(view::containsMember).count();
-      return present >= safeRaft.majority() ? super.determineLeader() : null;
+      boolean hasMajority = present >= safeRaft.majority() && !safeRaft.hasDuplicates(view);
+      return hasMajority ? super.determineLeader() : null;
     }
   }
 
