@@ -114,8 +114,9 @@ final class SafeElection extends ELECTION2 {
    * changes (§5.2).
    *
    * <p>The library replaces a leader that has left the view only when every voter has answered a
-   * pre-vote, which a voter with a hung disk never does. Here, a majority is enough. Without one,
-   * the others may still follow that leader behind a cut link, and a new term would depose it.
+   * pre-vote, which a voter with a hung disk never does. Here, a majority is enough. If fewer
+   * answer, the others may still follow that leader behind a cut link, and a new term would depose
+   * it.
    */
   void tick() {
     askForTerms();
@@ -148,9 +149,12 @@ final class SafeElection extends ELECTION2 {
     }
   }
 
+  /*
+   * Unlike the library's request, this one is not sent out of band. Otherwise each repetition would
+   * block another thread of a voter with a hung disk.
+   */
   private void requestPreVotes() {
-    down_prot.down(
-        new EmptyMessage(null).putHeader(id, new PreVoteRequest()).setFlag(Message.Flag.OOB));
+    down_prot.down(new EmptyMessage(null).putHeader(id, new PreVoteRequest()));
   }
 
   /**

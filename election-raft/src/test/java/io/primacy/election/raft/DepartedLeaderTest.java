@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.nio.file.Path;
 import java.time.Duration;
 import org.jgroups.Address;
+import org.jgroups.Message;
 import org.jgroups.protocols.raft.election.LeaderElected;
 import org.jgroups.protocols.raft.election.PreVoteRequest;
 import org.jgroups.protocols.raft.election.PreVoteResponse;
@@ -51,7 +52,7 @@ final class DepartedLeaderTest {
     assertThat(voter.sent(LeaderElected.class)).as("announcements of b").isEmpty();
   }
 
-  /* The library asks only when the view changes, and not at all if it knew no leader then. */
+  /* The library asks at most once for each view. */
   @Test
   void theCoordinatorKeepsAskingForPreVotes() {
     voter.see(2, voter.self, c, d, silent);
@@ -63,6 +64,9 @@ final class DepartedLeaderTest {
               voter.election.tick();
               return voter.sent(PreVoteRequest.class).size() >= askedByLibrary + 2;
             });
+    assertThat(voter.sent(PreVoteRequest.class).stream().skip(askedByLibrary))
+        .as("requests that would each block a thread of a stuck voter")
+        .noneMatch(request -> request.isFlagSet(Message.Flag.OOB));
   }
 
   /* Behind a cut link, the others still follow b. A higher term would depose it at the merge. */

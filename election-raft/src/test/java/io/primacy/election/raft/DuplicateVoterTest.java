@@ -4,6 +4,7 @@ import static io.primacy.testing.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Path;
+import java.time.Duration;
 import org.jgroups.Address;
 import org.jgroups.protocols.raft.election.VoteRequest;
 import org.jgroups.protocols.raft.election.VoteResponse;
@@ -21,7 +22,7 @@ final class DuplicateVoterTest {
 
   @BeforeEach
   void start(@TempDir Path directory) throws Exception {
-    voter = new LoneVoter(directory, "a", "b", "c", "d", "e");
+    voter = new LoneVoter(directory, Duration.ZERO, "a", "b", "c", "d", "e");
     voter.see(1, voter.self, b, LoneVoter.address("c"));
   }
 
@@ -44,12 +45,24 @@ final class DuplicateVoterTest {
   }
 
   @Test
-  void theCoordinatorStopsRaisingTheTerm() {
+  void theElectionPausesUntilTheDuplicateHasLeft() {
     voter.election.voteTimeout(20).startVotingThread();
     await("a second round").until(() -> voter.sent(VoteRequest.class).size() > 1);
 
     voter.see(2, voter.self, b, secondB);
 
     await("the last round").until(() -> !voter.election.isVotingThreadRunning());
+    voter.election.tick();
+    assertThat(voter.election.isVotingThreadRunning()).isFalse();
+    int rounds = voter.sent(VoteRequest.class).size();
+
+    voter.see(3, voter.self, b, LoneVoter.address("c"));
+
+    await("a new round")
+        .until(
+            () -> {
+              voter.election.tick();
+              return voter.sent(VoteRequest.class).size() > rounds;
+            });
   }
 }

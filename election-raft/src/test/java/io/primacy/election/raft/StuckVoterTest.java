@@ -59,7 +59,8 @@ final class StuckVoterTest {
       String stuck = followers.get(followers.size() - 1); // It will not become the coordinator.
 
       synchronized (voters.raft(stuck).log()) {
-        await("a write on which it hangs").until(() -> isWritten(healthy, "x"));
+        await("a write").until(() -> isWritten(healthy, "x"));
+        await("it hangs").until(() -> voters.raft(stuck).currentTaskId() != 0);
         voters.stop(leader);
 
         await("a write without that leader").until(() -> isWritten(healthy, "y"));
