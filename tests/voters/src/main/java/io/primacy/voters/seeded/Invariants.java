@@ -33,9 +33,15 @@ final class Invariants {
     of(voter).termAtStart = of(voter).highestTerm;
   }
 
-  /* The others can remind it only of terms that had a leader. */
+  /*
+   * The others can remind it only of terms that had a leader. In any other term, its vote for
+   * itself may have reached nobody, and the only process that could count that vote is gone.
+   */
   synchronized void emptied(String voter) {
     Promises its = of(voter);
+    its.votes
+        .entrySet()
+        .removeIf(vote -> vote.getValue().equals(voter) && !leaders.containsKey(vote.getKey()));
     its.stored = 0;
     its.highestTerm = its.acknowledged.isEmpty() ? 0 : its.acknowledged.lastKey();
   }

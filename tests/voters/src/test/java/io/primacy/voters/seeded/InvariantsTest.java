@@ -39,6 +39,31 @@ final class InvariantsTest {
   }
 
   @Test
+  void anEmptiedVoterMayForgetItsOwnFailedCandidacy() {
+    invariants.votes("b", 3, "b", 6);
+    invariants.emptied("b");
+    invariants.votes("b", 3, "c", 6);
+    trace.requireNoViolation();
+  }
+
+  @Test
+  void anEmptiedVoterIsBoundByItsVoteForAnother() {
+    invariants.votes("b", 3, "a", 6);
+    invariants.emptied("b");
+    invariants.votes("b", 3, "c", 6);
+    requireViolation("votes for a and c");
+  }
+
+  @Test
+  void anEmptiedVoterIsBoundByItsOwnCandidacyInATermWithALeader() {
+    invariants.votes("b", 3, "b", 6);
+    invariants.leads("b", 3, 6);
+    invariants.emptied("b");
+    invariants.votes("b", 3, "c", 6);
+    requireViolation("votes for b and c");
+  }
+
+  @Test
   void aTermNeverGoesBack() {
     invariants.emptied("b");
     invariants.started("b");
