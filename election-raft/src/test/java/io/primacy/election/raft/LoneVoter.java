@@ -14,8 +14,13 @@ import org.jgroups.stack.Protocol;
 import org.jgroups.util.ExtendedUUID;
 import org.jgroups.util.Util;
 
-/** The voter "a", connected to nobody. A test supplies its views and the messages of the others. */
+/**
+ * The voter "a", connected to nobody. A test supplies its views and the messages of the others. The
+ * voter resends nothing by itself, so that a test can count its messages on a busy machine too.
+ */
 final class LoneVoter implements AutoCloseable {
+
+  private static final Duration NEVER = Duration.ofHours(1);
 
   final Address self = address("a");
   final DurableLog log;
@@ -24,16 +29,23 @@ final class LoneVoter implements AutoCloseable {
   private final List<Message> sent = new CopyOnWriteArrayList<>();
 
   LoneVoter(Path directory, String... members) throws Exception {
-    this(directory, Duration.ofHours(1), members);
+    this(directory, NEVER, members);
   }
 
   LoneVoter(Path directory, Duration leaderlessTimeout, String... members) throws Exception {
+    this(directory, leaderlessTimeout, NEVER, members);
+  }
+
+  private LoneVoter(
+      Path directory, Duration leaderlessTimeout, Duration resendInterval, String... members)
+      throws Exception {
     log = DurableLog.open(directory, Formats.NEWEST);
     LogApplier machine =
         new LogApplier(new ReplicatedRecords(Formats.NEWEST), new SingleVoterTest.Silent());
     log.replayInto(machine);
     raft = new SafeRaft(machine, log, () -> {});
-    raft.raftId("a").members(List.of(members)).synchronous(true).resendInterval(100);
+    raft.raftId("a").members(List.of(members)).synchronous(true);
+    raft.resendInterval(resendInterval.toMillis());
     election = new SafeElection(raft, Admission.load(directory), leaderlessTimeout);
     raft.setAddress(self);
     raft.setDownProtocol(election);
@@ -51,6 +63,13 @@ final class LoneVoter implements AutoCloseable {
     election.init();
     raft.start();
     election.start();
+  }
+
+  /** As in production, one thread resends entries and handles the answers, so they cannot race. */
+  static LoneVoter resending(Path directory, String... members) throws Exception {
+    LoneVoter voter = new LoneVoter(directory, NEVER, Duration.ofMillis(100), members);
+    voter.raft.synchronous(false);
+    return voter;
   }
 
   static Address address(String id) {
