@@ -58,6 +58,7 @@ final class Simulation {
   private final RandomFaults faults;
   private final boolean slowWrites;
   private final boolean losesHints;
+  private boolean clearedMissingRecord;
 
   Simulation(long seed, Mutations mutations, boolean keepNotes) {
     this(seed, Scenario.PLAIN, mutations, keepNotes);
@@ -171,7 +172,12 @@ final class Simulation {
       node.contenders.values().forEach(contender -> contender.failing = false);
     }
     // By then, every operator command from the time of the faults has completed or failed.
-    scheduler.schedule(CLEARING, faults::clear);
+    scheduler.schedule(CLEARING, this::clearDirectives);
+  }
+
+  private void clearDirectives() {
+    clearedMissingRecord = elections.stream().anyMatch(election -> storedVersion(election) == 0);
+    faults.clear();
   }
 
   /* Most runs heal through a later hint, and the whole limit is 150 leases. */
@@ -182,11 +188,22 @@ final class Simulation {
       runFor(LEASE);
     }
     runFor(HEALING);
+    if (clearedMissingRecord) {
+      // A node has noticed the deletion by now, and restored the directives that it remembered.
+      clearDirectives();
+      runFor(HEALING);
+    }
+  }
+
+  private long storedVersion(String election) {
+    return store
+        .current(new RecordKey("elections", election))
+        .map(StoredRecord::version)
+        .orElse(0L);
   }
 
   private boolean hasOutdatedView(String election) {
-    long stored =
-        store.current(new RecordKey("elections", election)).map(StoredRecord::version).orElse(0L);
+    long stored = storedVersion(election);
     return nodes.stream()
         .filter(SimulatedNode::isUp)
         .flatMap(node -> node.election(election).view().stream())
