@@ -12,6 +12,7 @@ import io.primacy.election.spi.ElectionBackend.StoredRecord;
 import io.primacy.election.tck.sim.FaultyStore;
 import io.primacy.election.tck.sim.SeededScheduler;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -29,6 +30,7 @@ final class CommitChecker implements FaultyStore.CommitListener {
   private final SafetyChecker checker;
   private final FaultyStore store;
   private final Map<String, Long> lastFailback = new HashMap<>();
+  private final Set<String> failedBackFrom = new HashSet<>(); // Elections with their epochs.
 
   CommitChecker(SimulatedCluster cluster) {
     this.scheduler = cluster.scheduler;
@@ -82,7 +84,8 @@ final class CommitChecker implements FaultyStore.CommitListener {
           .ifPresent(
               pause -> checker.fail("S16: " + election + " changes to " + next + " in " + pause));
     }
-    if (cause.equals(Cause.FAILBACK)) {
+    // A leader that does not know the outcome of its write repeats it on an old copy of the record.
+    if (cause.equals(Cause.FAILBACK) && failedBackFrom.add(election + " " + before.epoch())) {
       checkFailback(election);
     }
   }
